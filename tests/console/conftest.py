@@ -9,7 +9,7 @@ import pytest
 from . import hostile
 from .backend import running
 from .desk import Desk
-from .world import World, build
+from .world import World, build, keep_failing
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -27,6 +27,7 @@ def world(tmp_path_factory: pytest.TempPathFactory) -> Iterator[World]:
 
 @pytest.fixture
 def desk(chromium: Browser, world: World) -> Iterator[Desk]:
+    keep_failing(world)
     made = Desk(chromium, world)
     yield made
     made.close()

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
 
     from .world import World
 
-DESKTOP, PHONE = (1280, 800), (375, 740)
+DESKTOP, PHONE, WIDE = (1280, 800), (390, 844), (1920, 1080)
 
 
 class Desk:

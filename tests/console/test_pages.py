@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import itertools
 import re
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any
 
 import pytest
 from axe_playwright_python.sync_playwright import Axe
 
-from .desk import DESKTOP, PHONE
+from .backend import ROOT, until
+from .desk import DESKTOP, PHONE, WIDE
 from .hostile import HOSTILE
 
 if TYPE_CHECKING:
@@ -18,6 +19,13 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.browser
 NONE = "\N{EN DASH}"
+SCREENSHOTS = ROOT / ".run" / "screenshots"
+FIND_CUT_OFF = """() => [...document.querySelectorAll('body *')].filter(element => {
+  const style = getComputedStyle(element);
+  return element.clientWidth > 1 && element.scrollWidth > element.clientWidth + 1 && element.innerText
+    && style.overflowX !== 'visible' && style.textOverflow !== 'ellipsis'
+    && !element.previousElementSibling?.matches('.scroll-hint');
+}).map(element => element.outerHTML.slice(0, 120))"""
 PAGES = {
     "overview": ("", "storefront"),
     "service": ("services/payments", "POST /v1/payments"),
@@ -26,6 +34,8 @@ PAGES = {
     "SLO without data": ("slos/{silent}", "No events in the last 30d."),
     "monitors": ("monitors", "PaymentFailures"),
     "monitor": ("monitors/{monitor}", "is above 14.4"),
+    "metric monitor": ("monitors/{orders}", "alert below 100,000"),
+    "metrics": ("metrics?query=sum:http.server.requests{{*}} by {{service}}.as_count()", "Numbers"),
     "traces": ("traces?error=true", "POST /checkout"),
     "trace": ("traces/{failing}", "POST /charges"),
     "logs": ("logs?level=error", "checkout answered 502"),
@@ -46,27 +56,41 @@ def _place(world: World, name: str) -> str:
         slo=world.slo,
         silent=next(row["id"] for row in slos if row["state"] == "no_data"),
         monitor=world.monitor,
+        orders=world.metric_monitors["Few orders"],
         failing=world.failing[0],
         board=next(row["id"] for row in boards if row["title"].startswith("Shop")),
         odd=next(row["id"] for row in boards if row["title"].startswith("Every")),
     )
 
 
-@pytest.mark.parametrize(
-    ("size", "theme"), [(DESKTOP, "light"), pytest.param(PHONE, "dark", marks=pytest.mark.slow)], ids=["desk", "phone"]
-)
-@pytest.mark.parametrize("name", PAGES)
-def test_a_page_renders_fits_and_is_accessible(
-    desk: Desk, world: World, name: str, size: tuple[int, int], theme: Literal["light", "dark"]
-) -> None:
-    """Light on a desktop, dark on a phone: the text is there, nothing is wider than the screen, axe finds nothing."""
-    desk.visit(_place(world, name), size, theme)
+def _open(desk, name, size, theme):
+    """Open a page: its text is there, and nothing is wider than the screen or cut off without a hint."""
+    desk.visit(_place(desk.world, name), size, theme)
     desk.page.get_by_text(PAGES[name][1]).first.wait_for(state="attached")
     assert desk.page.evaluate("document.documentElement.dataset.theme") == theme
     assert desk.page.evaluate("document.documentElement.scrollWidth") <= size[0]
     assert desk.page.evaluate("document.querySelectorAll('h1').length") == 1
-    assert desk.page.title().endswith("Sightline")
-    assert _grave(Axe().run(desk.page).response) == []
+    until(lambda: desk.page.title().endswith("Sightline"))
+    assert desk.page.evaluate(FIND_CUT_OFF) == []
+
+
+@pytest.mark.parametrize("name", PAGES)
+def test_a_page_renders_and_fits(desk, name):
+    _open(desk, name, DESKTOP, "light")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", PAGES)
+def test_a_page_is_accessible_at_each_width_in_both_themes(desk, name):
+    """Also writes screenshots of the whole page to `.run/screenshots`."""
+    for size, theme in ((PHONE, "dark"), (DESKTOP, "light"), (WIDE, "dark")):
+        _open(desk, name, size, theme)
+        # Widgets are only loaded when they are in sight.
+        desk.page.set_viewport_size({"width": size[0], "height": 8000})
+        desk.page.locator("[aria-busy=true]").first.wait_for(state="detached")
+        desk.page.set_viewport_size({"width": size[0], "height": size[1]})
+        desk.page.screenshot(path=SCREENSHOTS / f"{name.replace(' ', '-').lower()}-{size[0]}.png", full_page=True)
+        assert _grave(Axe().run(desk.page).response) == []
 
 
 def _grave(found: dict[str, Any]) -> list[str]:
@@ -115,6 +139,7 @@ def test_a_gap_is_a_gap(desk: Desk, world: World) -> None:
     assert max(steps) >= 210, "the world has a gap"
     chart = desk.page.get_by_role("figure", name="Good and bad events")
     chart.locator("summary").click()
+    chart.locator("tbody").wait_for()
     values = chart.locator("tbody tr td:nth-child(3)").all_inner_texts()
     assert "0" not in values
     assert values.count(NONE) >= 7, "four minutes of half a minute each, less the edges"
@@ -160,7 +185,7 @@ def test_markup_in_telemetry_is_text(desk: Desk, place: str) -> None:
 
 
 LONG_WORD = "x" * 300
-WRITTEN = ("name", "title", "text", "message", "description", "monitor_name", "tags")
+WRITTEN = ("name", "title", "text", "message", "description", "monitor_name", "slo_name", "tags")
 
 
 def _lengthen(value, key=""):
@@ -173,7 +198,10 @@ def _lengthen(value, key=""):
 
 
 @pytest.mark.parametrize("size", [DESKTOP, PHONE], ids=["desk", "phone"])
-@pytest.mark.parametrize("name", ["SLO", "monitor", "events", "SLOs", "monitors", "dashboards", "dashboard", "logs"])
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", ["overview", "metrics", "SLO", "monitor", "events", "SLOs", "monitors", "dashboards", "dashboard", "logs"]
+)
 def test_long_words_are_broken(desk, world, name, size):
     """A name of one long word makes no page wider than the screen."""
 

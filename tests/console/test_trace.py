@@ -67,18 +67,18 @@ def test_a_collapsed_parent_counts_the_errors_it_hides(desk: Desk, world: World)
 
 
 def test_next_error_opens_what_hides_it(desk: Desk, world: World) -> None:
-    """From a collapsed tree, `n` goes through the failed spans in order and around; `p` goes back."""
+    """From a collapsed tree, `n` goes through the failed spans, the deepest first, and around; `p` goes back."""
     _open(desk, world.failing[0])
     desk.page.get_by_role("button", name="Collapse all").click()
     assert desk.page.locator(".body [role=row]").count() == 1
-    wanted = ["POST /v1/orders", "POST /v1/payments", *["POST /charges"] * 3, "POST /checkout"]
+    wanted = [*["POST /charges"] * 3, "POST /v1/payments", "POST /v1/orders", "POST /checkout", "POST /charges"]
     for resource in wanted:
         _press(desk, "n")
         assert resource in desk.focused()
     _press(desk, "p")
-    assert "POST /charges" in desk.focused()
+    assert "POST /checkout" in desk.focused()
     desk.page.get_by_role("button", name="Previous error").click()
-    assert "POST /charges" in desk.focused()
+    assert "POST /v1/orders" in desk.focused()
 
 
 def test_log_lines_stand_under_their_spans(desk: Desk, world: World) -> None:

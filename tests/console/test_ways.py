@@ -146,6 +146,12 @@ def test_a_boards_variables_change_what_its_widgets_ask(desk: Desk, world: World
         "/api/v1/query?query=sum:shop.orders.placed%7Btraffic:customer,outcome:accepted%7D.as_count()"
     )
     total = sum(value for _, value in asked["series"][0]["pointlist"])
-    assert float(orders.inner_text().replace(",", "")) == pytest.approx(total, rel=0.02)
+    assert float(orders.inner_text().split()[0].replace(",", "")) == pytest.approx(total, rel=0.02)
     desk.page.get_by_label("traffic").fill("load")
     orders.filter(has_not_text=re.compile(r"\d")).wait_for()
+
+
+def test_a_board_shows_formulas_over_logs(desk, world):
+    boards = world.backend.ask("/api/v1/dashboard")["dashboards"]
+    desk.visit(f"dashboards/{next(row['id'] for row in boards if row['title'].startswith('Every'))}")
+    desk.page.get_by_role("row", name=f"payments {len(world.failing)}", exact=True).wait_for()

@@ -19,13 +19,32 @@ FAULT_S = 25 * 60
 FAILING = 0.3
 DAY_S = 86400
 VENDORS = frozenset({"payments", "fulfilment"})
+PAYMENT_TAGS = ("traffic:customer", "env:demo", "service:payments")
+FAILURE_TAGS = (*PAYMENT_TAGS, "failure_class:system", "failure_reason:processor_unreachable")
 REASON = "upstream connect error: card processor refused the connection"
+# Long windows: the states must not change while the tests run.
+METRIC_MONITORS = {
+    "Few orders": ("sum(last_2h):sum:shop.orders.placed{outcome:accepted}.as_count() <", 100_000, 200_000),
+    "Slow requests": ("avg(last_2h):p95:http.server.request.duration{*} by {service} >", 2, 1),
+    "Refunds": ("sum(last_5m):sum:shop.refunds.issued{*}.as_count() >", 5, 3),
+}
+LOG_QUERY = {
+    "search": {"query": "status:error"},
+    "compute": {"aggregation": "count"},
+    "group_by": [{"facet": "service"}],
+}
+LOG_REQUEST = {
+    "response_format": "scalar",
+    "queries": [{"data_source": "logs", "name": "lines", **LOG_QUERY}],
+    "formulas": [{"formula": "abs(lines) * 1e0", "alias": "lines"}],
+}
 BOARD = {
     "title": "Every widget once",
     "layout_type": "ordered",
     "template_variables": [{"name": "traffic", "prefix": "traffic", "defaults": ["customer"]}],
     "widgets": [
         {"definition": {"type": "note", "content": "Who pages: **checkout**. <b>not bold</b>"}},
+        {"definition": {"type": "query_table", "title": "Errors in logs", "requests": [LOG_REQUEST]}},
         {"definition": {"type": "sunburst", "title": "A kind nobody draws", "requests": []}},
     ],
 }
@@ -41,6 +60,7 @@ class World:
     slow: str = ""
     monitor: str = ""
     slo: str = ""
+    metric_monitors: dict[str, int] = field(default_factory=dict)
 
 
 def build(backend: Backend) -> World:
@@ -51,6 +71,10 @@ def build(backend: Backend) -> World:
     sightline(backend, "slo", "push", "slo/specs", "--project", "shop", "--yes")
     sightline(backend, "dashboards", "push", "--project", "shop", "--yes")
     backend.ask("/api/v1/dashboard", BOARD)
+    for name, (query, critical, warning) in METRIC_MONITORS.items():
+        options = {"thresholds": {"critical": critical, "warning": warning}}
+        monitor = {"name": name, "type": "query alert", "query": f"{query} {critical}", "options": options}
+        world.metric_monitors[name] = backend.ask("/api/v1/monitor", monitor)["id"]
     backend.statsd("shop.carts.created:3|c|#traffic:customer,env:demo", "not a metric")
 
     def fired() -> bool:
@@ -65,6 +89,13 @@ def build(backend: Backend) -> World:
 
     until(fired)
     return world
+
+
+def keep_failing(world: World) -> None:
+    """Continue the failing payments until now: the alert would recover five minutes into a slow run."""
+    seconds = range(world.now - world.now % 10, int(time.time()) + 1, 10)
+    world.backend.counts("shop.payments.attempted", PAYMENT_TAGS, [(at, 10) for at in seconds])
+    world.backend.counts("shop.payments.failed", FAILURE_TAGS, [(at, 10 * FAILING) for at in seconds])
 
 
 def _metrics(world: World) -> None:
@@ -91,9 +122,8 @@ def _metrics(world: World) -> None:
         durations.append((at, [0.06 + rng.random() * (0.5 if burning else 0.14) for _ in range(5)]))
     customer = ["traffic:customer", "env:demo"]
     tell = world.backend.counts
-    tell("shop.payments.attempted", [*customer, "service:payments"], attempted)
-    kind = ["failure_class:system", "failure_reason:processor_unreachable"]
-    tell("shop.payments.failed", [*customer, *kind, "service:payments"], failed)
+    tell("shop.payments.attempted", PAYMENT_TAGS, attempted)
+    tell("shop.payments.failed", FAILURE_TAGS, failed)
     ok = ["outcome:good", "http.request.method:post"]
     tell("http.server.requests", [*customer, "service:storefront", "outcome:good", "http.route:/"], requests)
     for service, route in (("storefront", "/checkout"), ("orders", "/orders"), ("payments", "/payments")):
@@ -102,9 +132,13 @@ def _metrics(world: World) -> None:
         tell("http.server.requests", [*where, *ok], attempted)
     tags = [*customer, "service:orders", "http.request.method:post"]
     world.backend.distribution("http.server.request.duration", tags, durations)
-    tell("shop.orders.placed", [*customer, "outcome:accepted"], [(at, n * 0.8) for at, n in attempted])
-    tell("shop.orders.placed", [*customer, "outcome:rejected"], failed)
-    tell("shop.orders.revenue", customer, [(at, n * 4200) for at, n in attempted])
+    tell(
+        "shop.orders.placed",
+        [*customer, "service:orders", "outcome:accepted"],
+        [(at, round(n * 0.8)) for at, n in attempted],
+    )
+    tell("shop.orders.placed", [*customer, "service:orders", "outcome:rejected"], failed)
+    tell("shop.orders.revenue", [*customer, "currency:eur"], [(at, n * 4200) for at, n in attempted])
     for name, share in (("carts.created", 2.2), ("checkout.started", 1.1), ("checkout.completed", 0.8)):
         tell(f"shop.{name}", customer, [(at, round(n * share)) for at, n in attempted])
 

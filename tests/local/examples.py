@@ -375,5 +375,6 @@ def bodies() -> dict[tuple[str, str], list[Body]]:
         ("api", "/api/v2/deployment_gates/{gate_id}/rules/{id}"): [Body(gate_rule())],
         **written.bodies(Body, _attributes),
         ("api", "/api/local/v1/faults"): [Body({"faults": [{"kind": "429", "path": "/none", "times": 2}]})],
+        ("api", "/api/v1/metrics/{name}"): [Body({"unit": "second", "description": "Duration"})],
         ("api", "/api/v2/metrics/{name}/tags"): [Body(metric_configuration("shop.lasted"))],
     }

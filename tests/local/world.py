@@ -93,6 +93,7 @@ def ids_of(backend: Running) -> dict[str, str]:
         "/api/v1/synthetics/tests/": synthetic,
         "/api/v1/monitor/": monitor,
         "/api/v1/dashboard/": dashboard,
+        "/api/v1/metrics/": backend.store.index.names()[0],
         "/api/v2/metrics/": "shop.lasted",
         "/api/local/v1/traces/": "5b8efff798038103d269b633813fc60c",
         "/api/local/v1/slos/": slo,

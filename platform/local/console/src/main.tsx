@@ -1,11 +1,13 @@
 import { type ComponentChildren, render } from "preact";
 import type { JSX } from "preact";
+import { watchContents } from "./data/contents.ts";
 import { place } from "./data/router.ts";
 import { DashboardPage, DashboardsPage } from "./pages/dashboards.tsx";
 import { EventsPage } from "./pages/events.tsx";
 import { IntakePage } from "./pages/intake.tsx";
 import { LogsPage } from "./pages/logs.tsx";
 import { MapPage } from "./pages/map.tsx";
+import { MetricsPage } from "./pages/metrics.tsx";
 import { MonitorPage } from "./pages/monitor.tsx";
 import { MonitorsPage } from "./pages/monitors.tsx";
 import { OverviewPage } from "./pages/overview.tsx";
@@ -30,6 +32,8 @@ function page(): ComponentChildren {
       return id ? <TracePage key={id} id={id} /> : <TracesPage />;
     case "logs":
       return <LogsPage />;
+    case "metrics":
+      return <MetricsPage />;
     case "services":
       return id ? <ServicePage key={id} id={id} /> : <OverviewPage />;
     case "map":
@@ -57,4 +61,5 @@ function App(): JSX.Element {
 }
 
 const root = document.getElementById("app");
+await watchContents();
 if (root) render(<App />, root);

@@ -20,6 +20,7 @@ from sightline_local.api import (
     events,
     gates,
     gates_evaluation,
+    metric_names,
     metrics,
     monitors,
     notification_rules,
@@ -34,6 +35,8 @@ from sightline_local.api.answers import Refusal, answer
 from sightline_local.api.faults import Faults
 from sightline_local.api.limits import Limits
 from sightline_local.guard import Guard, Rules
+from sightline_local.web import metrics as metric_pages
+from sightline_local.web import monitors as monitor_pages
 from sightline_local.web import slos as slo_pages
 from sightline_local.web import static, telemetry
 
@@ -70,7 +73,10 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
             *slo_status.routes(backend),
             *queries.routes(backend),
             *metrics.routes(backend),
+            *metric_names.routes(backend),
             *backend.intake.datadog_routes(),
+            *metric_pages.routes(backend),
+            *monitor_pages.routes(backend),
             *slo_pages.routes(backend),
             *telemetry.routes(backend),
             *faults.routes(),

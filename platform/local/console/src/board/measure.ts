@@ -1,123 +1,89 @@
-// Runs the queries of a widget, and computes its formulas.
-import { ask, withQuery } from "../data/api.ts";
-import type { Board, BoardQuery, BoardRequest, MetricSeries } from "../data/types.ts";
-import { NotComputedError, namesIn, parseFormula } from "./formula.ts";
+// Runs the requests of a widget, with the values of the board's variables.
+import { type Question, type ValueRow, chooseInterval, labelOf, querySeries, queryUnit, queryValues } from "../data/series.ts";
+import type { Board, BoardFormula, BoardQuery, BoardRequest, Definition, Unit } from "../data/types.ts";
+import { NO_UNIT } from "../data/units.ts";
+import type { Timeseries } from "../ui/groups.tsx";
 
-export interface Measured {
-  label: string;
-  /** Values by second; seconds without data are left out. */
-  points: Map<number, number>;
-  interval: number;
-  /** The value over the whole time range. */
-  scalar: number | null;
-}
+export type Variables = { name: string; prefix: string; value: string }[];
 
-export interface Variables {
-  [name: string]: { prefix: string; value: string };
-}
-
-export function variablesOf(board: Board, query: URLSearchParams): Variables {
-  const made: Variables = {};
-  for (const each of board.template_variables ?? []) {
-    const value = query.get(`var-${each.name}`) ?? each.defaults?.[0] ?? each.default ?? "*";
-    made[each.name] = { prefix: each.prefix ?? "", value };
-  }
-  return made;
-}
-
-/** Replace `$name` by the values of variables. A variable with `*` adds no filter. */
-export function filled(query: string, variables: Variables): string {
-  const put = query.replace(/\$(\w+)(\.value)?/g, (whole, name: string, value?: string) => {
-    const found = variables[name];
-    if (!found) return whole;
-    if (value) return found.value;
-    if (found.value === "*") return "";
-    return found.prefix ? `${found.prefix}:${found.value}` : found.value;
-  });
-  return put.replace(/\{([^{}]*)\}/g, (_whole, inner: string) => {
-    const parts = inner.split(",").map((each) => each.trim()).filter(Boolean);
-    return `{${parts.join(",") || "*"}}`;
-  });
-}
-
-const INTERVALS = [10, 20, 60, 120, 300, 600, 1800, 3600, 14_400, 86_400];
-const MOST_POINTS = 90;
-
-export interface Asked {
+/** What a widget is shown for; `from` and `to` in milliseconds. */
+export interface Selection {
   variables: Variables;
   from: number;
   to: number;
 }
 
-/** Run the queries of a request, with an interval that suits a small chart. */
-export async function measure(request: BoardRequest, asked: Asked, signal: AbortSignal): Promise<Measured[]> {
-  const { variables, from, to } = asked;
-  const interval = INTERVALS.find((each) => (to - from) / each <= MOST_POINTS) ?? 86_400;
-  const queries: BoardQuery[] = request.queries ?? (request.q ? [{ name: "q", query: request.q }] : []);
-  if (queries.length === 0) throw new NotComputedError("This widget has no supported query.");
-  const answers = await Promise.all(
-    queries.map(async (each) => {
-      if (!each.query || (each.data_source && each.data_source !== "metrics")) {
-        throw new NotComputedError(`Unsupported data source: ${each.data_source ?? "none"}`);
-      }
-      const given = filled(each.query, variables);
-      const query = given.includes(".rollup(") ? given : `${given}.rollup(${interval})`;
-      const path = withQuery("/api/v1/query", { query, from, to });
-      return (await ask<{ series: MetricSeries[] }>(path, signal)).series;
-    }),
-  );
-  const formulas = request.formulas ?? queries.map((each) => ({ formula: each.name ?? "q" }));
-  return formulas.flatMap((each) => compute(each, queries, answers, formulas.length > 1).map((made) => ({ ...made, interval })));
+export interface Values {
+  columns: { label: string; unit: Unit; suffix: string }[];
+  rows: ValueRow[];
 }
 
-function compute(
-  formula: { formula: string; alias?: string },
-  queries: BoardQuery[],
-  answers: MetricSeries[][],
-  several: boolean,
-): Omit<Measured, "interval">[] {
-  const evaluate = parseFormula(formula.formula);
-  const groups = new Set(answers.flat().map((each) => each.tag_set.join(", ")));
-  const name = formula.alias ?? formula.formula;
-  return [...groups].map((group) => {
-    const bound = new Map<string, { series: MetricSeries | undefined; aggregator: string }>();
-    queries.forEach((query, index) => {
-      const series = answers[index]?.find((each) => each.tag_set.join(", ") === group);
-      bound.set(query.name ?? "q", { series, aggregator: query.aggregator ?? "sum" });
-    });
-    const lookups = new Map([...bound].map(([key, { series }]) => [key, new Map(series?.pointlist ?? [])]));
-    const points = new Map<number, number>();
-    const used = [...namesIn(formula.formula)].flatMap((key) => lookups.get(key) ?? []);
-    const seconds = new Set(used.flatMap((each) => [...each.keys()]));
-    for (const at of seconds) {
-      // If only some queries have a point, the others count as zero.
-      const value = evaluate((key) => lookups.get(key)?.get(at) ?? (lookups.has(key) ? 0 : null));
-      if (value !== null) points.set(at / 1000, value);
-    }
-    const scalar = evaluate((key) => {
-      const found = bound.get(key);
-      return found ? aggregate(found.series, found.aggregator) : null;
-    });
-    return { label: labelled(name, group, several), points, scalar };
+export function variablesOf(board: Board, query: URLSearchParams): Variables {
+  return (board.template_variables ?? []).map((variable) => ({
+    name: variable.name,
+    prefix: variable.prefix ?? "",
+    value: query.get(`var-${variable.name}`) ?? variable.defaults?.[0] ?? variable.default ?? "*",
+  }));
+}
+
+/** Replace `$name` and `$name.value`. A variable with `*` matches everything. */
+export function fillVariables(text: string, variables: Variables): string {
+  const longestFirst = variables.toSorted((one, other) => other.name.length - one.name.length);
+  return text.replace(/\$([\w.-]+)/g, (whole, word: string) => {
+    const found = longestFirst.find(({ name }) => word.startsWith(name) && !/^\w/.test(word.slice(name.length)));
+    if (!found) return whole;
+    const rest = word.slice(found.name.length);
+    if (rest.startsWith(".value")) return found.value + rest.slice(".value".length);
+    return (found.prefix && found.value !== "*" ? `${found.prefix}:${found.value}` : found.value) + rest;
   });
 }
 
-/** The label of a line: the values of its tags, and the name of the formula if there are several. */
-function labelled(name: string, group: string, several: boolean): string {
-  const values = group
-    .split(", ")
-    .map((tag) => tag.slice(tag.indexOf(":") + 1))
-    .join(", ");
-  return group ? (several ? `${name} ${values}` : values) : name;
+function buildQuestion(request: BoardRequest, { variables, from, to }: Selection): Question {
+  const legacy: BoardQuery[] = request.q ? [{ query: request.q, aggregator: request.aggregator ?? "avg" }] : [];
+  const queries = (request.queries ?? legacy).map((query, at) => ({
+    name: `query${at + 1}`,
+    data_source: "metrics",
+    ...query,
+    ...(query.query && { query: fillVariables(query.query, variables) }),
+    ...(query.search && { search: { query: fillVariables(query.search.query, variables) } }),
+  }));
+  if (queries.length === 0) throw new Error("This widget has no supported query.");
+  const formulas = request.formulas?.length ? request.formulas : queries.map((query) => ({ formula: query.name }));
+  return { queries, formulas: formulas.map((formula) => ({ ...formula, formula: fillVariables(formula.formula, variables) })), from, to };
 }
 
-function aggregate(series: MetricSeries | undefined, how: string): number | null {
-  const values = (series?.pointlist ?? []).map(([, value]) => value);
-  if (values.length === 0) return how === "sum" ? 0 : null;
-  const sum = values.reduce((all, each) => all + each, 0);
-  if (how === "avg") return sum / values.length;
-  if (how === "min") return Math.min(...values);
-  if (how === "max") return Math.max(...values);
-  if (how === "last") return values.at(-1) ?? null;
-  return sum;
+/** The label and unit of a formula: the widget's own unit, or else that of its metrics. */
+async function describe(formula: BoardFormula, question: Question, definition: Definition, signal: AbortSignal): Promise<Values["columns"][number]> {
+  const label = formula.alias ?? formula.formula;
+  const given = formula.number_format?.unit;
+  if (given?.unit_name) return { label, unit: { ...NO_UNIT, name: given.unit_name, per: given.per_unit_name ?? "" }, suffix: "" };
+  const suffix = given?.label ?? definition.custom_unit;
+  if (suffix) return { label, unit: NO_UNIT, suffix };
+  const whole = formula.formula.replace(/[A-Za-z_]\w*/g, (name) => question.queries.find((query) => query.name === name)?.query ?? name);
+  return { label, unit: await queryUnit(whole, signal), suffix: "" };
+}
+
+function describeAll(question: Question, definition: Definition, signal: AbortSignal): Promise<Values["columns"]> {
+  return Promise.all(question.formulas.map((formula) => describe(formula, question, definition, signal)));
+}
+
+export async function measureValues(definition: Definition, selection: Selection, signal: AbortSignal): Promise<Values> {
+  const question = buildQuestion(definition.requests?.[0] ?? {}, selection);
+  const [columns, rows] = await Promise.all([describeAll(question, definition, signal), queryValues(question, signal)]);
+  return { columns, rows };
+}
+
+export async function measureSeries(definition: Definition, selection: Selection, signal: AbortSignal): Promise<Timeseries> {
+  const questions = (definition.requests ?? []).map((request) => buildQuestion(request, selection));
+  const interval = chooseInterval({ ...selection, queries: questions.flatMap((question) => question.queries) });
+  const several = questions.flatMap((question) => question.formulas).length > 1;
+  const answers = questions.map(async (question) => {
+    const [columns, found] = await Promise.all([describeAll(question, definition, signal), querySeries(question, interval, signal)]);
+    return found.map((series) => {
+      const { label = "", unit = NO_UNIT, suffix = "" } = columns[series.formula] ?? {};
+      const words = [(several || series.tags.length === 0) && label, labelOf(series.tags), suffix && `(${suffix})`];
+      return { ...series, unit, label: words.filter(Boolean).join(" ") };
+    });
+  });
+  return { series: (await Promise.all(answers)).flat(), interval, from: selection.from, to: selection.to };
 }

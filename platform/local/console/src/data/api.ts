@@ -11,10 +11,14 @@ export class AskError extends Error {
   }
 }
 
-export async function ask<T>(path: string, signal?: AbortSignal): Promise<T> {
+/** Get JSON, or post `body` for it. */
+export async function ask<T>(path: string, signal?: AbortSignal, body?: object): Promise<T> {
   let response: Response;
   try {
-    response = await fetch(path, { headers: { accept: "application/json" }, ...(signal ? { signal } : {}) });
+    const headers = { accept: "application/json", ...(body && { "content-type": "application/json" }) };
+    // With the page's `no-referrer`, Firefox and Safari would post with `Origin: null`, which the backend refuses.
+    const post = body && ({ method: "POST", body: JSON.stringify(body), referrerPolicy: "same-origin" } as const);
+    response = await fetch(path, { headers, signal: signal ?? null, ...post });
   } catch (error) {
     if (signal?.aborted) throw error;
     throw new AskError(0, "Cannot reach the backend. Is `sightline local serve` still running?");

@@ -12,17 +12,29 @@ export function count(value: number | null | undefined): string {
   for (const [size, unit] of units) {
     if (Math.abs(value) >= size) return trim(value / (unit === "k" ? 1e3 : size), 1) + unit;
   }
-  return Number.isInteger(value) ? value.toLocaleString("en-US") : trim(value, Math.abs(value) < 1 ? 3 : 2);
+  return exact(value);
 }
 
 /** An exact number, with separators. */
-export function exact(value: number | null | undefined): string {
+export function exact(value: number | null | undefined, digits?: number): string {
   if (value === null || value === undefined) return NONE;
-  return value.toLocaleString("en-US", { maximumFractionDigits: 2 });
+  if (digits === undefined && Math.abs(value) < 1) return significant.format(value);
+  return trim(value, digits ?? 2);
 }
 
+/** A length of time in its largest whole unit: "5 min", "90 s". */
+export function period(seconds: number): string {
+  const sizes: [number, string][] = [[86_400, "d"], [3600, "h"], [60, "min"]];
+  const [size, unit] = sizes.find(([size]) => seconds % size === 0) ?? [1, "s"];
+  return `${seconds / size} ${unit}`;
+}
+
+// Creating a format takes a hundred times as long as using it.
+const formats: Intl.NumberFormat[] = [];
+const significant = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
+
 function trim(value: number, digits: number): string {
-  return value.toLocaleString("en-US", { maximumFractionDigits: digits });
+  return (formats[digits] ??= new Intl.NumberFormat("en-US", { maximumFractionDigits: digits })).format(value);
 }
 
 export function percent(value: number | null | undefined, digits = 2): string {

@@ -18,11 +18,11 @@ const SLOWEST_MS = 30_000;
 /**
  * Ask `path()` now and every few seconds while the page is looked at. `key` says when it is another question;
  * `path` is computed at each asking, so that a window can end at that moment. `everyMs` may depend on the answer:
- * with 0 it is final.
+ * with 0 it is final. Instead of a path, `path` may return the answer to requests of its own.
  */
 export function useLive<T>(
   key: string,
-  path: () => string,
+  path: (signal: AbortSignal) => string | Promise<T>,
   everyMs: number | ((data: T | null) => number) = EVERY_MS,
 ): Live<T> {
   const state = useSignal<Live<T> & { key: string }>({ data: null, error: null, stale: true, at: 0, key });
@@ -40,7 +40,8 @@ export function useLive<T>(
       const mine = new AbortController();
       running = mine;
       try {
-        const data = await ask<T>(latest.current(), mine.signal);
+        const asked = latest.current(mine.signal);
+        const data = await (typeof asked === "string" ? ask<T>(asked, mine.signal) : asked);
         if (stopped || mine.signal.aborted) return;
         failures = 0;
         state.value = { data, error: null, stale: false, at: Date.now(), key };
@@ -48,7 +49,7 @@ export function useLive<T>(
       } catch (error) {
         if (stopped || mine.signal.aborted) return;
         failures += 1;
-        const told = error instanceof AskError ? error : new AskError(0, String(error));
+        const told = error instanceof AskError ? error : new AskError(0, error instanceof Error ? error.message : String(error));
         // Another question's answer must not pass for this one's.
         const gone = (told.status >= 400 && told.status < 500) || state.value.key !== key;
         state.value = { key, at: state.value.at, data: gone ? null : state.value.data, error: told, stale: true };
@@ -74,25 +75,18 @@ export function useLive<T>(
 
 /**
  * Show a growing list without moving it under the reader's eyes: new rows wait while they scroll, type or have a row
- * open. Returns what to show, how many rows wait, and how to let them in.
+ * open. Returns what to show, and how to let the new rows in.
  */
-export function useHeld<T>(
-  key: string,
-  rows: T[] | null,
-  identity: (row: T) => string | number,
-): { rows: T[] | null; waiting: number; release: () => void } {
-  const shown = useRef<{ key: string; rows: T[] | null }>({ key, rows: null });
+export function useHeld<T>(key: string, value: T | null): { value: T | null; release: () => void } {
+  const shown = useRef<{ key: string; value: T | null }>({ key, value: null });
   const tick = useSignal(0);
   void tick.value;
   const last = shown.current;
-  if (last.key !== key || last.rows === null || !reading()) shown.current = { key, rows };
-  const held = shown.current.rows;
-  const known = new Set(held?.map(identity));
+  if (last.key !== key || last.value === null || !reading()) shown.current = { key, value };
   return {
-    rows: held,
-    waiting: held && rows ? rows.filter((row) => !known.has(identity(row))).length : 0,
+    value: shown.current.value,
     release: () => {
-      shown.current = { key, rows };
+      shown.current = { key, value };
       window.scrollTo({ top: 0 });
       tick.value += 1;
     },

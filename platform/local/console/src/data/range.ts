@@ -1,10 +1,12 @@
 // The span of time that a page shows: a window that ends now, or two fixed moments.
+import { dataEnd } from "./contents.ts";
 
 export const WINDOWS: [number, string][] = [
   [900, "15 min"],
   [3600, "1 h"],
   [21600, "6 h"],
   [86400, "24 h"],
+  [604800, "7 d"],
 ];
 
 export interface Range {
@@ -20,7 +22,10 @@ export function rangeOf(query: URLSearchParams, usual: number): Range {
   };
   const from = number("from");
   const to = number("to");
-  return { window: number("window") ?? usual, from: from && to ? from : null, to: from && to ? to : null };
+  if (from && to && from < to) return { window: Math.ceil((to - from) / 1000), from, to };
+  const end = dataEnd.value;
+  const window = number("window") ?? (end === null ? usual : 3600);
+  return { window, from: end === null ? null : end - window * 1000, to: end };
 }
 
 /** Return the moments in milliseconds, a moving window ending now. */
@@ -28,4 +33,14 @@ export function moments(range: Range): { from: number; to: number } {
   if (range.from !== null && range.to !== null) return { from: range.from, to: range.to };
   const to = Date.now();
   return { from: to - range.window * 1000, to };
+}
+
+/** The range as parameters of a link to another page. */
+export function rangeQuery({ window, from, to }: Range): Record<string, number | null> {
+  return to === dataEnd.value ? { window } : { from, to };
+}
+
+/** The range as parameters of the routes that take its length and its end. */
+export function windowQuery({ window, to }: Range): Record<string, number | null> {
+  return { window, to };
 }

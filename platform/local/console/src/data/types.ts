@@ -8,6 +8,7 @@ export interface Service {
   source: string[];
   requests: number;
   rate_per_s: number;
+  active_s: number;
   errors: number;
   error_ratio: number;
   p50_ms: number;
@@ -103,21 +104,68 @@ export interface SloPage {
   evidence: Evidence | null;
 }
 
-export interface MonitorRow {
-  id: number;
+export interface Unit {
   name: string;
-  type: string;
-  query: string;
+  per: string;
+  currency: string;
+}
+
+/** What a monitor compares with its thresholds; `value` is null without data. */
+export interface Measurement {
+  value: number | null;
+  counted_as_zero: boolean;
+  unit: Unit;
+  aggregator: string;
+  window: { length_s: number; cumulative: string; shift_s: number };
+  comparator: ">" | ">=" | "<" | "<=" | "==" | "!=";
+  critical: number;
+  warning: number | null;
+  critical_recovery: number | null;
+  warning_recovery: number | null;
+}
+
+export interface GroupState {
+  group: string[];
   state: State;
   since: number | null;
   reason: string;
+  measurement: Measurement | null;
+}
+
+export interface MonitorRow extends GroupState {
+  id: number;
+  name: string;
   tags: string[];
   slo_id: string | null;
-  message: string;
+  slo_name: string | null;
+  service: string | null;
+}
+
+export interface Cause {
+  kind: "error" | "slow";
+  service: string;
+  resource: string;
+  at: number;
+  duration_ms: number;
+  trace_id: string;
+  span_id: string;
+  error: string;
+  log: LogRow | null;
+}
+
+export interface Incident {
+  id: string;
+  service: string | null;
+  state: State;
+  since: number;
+  slos: { id: string; name: string; since: number }[];
+  cause: Cause | null;
+  alerts: MonitorRow[];
 }
 
 export interface Transition {
   at: number;
+  group: string[];
   from: State;
   to: State;
   reason: string;
@@ -125,15 +173,17 @@ export interface Transition {
   notified: boolean;
 }
 
-export interface MonitorPage {
+export interface MonitorPage extends GroupState {
   monitor: { id: number; name: string; type: string; query: string; message: string; tags: string[] };
-  state: State;
-  since: number | null;
+  groups: (GroupState & { evidence: Evidence })[];
+  group_count: number;
+  metric_query: string | null;
+  cause: Cause | null;
   evaluation: { at: number | null; reason: string; values: Record<string, unknown> };
   transitions: Transition[];
   slo_id: string | null;
   slo_name: string | null;
-  evidence: Evidence | null;
+  evidence: Evidence;
 }
 
 export interface TraceRow {
@@ -175,6 +225,8 @@ export interface LogRow {
   trace_id: string | null;
   span_id: string | null;
   attributes: Record<string, unknown>;
+  /** The request during which it was written, by its span. */
+  request?: { method: string | null; route: string | null; status: number | null } | null;
 }
 
 export interface TracePage {
@@ -219,11 +271,17 @@ export interface EventRow {
   tags: string[];
 }
 
-export interface MetricSeries {
-  display_name: string;
-  tag_set: string[];
-  interval: number;
-  pointlist: [number, number][];
+export interface Metric {
+  name: string;
+  type: "count" | "rate" | "gauge" | "distribution";
+  unit: string | null;
+  description: string | null;
+}
+
+export interface MetricTag {
+  key: string;
+  values: string[];
+  count: number;
 }
 
 export interface BoardRow {
@@ -238,11 +296,21 @@ export interface BoardQuery {
   query?: string;
   data_source?: string;
   aggregator?: string;
+  search?: { query: string };
+}
+
+export interface BoardFormula {
+  formula: string;
+  alias?: string;
+  limit?: { count?: number; order?: string };
+  number_format?: { unit?: { unit_name?: string; per_unit_name?: string; label?: string } };
 }
 
 export interface BoardRequest {
   queries?: BoardQuery[];
-  formulas?: { formula: string; alias?: string; limit?: { count?: number; order?: string } }[];
+  formulas?: BoardFormula[];
+  sort?: { count?: number; order_by?: { order?: string }[] };
+  aggregator?: string;
   display_type?: string;
   q?: string;
 }
@@ -254,6 +322,7 @@ export interface Definition {
   slo_id?: string;
   precision?: number;
   custom_unit?: string;
+  markers?: { value: string; label?: string; display_type?: string }[];
   requests?: BoardRequest[];
   widgets?: Widget[];
 }

@@ -4,6 +4,7 @@ import { exact, NONE, percent, ratio } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import type { Burn, BurnWindow, SloStatus } from "../data/types.ts";
 import { Badge } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
 
 function Value({ name, children, tone = "" }: { name: string; children: ComponentChildren; tone?: string }): JSX.Element {
   return (
@@ -80,7 +81,7 @@ function Row({ window, burn }: { window: BurnWindow; burn: Burn }): JSX.Element 
       <td class="num">÷ {exact(window.total)}</td>
       <td class="num">= {ratio(window.error_ratio)}</td>
       <td class="num">÷ {percent(burn.budget * 100, 3)}</td>
-      <td class={`num strong ${over ? "bad-text" : ""}`}>= {window.burn_rate === null ? NONE : `${exact(window.burn_rate)}×`}</td>
+      <td class={`num strong ${over ? "bad-text" : ""}`}>= {window.burn_rate === null ? NONE : `${exact(window.burn_rate, 2)}×`}</td>
       <td class="num">
         {window.burn_rate === null ? "" : over ? "> " : "≤ "}
         {burn.threshold}
@@ -103,7 +104,7 @@ export function BurnSum({ burn, bare = false }: { burn: Burn; bare?: boolean }):
           <a href={link(["monitors", String(burn.monitor_id)])}>{burn.monitor_name}</a>
         </header>
       )}
-      <div class="scroll" tabIndex={0} role="region" aria-label={`Windows of ${burn.monitor_name}`}>
+      <Scroll label={`Windows of ${burn.monitor_name}`}>
         <table class="windows">
           <thead>
             <tr>
@@ -134,7 +135,7 @@ export function BurnSum({ burn, bare = false }: { burn: Burn; bare?: boolean }):
             <Row window={burn.short} burn={burn} />
           </tbody>
         </table>
-      </div>
+      </Scroll>
       <p class="verdict">{verdict(burn)}</p>
     </article>
   );

@@ -20,7 +20,7 @@ export function DashboardsPage(): JSX.Element {
           <Panel>
             {data.dashboards.length === 0 ? (
               <Empty title="No dashboards yet">
-                Run <code>sightline dashboards push --project shop --yes</code> to add those of the shop.
+                Run <code>sightline dashboards push --dir FOLDER --project NAME</code> to add yours.
               </Empty>
             ) : (
               <ul class="list">
@@ -70,7 +70,7 @@ export function DashboardPage({ id }: { id: string }): JSX.Element {
                 <WidgetView
                   key={each.id}
                   widget={each}
-                  frame={{ variables: variablesOf(board, place.value.query), window: range.window }}
+                  frame={{ variables: variablesOf(board, place.value.query), range }}
                 />
               ))}
             </div>

@@ -1,14 +1,18 @@
 import type { JSX } from "preact";
 import { LOCAL } from "../data/api.ts";
-import { useHeld, useLive } from "../data/live.ts";
+import { usePaged } from "../data/paging.ts";
 import { link } from "../data/router.ts";
 import type { EventRow } from "../data/types.ts";
 import { Badge, Empty, Loaded, Panel, Time, Waiting } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
 
 export function EventsPage(): JSX.Element {
-  const live = useLive<{ events: EventRow[] }>("events", () => `${LOCAL}/events?limit=200`);
-  const held = useHeld("events", live.data?.events ?? null, (row) => row.id);
+  const { live, ...held } = usePaged<{ events: EventRow[] }, EventRow>("events", {
+    path: () => `${LOCAL}/events?limit=200`,
+    rows: (page) => page.events,
+    next: () => null,
+    identity: (row) => String(row.id),
+  });
   return (
     <>
       <Heading title="Events" />
@@ -16,11 +20,11 @@ export function EventsPage(): JSX.Element {
         {() => (
           <Panel>
             <Waiting count={held.waiting} release={held.release} />
-            {held.rows?.length === 0 ? (
+            {held.rows.length === 0 ? (
               <Empty title="No events yet">Notifications of monitors and injected faults appear here.</Empty>
             ) : (
               <ol class="events" data-rows>
-                {held.rows?.map((row) => (
+                {held.rows.map((row) => (
                   <Row key={row.id} row={row} />
                 ))}
               </ol>

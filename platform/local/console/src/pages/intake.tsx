@@ -3,7 +3,8 @@ import { LOCAL } from "../data/api.ts";
 import { exact, ms } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import type { Counter, Counters } from "../data/types.ts";
-import { Loaded, Panel, Scroll } from "../ui/parts.tsx";
+import { Loaded, Panel } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
 import { Heading, total } from "../ui/shell.tsx";
 
 const COLUMNS: (keyof Counter)[] = ["received", "stored", "dropped", "rejected"];

@@ -1,29 +1,20 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
-import { LOCAL, ask, withQuery } from "../data/api.ts";
+import { LOCAL, withQuery } from "../data/api.ts";
 import { clock, moment, plural } from "../data/format.ts";
-import { useHeld, useLive } from "../data/live.ts";
+import { usePaged } from "../data/paging.ts";
 import { type Range, moments, rangeOf } from "../data/range.ts";
 import { link, place, setQuery } from "../data/router.ts";
 import type { LogRow, LogsPage as Page } from "../data/types.ts";
 import { Attributes } from "../trace/detail.tsx";
-import { Choice, Filters, TextFilter } from "../ui/filters.tsx";
-import { Empty, Loaded, Panel, ServiceName, Time, Waiting } from "../ui/parts.tsx";
+import { Choice, Filters, ServiceChoice, TextFilter } from "../ui/filters.tsx";
+import { LogText } from "../ui/log.tsx";
+import { Empty, Loaded, NextPage, Panel, ServiceName, Time, Waiting } from "../ui/parts.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
-import { useServices } from "./traces.tsx";
 
 const LEVELS = ["debug", "info", "warning", "error", "critical"];
 const PAGE = 200;
-
-interface Older {
-  rows: LogRow[];
-  more: boolean | null;
-  problem: string;
-}
-
-const NOTHING: Older = { rows: [], more: null, problem: "" };
 
 export function LogsPage(): JSX.Element {
   const query = place.value.query;
@@ -31,28 +22,13 @@ export function LogsPage(): JSX.Element {
   const range = rangeOf(query, 3600);
   const filters = Object.fromEntries(["q", "service", "level", "trace_id"].map((name) => [name, query.get(name)]));
   // For a single trace, show its lines of any time.
-  const bounds = (): { from?: number; to?: number } => (trace && range.from === null ? {} : moments(range));
-  const key = `logs ${query.toString()}`;
-  const live = useLive<Page>(key, () => withQuery(`${LOCAL}/logs`, { ...filters, ...bounds(), limit: PAGE }));
-  const held = useHeld(key, live.stale ? null : (live.data?.logs ?? null), identity);
-  const older = useSignal<Older>(NOTHING);
-  useEffect(() => {
-    older.value = NOTHING;
-  }, [key]);
-  const newest = held.rows ?? live.data?.logs ?? [];
-  const rows = [...newest, ...older.value.rows];
-
-  async function further(): Promise<void> {
-    const before = rows.at(-1)?.at_ns;
-    if (before === undefined) return;
-    try {
-      const found = await ask<Page>(withQuery(`${LOCAL}/logs`, { ...filters, ...bounds(), before, limit: PAGE }));
-      older.value = { rows: [...older.value.rows, ...found.logs], more: found.truncated, problem: "" };
-    } catch (error) {
-      older.value = { ...older.value, problem: error instanceof Error ? error.message : String(error) };
-    }
-  }
-
+  const bounds = (): { from?: number; to?: number } => (trace && !query.has("from") ? {} : moments(range));
+  const { live, rows, waiting, release, more, problem } = usePaged<Page, LogRow>(JSON.stringify([filters, range]), {
+    path: (before) => withQuery(`${LOCAL}/logs`, { ...filters, ...bounds(), before, limit: PAGE }),
+    rows: (page) => page.logs,
+    next: (page) => (page.truncated && page.logs.at(-1)?.at_ns) || null,
+    identity,
+  });
   return (
     <>
       <Heading title="Logs">
@@ -60,7 +36,7 @@ export function LogsPage(): JSX.Element {
       </Heading>
       <Filters label="Logs">
         <TextFilter name="q" label="Search" placeholder="text in the message or attributes" wide />
-        <Choice name="service" label="Service" options={useServices()} />
+        <ServiceChoice />
         <Choice name="level" label="Level" options={[["", "any"], ...LEVELS.map((each): [string, string] => [each, each])]} />
         <TextFilter name="trace_id" label="Trace ID" placeholder="any" />
       </Filters>
@@ -74,22 +50,18 @@ export function LogsPage(): JSX.Element {
           rows.length === 0 ? (
             <Panel>
               <Empty title="No log line matches the filter">Try a longer time range or fewer filters.</Empty>
+              {query.has("level") && <button type="button" class="more" onClick={() => setQuery({ level: null })}>Show all levels</button>}
             </Panel>
           ) : (
             <Panel>
               <Histogram page={data} range={range} />
-              <Waiting count={held.waiting} release={held.release} />
+              <Waiting count={waiting} release={release} />
               <ol class="logs" data-rows>
                 {rows.map((row) => (
                   <Line key={identity(row)} row={row} />
                 ))}
               </ol>
-              {older.value.problem && <p class="bad-text">{older.value.problem}</p>}
-              {(older.value.more ?? data.truncated) && (
-                <button type="button" class="more" onClick={() => void further()}>
-                  Older lines
-                </button>
-              )}
+              <NextPage label="Older lines" more={more} problem={problem} />
             </Panel>
           )
         }
@@ -121,7 +93,9 @@ function Line({ row }: { row: LogRow }): JSX.Element {
         <Time at={row.at} ms />
         <span class={`level ${row.level}`}>{row.level}</span>
         <ServiceName name={row.service} />
-        <span class="message">{row.message}</span>
+        <span class="message">
+          <LogText log={row} />
+        </span>
         {row.trace_id ? (
           <a class="to-trace" href={link(["traces", row.trace_id], { span: row.span_id })}>
             trace

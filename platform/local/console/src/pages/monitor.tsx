@@ -1,16 +1,24 @@
 import type { JSX } from "preact";
-import { LOCAL } from "../data/api.ts";
-import { ago } from "../data/format.ts";
+import { LOCAL, withQuery } from "../data/api.ts";
+import { dataEnd } from "../data/contents.ts";
+import { ago, plural } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
-import { link } from "../data/router.ts";
-import type { BurnWindow, MonitorPage as Page } from "../data/types.ts";
-import { Badge, Empty, Loaded, Panel, Scroll, Tags, Time } from "../ui/parts.tsx";
+import { rangeOf } from "../data/range.ts";
+import { link, place, tracesOf } from "../data/router.ts";
+import type { BurnWindow, Measurement, MonitorPage as Page, Transition } from "../data/types.ts";
+import { History } from "../monitor/history.tsx";
+import { CauseView } from "../monitor/incident.tsx";
+import { describeState } from "../monitor/sentence.ts";
+import { Badge, Empty, Loaded, Panel, Tags, Time } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
+import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 import { BurnSum } from "./arithmetic.tsx";
 import { Evidences } from "./slo.tsx";
 
 export function MonitorPage({ id }: { id: string }): JSX.Element {
-  const live = useLive<Page>(`monitor ${id}`, () => `${LOCAL}/monitors/${encodeURIComponent(id)}`);
+  const path = withQuery(`${LOCAL}/monitors/${encodeURIComponent(id)}`, { to: dataEnd.value });
+  const live = useLive<Page>(path, () => path);
   const data = live.data;
   return (
     <>
@@ -23,6 +31,8 @@ export function MonitorPage({ id }: { id: string }): JSX.Element {
 }
 
 function Detail({ page }: { page: Page }): JSX.Element {
+  const { measurement, monitor } = page;
+  const range = rangeOf(place.value.query, (measurement?.window.length_s ?? 0) > 3600 ? 86_400 : 3600);
   return (
     <>
       <div class="headline">
@@ -55,15 +65,24 @@ function Detail({ page }: { page: Page }): JSX.Element {
           )}
         </dl>
       </div>
-      <Panel title="Reason">
-        <p class="reason">{page.evaluation.reason}</p>
-        <Values page={page} />
+      <Panel title="Reason" aside={measurement && <RangePicker range={range} />}>
+        <p class="reason">
+          {page.group.length > 0 && `${page.group.join(", ")}: `}
+          {describeState(page)}
+        </p>
+        {measurement ? <History id={monitor.id} measurement={measurement} evidence={page.evidence} range={range} /> : <Values page={page} />}
       </Panel>
+      {page.cause && (
+        <Panel title="Likely cause">
+          <CauseView cause={page.cause} />
+        </Panel>
+      )}
+      {page.group_count > 1 && <Groups page={page} />}
       <Panel title="State changes">
         <Transitions page={page} />
       </Panel>
       <div class="halves">
-        <Panel title="Query">
+        <Panel title="Query" aside={page.metric_query && <a href={link(["metrics"], { query: page.metric_query })}>Open in the metrics explorer</a>}>
           <pre class="code">{page.monitor.query}</pre>
         </Panel>
         <Panel title="Message">
@@ -73,6 +92,32 @@ function Detail({ page }: { page: Page }): JSX.Element {
       <Tags tags={page.monitor.tags} />
     </>
   );
+}
+
+function Groups({ page }: { page: Page }): JSX.Element {
+  const part = page.groups.length < page.group_count ? `${page.groups.length} of ` : "";
+  return (
+    <Panel title={part + plural(page.group_count, "group")}>
+      <ul class="states">
+        {page.groups.map((group) => (
+          <li key={group.group.join()}>
+            <Badge state={group.state} />
+            <span>{group.group.join(", ")}</span>
+            <span>{describeState(group)}</span>
+            <a href={tracesOf(group.evidence)}>Traces</a>
+          </li>
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+/** The reason of a state change, with units unless the threshold has been changed since. */
+function describeTransition({ values, reason, to, group }: Transition, current: Measurement | null): string {
+  const { value, threshold } = values;
+  const measured = current && typeof value === "number" && threshold === current.critical && !reason.startsWith("no ");
+  const text = describeState({ state: to, reason, measurement: measured ? { ...current, value, counted_as_zero: false } : null });
+  return group.length > 0 ? `${group.join(", ")}: ${text}` : text;
 }
 
 /** The numbers of the last evaluation; for burn-rate alerts, with their calculation. */
@@ -115,7 +160,7 @@ function Transitions({ page }: { page: Page }): JSX.Element {
         </thead>
         <tbody>
           {page.transitions.map((each) => (
-            <tr key={`${each.at} ${each.to}`}>
+            <tr key={`${each.at} ${each.to} ${each.group}`}>
               <td class="nowrap">
                 <Time at={each.at} />
               </td>
@@ -125,7 +170,7 @@ function Transitions({ page }: { page: Page }): JSX.Element {
               <td>
                 <Badge state={each.to} />
               </td>
-              <td class="wrap">{each.reason}</td>
+              <td class="wrap">{describeTransition(each, page.measurement)}</td>
               <td>{each.notified ? "yes" : <span class="muted">no</span>}</td>
             </tr>
           ))}

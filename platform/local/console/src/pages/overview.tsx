@@ -1,21 +1,25 @@
-// Monitors by state, then the request rate, errors and durations of each service, then SLOs.
+// Incidents, monitors by state, then the request rate, errors and durations of each service, then SLOs.
 import type { JSX } from "preact";
-import { LOCAL, withQuery } from "../data/api.ts";
-import { ms, percent, plural, rate, ratio } from "../data/format.ts";
+import { LOCAL, ask, withQuery } from "../data/api.ts";
+import { ms, plural, rate, ratio } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
-import { rangeOf } from "../data/range.ts";
+import { type Range, rangeOf, rangeQuery, windowQuery } from "../data/range.ts";
 import { link, place } from "../data/router.ts";
-import type { Overview, Service, State } from "../data/types.ts";
-import { Badge, Empty, errorTone, Loaded, Panel, Scroll, ServiceName, Spark } from "../ui/parts.tsx";
+import type { Incident, Overview, Service, State } from "../data/types.ts";
+import { IncidentCard } from "../monitor/incident.tsx";
+import { Badge, Empty, errorTone, Limited, Loaded, Panel, ServiceName, Spark } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 import { SloTable } from "./slos.tsx";
 
 export function OverviewPage(): JSX.Element {
   const range = rangeOf(place.value.query, 900);
-  const live = useLive<Overview>(`overview ${range.window}`, () =>
-    withQuery(`${LOCAL}/overview`, { window: range.window }),
-  );
+  const path = withQuery(`${LOCAL}/overview`, windowQuery(range));
+  const live = useLive<Overview & { incidents: Incident[] }>(path, async (signal) => {
+    const [overview, incidents] = await Promise.all([ask<Overview>(path, signal), ask<{ incidents: Incident[] }>(`${LOCAL}/incidents`, signal)]);
+    return { ...overview, ...incidents };
+  });
   return (
     <>
       <Heading title="Overview">
@@ -24,12 +28,17 @@ export function OverviewPage(): JSX.Element {
       <Loaded live={live}>
         {(data) => (
           <>
+            <Limited items={data.incidents} limit={4}>
+              {(shown) => shown.map((incident) => <IncidentCard key={incident.id} incident={incident} />)}
+            </Limited>
             <Monitors states={data.monitors} />
-            <Panel title="Services" aside={<a href={link(["map"], { window: range.window })}>Service map</a>}>
-              <Services services={data.services} window={data.window_s} />
+            <Panel title="Services" aside={<a href={link(["map"], rangeQuery(range))}>Service map</a>}>
+              <Limited items={data.services} limit={50}>
+                {(shown) => <Services services={shown} range={range} />}
+              </Limited>
             </Panel>
             <Panel title="SLOs" aside={<a href="#/slos">All SLOs</a>}>
-              <SloTable rows={data.slos} />
+              <SloTable rows={data.slos} limit={20} empty={data.slos.length === 0} />
             </Panel>
           </>
         )}
@@ -46,7 +55,9 @@ function Monitors({ states }: { states: Record<State, number> }): JSX.Element {
       {order.map((state) => (
         <li key={state}>
           <a href={link(["monitors"], { state })} class={states[state] === 0 ? "zero" : ""}>
-            <b>{states[state]}</b>
+            <span class="nowrap">
+              <b>{states[state]}</b> {states[state] === 1 ? "monitor" : "monitors"}
+            </span>
             <Badge state={state} />
           </a>
         </li>
@@ -55,7 +66,7 @@ function Monitors({ states }: { states: Record<State, number> }): JSX.Element {
   );
 }
 
-function Services({ services, window }: { services: Service[]; window: number }): JSX.Element {
+function Services({ services, range }: { services: Service[]; range: Range }): JSX.Element {
   if (services.length === 0) {
     return (
       <Empty title="No services in this time range">
@@ -96,24 +107,24 @@ function Services({ services, window }: { services: Service[]; window: number })
           {services.map((each) => (
             <tr key={each.service}>
               <th scope="row">
-                <a href={link(["services", each.service], { window })}>
+                <a href={link(["services", each.service], rangeQuery(range))}>
                   <ServiceName name={each.service} />
                 </a>
               </th>
               <td class="wide-only">
-                <Spark values={each.spark} />
+                <Spark values={each.spark} service={each.service} />
               </td>
-              <td class="num" title={plural(each.requests, "request")}>
+              <td class="num" title={`${plural(each.requests, "request")} in ${ms(each.active_s * 1000)} with traffic`}>
                 {rate(each.rate_per_s)}
               </td>
               <td class="num">
                 {each.errors > 0 ? (
                   <a
                     class={errorTone(each.error_ratio)}
-                    href={link(["traces"], { service: each.service, error: true, window })}
+                    href={link(["traces"], { service: each.service, error: true, ...rangeQuery(range) })}
                     aria-label={`${each.service}: ${plural(each.errors, "failed request")}, ${ratio(each.error_ratio)}`}
                   >
-                    {percent(each.error_ratio * 100, 1)}
+                    {ratio(each.error_ratio)}
                   </a>
                 ) : (
                   <span class="muted">0 %</span>

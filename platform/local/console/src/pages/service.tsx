@@ -1,22 +1,23 @@
 // A service over time: requests, errors and durations, also by operation.
 import type { JSX } from "preact";
 import { LOCAL, withQuery } from "../data/api.ts";
-import { count, ms, percent } from "../data/format.ts";
+import { hue } from "../data/contents.ts";
+import { count, ms, percent, ratio } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
-import { rangeOf } from "../data/range.ts";
+import { type Range, rangeOf, rangeQuery, windowQuery } from "../data/range.ts";
 import { link, place } from "../data/router.ts";
 import type { ServicePage as Page } from "../data/types.ts";
 import { Chart, onGrid } from "../ui/chart.tsx";
-import { Empty, errorTone, Loaded, Panel, Scroll } from "../ui/parts.tsx";
+import { Empty, errorTone, Loaded, Panel } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 
 export function ServicePage({ id }: { id: string }): JSX.Element {
   const range = rangeOf(place.value.query, 3600);
-  const live = useLive<Page>(`service ${id} ${range.window}`, () =>
-    withQuery(`${LOCAL}/service`, { name: id, window: range.window }),
-  );
-  const among = { service: id, window: range.window };
+  const path = withQuery(`${LOCAL}/service`, { name: id, ...windowQuery(range) });
+  const live = useLive<Page>(path, () => path);
+  const among = { service: id, ...rangeQuery(range) };
   return (
     <>
       <Heading title={id} crumb={["Services", "#/"]}>
@@ -38,7 +39,7 @@ export function ServicePage({ id }: { id: string }): JSX.Element {
             <>
               <Charts page={page} />
               <Panel title="Operations">
-                <Operations page={page} window={range.window} />
+                <Operations page={page} range={range} />
               </Panel>
             </>
           )
@@ -64,9 +65,10 @@ function Charts({ page }: { page: Page }): JSX.Element {
         <Chart
           label="Requests"
           seconds={seconds}
+          until={page.now}
           lines={[
             { label: "failed", values: column((point) => point[1]), colour: "--bad-fill", kind: "bars", told: failed },
-            { label: "succeeded", values: column((point) => point[1] - point[2]), colour: "--hue0", kind: "bars" },
+            { label: "succeeded", values: column((point) => point[1] - point[2]), colour: `--hue${hue(page.service)}`, kind: "bars" },
           ]}
           show={count}
           least={1}
@@ -77,6 +79,7 @@ function Charts({ page }: { page: Page }): JSX.Element {
         <Chart
           label="Errors"
           seconds={seconds}
+          until={page.now}
           lines={[{ label: "failed", values: column((point) => (100 * point[2]) / point[1]), colour: "--bad-fill", kind: "line" }]}
           show={(value) => percent(value, 1)}
           least={1}
@@ -87,8 +90,9 @@ function Charts({ page }: { page: Page }): JSX.Element {
         <Chart
           label="Durations"
           seconds={seconds}
+          until={page.now}
           lines={[
-            { label: "p50", values: column((point) => point[3]), colour: "--hue8", kind: "line" },
+            { label: "p50", values: column((point) => point[3]), colour: "--hue9", kind: "line" },
             { label: "p95", values: column((point) => point[4]), colour: "--hue0", kind: "line" },
             { label: "p99", values: column((point) => point[5]), colour: "--hue3", kind: "line" },
           ]}
@@ -100,7 +104,7 @@ function Charts({ page }: { page: Page }): JSX.Element {
   );
 }
 
-function Operations({ page, window }: { page: Page; window: number }): JSX.Element {
+function Operations({ page, range }: { page: Page; range: Range }): JSX.Element {
   return (
     <Scroll label="Operations">
       <table class="rows">
@@ -125,10 +129,10 @@ function Operations({ page, window }: { page: Page; window: number }): JSX.Eleme
           {page.resources.map((row) => (
             <tr key={row.resource}>
               <th scope="row" class="wrap">
-                <a href={link(["traces"], { service: page.service, q: row.resource, window })}>{row.resource}</a>
+                <a href={link(["traces"], { service: page.service, q: row.resource, ...rangeQuery(range) })}>{row.resource}</a>
               </th>
               <td class="num">{count(row.requests)}</td>
-              <td class={`num ${errorTone(row.errors / row.requests)}`}>{percent((100 * row.errors) / row.requests, 1)}</td>
+              <td class={`num ${errorTone(row.errors / row.requests)}`}>{ratio(row.errors / row.requests)}</td>
               <td class="num">{ms(row.p50_ms)}</td>
               <td class="num">{ms(row.p95_ms)}</td>
             </tr>

@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
-import { LOCAL } from "../data/api.ts";
-import { ago, count, percent } from "../data/format.ts";
+import { LOCAL, withQuery } from "../data/api.ts";
+import { dataEnd } from "../data/contents.ts";
+import { ago, count, moment, percent } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { link, tracesOf } from "../data/router.ts";
 import type { Evidence, SloPage as Page } from "../data/types.ts";
@@ -12,7 +13,8 @@ import { BudgetSum, BurnSum } from "./arithmetic.tsx";
 const HOUR_S = 3600;
 
 export function SloPage({ id }: { id: string }): JSX.Element {
-  const live = useLive<Page>(`slo ${id}`, () => `${LOCAL}/slos/${encodeURIComponent(id)}`);
+  const path = withQuery(`${LOCAL}/slos/${encodeURIComponent(id)}`, { to: dataEnd.value });
+  const live = useLive<Page>(path, () => path);
   const data = live.data;
   return (
     <>
@@ -32,8 +34,8 @@ export function Evidences({ evidence }: { evidence: Evidence }): JSX.Element {
       <a class="button primary" href={tracesOf(evidence)}>
         {evidence.min_ms ? "Slow traces" : "Failing traces"}
       </a>
-      <a class="button" href={link(["logs"], { service, level: "error", from, to })}>
-        Error logs
+      <a class="button" href={link(["logs"], { service, level: evidence.min_ms ? null : "error", from, to })}>
+        {evidence.min_ms ? "Logs" : "Error logs"}
       </a>
     </>
   );
@@ -88,7 +90,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
       ) : (
         <div class="why">
           <div>
-            <Panel title="Current burn rates">
+            <Panel title={dataEnd.value === null ? "Current burn rates" : `Burn rates at ${moment(dataEnd.value)}`}>
               {page.burn.length === 0 && <p class="muted">This SLO has no burn-rate monitor.</p>}
               <div class="burns">
                 {page.burn.map((burn) => (
@@ -129,6 +131,7 @@ function Recent({ page }: { page: Page }): JSX.Element {
     <Chart
       label="Good and bad events of the last hour"
       seconds={total.seconds}
+      until={evidence?.to ?? Date.now()}
       lines={[
         { label: "bad", values: total.values, colour: "--bad-fill", kind: "bars", told: bad },
         { label: "good", values: good.values, colour: "--ok-fill", kind: "bars" },
@@ -153,7 +156,7 @@ function Budget({ page }: { page: Page }): JSX.Element {
       show={(value) => `${Math.round(value)} %`}
       least={100}
       gaps={false}
-      mark={{ value: 0, label: "used up" }}
+      marks={[{ value: 0, label: "used up" }]}
     />
   );
 }

@@ -2,20 +2,27 @@ import type { JSX } from "preact";
 import { LOCAL } from "../data/api.ts";
 import { percent, plural } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
-import { link } from "../data/router.ts";
+import { link, place } from "../data/router.ts";
 import type { SloRow } from "../data/types.ts";
-import { Badge, budgetTone, Empty, Loaded, Meter, Panel, Scroll } from "../ui/parts.tsx";
+import { Filters, TextFilter } from "../ui/filters.tsx";
+import { Badge, budgetTone, Empty, Limited, Loaded, Meter, Panel } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
 import { Heading } from "../ui/shell.tsx";
 
 export function SlosPage(): JSX.Element {
   const live = useLive<{ slos: SloRow[] }>("slos", () => `${LOCAL}/slos`);
+  const wanted = (place.value.query.get("q") ?? "").toLowerCase();
+  const matches = (row: SloRow): boolean => [row.name, ...row.tags].join(" ").toLowerCase().includes(wanted);
   return (
     <>
       <Heading title="SLOs" />
+      <Filters label="SLOs">
+        <TextFilter name="q" label="Search" placeholder="name or tag" wide />
+      </Filters>
       <Loaded live={live}>
         {(data) => (
           <Panel>
-            <SloTable rows={data.slos} />
+            <SloTable rows={data.slos.filter(matches)} limit={200} empty={data.slos.length === 0} />
           </Panel>
         )}
       </Loaded>
@@ -24,15 +31,24 @@ export function SlosPage(): JSX.Element {
 }
 
 /** All SLOs, those with alerts and the least budget first. */
-export function SloTable({ rows }: { rows: SloRow[] }): JSX.Element {
-  if (rows.length === 0) {
+export function SloTable({ rows, limit, empty }: { rows: SloRow[]; limit: number; empty: boolean }): JSX.Element {
+  if (empty) {
     return (
       <Empty title="No SLOs yet">
-        Run <code>sightline slo push slo/specs --project shop --yes</code> to add those of the shop.
+        Run <code>sightline slo push FOLDER --project NAME</code> to add yours.
       </Empty>
     );
   }
   const urgent = (row: SloRow): number => (row.alerting.length > 0 ? -1000 : 0) + (row.budget_remaining ?? 500);
+  if (rows.length === 0) return <Empty title="No SLO matches the filter" />;
+  return (
+    <Limited items={rows.toSorted((one, other) => urgent(one) - urgent(other))} limit={limit}>
+      {(shown) => <Rows rows={shown} />}
+    </Limited>
+  );
+}
+
+function Rows({ rows }: { rows: SloRow[] }): JSX.Element {
   return (
     <Scroll label="SLOs">
       <table class="rows">
@@ -54,7 +70,7 @@ export function SloTable({ rows }: { rows: SloRow[] }): JSX.Element {
           </tr>
         </thead>
         <tbody>
-          {rows.toSorted((one, other) => urgent(one) - urgent(other)).map((row) => (
+          {rows.map((row) => (
             <tr key={row.id}>
               <th scope="row">
                 <a href={link(["slos", row.id])}>{row.name}</a>

@@ -1,34 +1,29 @@
 import type { JSX } from "preact";
 import { LOCAL, withQuery } from "../data/api.ts";
 import { clock, ms, plural } from "../data/format.ts";
-import { useHeld, useLive } from "../data/live.ts";
+import { usePaged } from "../data/paging.ts";
 import { moments, rangeOf } from "../data/range.ts";
-import { link, place } from "../data/router.ts";
-import type { Overview, TraceRow } from "../data/types.ts";
-import { Choice, Filters, TextFilter } from "../ui/filters.tsx";
-import { Empty, Loaded, Panel, Scroll, ServiceName, Time, Waiting } from "../ui/parts.tsx";
+import { link, place, setQuery } from "../data/router.ts";
+import type { TraceRow } from "../data/types.ts";
+import { Choice, Filters, ServiceChoice, TextFilter } from "../ui/filters.tsx";
+import { Empty, Loaded, NextPage, Panel, ServiceName, Time, Waiting } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 
-const FILTERS = ["q", "service", "route", "status", "error", "min_ms", "traffic"];
-
-/** The services of the last day, as options of a filter. */
-export function useServices(): [string, string][] {
-  const live = useLive<Overview>("services", () => `${LOCAL}/overview?window=86400`, 60_000);
-  const names = live.data?.services.map((each) => each.service).toSorted() ?? [];
-  return [["", "any"], ...names.map((name): [string, string] => [name, name])];
-}
+const FILTERS = ["q", "service", "route", "status", "error", "min_ms", "traffic", "sort"];
 
 export function TracesPage(): JSX.Element {
   const query = place.value.query;
   const range = rangeOf(query, 3600);
   const filters = Object.fromEntries(FILTERS.map((name) => [name, query.get(name)]));
-  const key = `traces ${query.toString()}`;
-  const live = useLive<{ traces: TraceRow[]; truncated: boolean }>(key, () =>
-    withQuery(`${LOCAL}/traces`, { ...filters, ...moments(range), limit: 200 }),
-  );
-  const held = useHeld(key, live.stale ? null : (live.data?.traces ?? null), (row) => row.trace_id);
-  const rows = held.rows ?? live.data?.traces ?? [];
+  const { live, rows, waiting, release, more, problem } = usePaged<{ traces: TraceRow[]; next: string | null }, TraceRow>(JSON.stringify([filters, range]), {
+    path: (cursor) => withQuery(`${LOCAL}/traces`, { ...filters, ...moments(range), cursor, limit: 100 }),
+    rows: (page) => page.traces,
+    next: (page) => page.next,
+    identity: (row) => row.trace_id,
+  });
+  const byDuration = query.get("sort") === "duration";
   return (
     <>
       <Heading title="Traces">
@@ -36,7 +31,7 @@ export function TracesPage(): JSX.Element {
       </Heading>
       <Filters label="Traces">
         <TextFilter name="q" label="Search" placeholder="trace ID, resource or attribute" wide />
-        <Choice name="service" label="Service" options={useServices()} />
+        <ServiceChoice />
         <TextFilter name="route" label="Route" placeholder="/v1/orders" />
         <Choice name="error" label="Outcome" options={[["", "any"], ["true", "failed"], ["false", "succeeded"]]} />
         <TextFilter name="min_ms" label="Minimum duration, ms" placeholder="0" number />
@@ -47,18 +42,20 @@ export function TracesPage(): JSX.Element {
         />
       </Filters>
       <Loaded live={live}>
-        {(data) =>
+        {() =>
           rows.length === 0 ? (
             <Panel>
               <Empty title="No trace matches the filter">Try a longer time range or fewer filters.</Empty>
+              {query.has("error") && <button type="button" class="more" onClick={() => setQuery({ error: null })}>Show all outcomes</button>}
             </Panel>
           ) : (
             <Panel
-              title={data.truncated ? `The newest ${plural(rows.length, "trace")}` : plural(rows.length, "trace")}
+              title={more ? `The ${byDuration ? "longest" : "newest"} ${plural(rows.length, "trace")}` : plural(rows.length, "trace")}
             >
-              <Waiting count={held.waiting} release={held.release} />
+              <Waiting count={waiting} release={release} />
               <Scatter rows={rows} />
-              <Rows rows={rows} />
+              <Rows rows={rows} byDuration={byDuration} />
+              <NextPage label={byDuration ? "Shorter traces" : "Older traces"} more={more} problem={problem} />
             </Panel>
           )
         }
@@ -102,18 +99,26 @@ function Scatter({ rows }: { rows: TraceRow[] }): JSX.Element {
   );
 }
 
-function Rows({ rows }: { rows: TraceRow[] }): JSX.Element {
+function SortHeader(props: { label: string; sort: string | null; active: boolean; class?: string }): JSX.Element {
+  return (
+    <th scope="col" class={props.class} aria-sort={props.active ? "descending" : "none"}>
+      <button type="button" class="sort" onClick={() => setQuery({ sort: props.sort })}>
+        {props.label} <span aria-hidden="true">{props.active ? "↓" : "↕"}</span>
+      </button>
+    </th>
+  );
+}
+
+function Rows({ rows, byDuration }: { rows: TraceRow[]; byDuration: boolean }): JSX.Element {
   return (
     <Scroll label="Traces">
       <table class="rows traces" data-rows>
         <thead>
           <tr>
-            <th scope="col">Started</th>
+            <SortHeader label="Started" sort={null} active={!byDuration} />
             <th scope="col">Request</th>
             <th scope="col">Outcome</th>
-            <th scope="col" class="num">
-              Duration
-            </th>
+            <SortHeader label="Duration" sort="duration" active={byDuration} class="num" />
             <th scope="col" class="num wide-only">
               Spans
             </th>

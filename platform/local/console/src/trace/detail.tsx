@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { clock, ms, text } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import type { LogRow, TracePage } from "../data/types.ts";
+import { LogText } from "../ui/log.tsx";
 import { Badge, ServiceName } from "../ui/parts.tsx";
 import type { Item, Node } from "./tree.ts";
 
@@ -46,7 +47,7 @@ function SpanDetail({ node, page }: { node: Node; page: TracePage }): JSX.Elemen
           <ul class="lines">
             {logs.map((log) => (
               <li key={log.at_ns}>
-                <span class={`level ${log.level}`}>{log.level}</span> {log.message}
+                <span class={`level ${log.level}`}>{log.level}</span> <LogText log={log} />
               </li>
             ))}
           </ul>

@@ -12,6 +12,7 @@ export interface Node {
   errorsBelow: number;
   spansBelow: number;
   selfNs: number;
+  depth: number;
 }
 
 export type Item = { kind: "span"; node: Node } | { kind: "log"; log: LogRow; id: string; offsetNs: number };
@@ -19,8 +20,9 @@ export type Item = { kind: "span"; node: Node } | { kind: "log"; log: LogRow; id
 export interface Tree {
   roots: Item[];
   nodes: Map<string, Node>;
-  /** In the order of rows. */
+  /** The deepest first: an error is usually caused by one below it. */
   errors: Node[];
+  /** In the order of rows. */
   ordered: Node[];
 }
 
@@ -38,7 +40,7 @@ const offsetOf = (item: Item): number => (item.kind === "span" ? item.node.span.
 export function grow(page: TracePage): Tree {
   const nodes = new Map<string, Node>();
   for (const span of page.spans) {
-    const node = { id: span.span_id, span, parent: null, items: [], errorsBelow: 0, spansBelow: 0, selfNs: 0 };
+    const node = { id: span.span_id, span, parent: null, items: [], errorsBelow: 0, spansBelow: 0, selfNs: 0, depth: 0 };
     nodes.set(span.span_id, node);
   }
   const roots: Item[] = [];
@@ -67,7 +69,9 @@ export function grow(page: TracePage): Tree {
     node.parent.errorsBelow += node.errorsBelow + (node.span.error ? 1 : 0);
     node.parent.spansBelow += node.spansBelow + 1;
   }
-  return { roots, nodes, ordered, errors: ordered.filter((node) => node.span.error) };
+  for (const node of ordered) node.depth = node.parent ? node.parent.depth + 1 : 0;
+  const errors = ordered.filter((node) => node.span.error).sort((one, other) => other.depth - one.depth);
+  return { roots, nodes, ordered, errors };
 }
 
 /** Whether `node` is above `parent` already: hanging it below would close a circle. */
@@ -136,17 +140,10 @@ export function hasBelow(row: Row, logs: boolean): boolean {
   return row.item.node.items.some((item) => logs || item.kind === "span");
 }
 
-/** The next failed span after (or before) a row, around the end. */
+/** The failed span after (or before) another, around the end; from anywhere else, the deepest. */
 export function nextError(tree: Tree, from: string | null, step: 1 | -1): Node | null {
-  if (tree.errors.length === 0) return null;
-  const order = new Map(tree.ordered.map((node, at) => [node.id, at]));
-  const at = from === null ? -1 : (order.get(from) ?? -1);
-  const position = (node: Node): number => order.get(node.id) ?? 0;
-  const found =
-    step === 1
-      ? tree.errors.find((node) => position(node) > at)
-      : tree.errors.findLast((node) => position(node) < (at === -1 ? tree.ordered.length : at));
-  return found ?? tree.errors.at(step === 1 ? 0 : -1) ?? null;
+  const at = tree.errors.findIndex((node) => node.id === from);
+  return tree.errors.at(at < 0 ? 0 : (at + step) % tree.errors.length) ?? null;
 }
 
 /** What must be open for a span to be seen. */

@@ -10,6 +10,8 @@ export class View {
   /** Raised when the active row must be brought into sight and take the focus. */
   readonly moved = signal(0);
 
+  private visitedError = false;
+
   constructor() {
     this.active = signal(place.peek().query.get("span"));
   }
@@ -43,7 +45,10 @@ export class View {
   }
 
   error(tree: Tree, step: 1 | -1): void {
-    const found = nextError(tree, this.anchor(tree), step);
+    // A link may have selected any failed span: the first step still leads to the deepest.
+    const from = this.anchor(tree);
+    const found = nextError(tree, this.visitedError || from === tree.errors[0]?.id ? from : null, step);
+    this.visitedError = true;
     if (found) this.reveal(tree, found.id);
   }
 

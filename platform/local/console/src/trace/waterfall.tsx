@@ -2,9 +2,10 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { hue } from "../data/contents.ts";
 import { clock, ms, plural } from "../data/format.ts";
 import type { TracePage } from "../data/types.ts";
-import { hue } from "../ui/parts.tsx";
+import { LogText } from "../ui/log.tsx";
 import { type Row, type Tree, hasBelow } from "./tree.ts";
 import type { View } from "./view.ts";
 
@@ -179,7 +180,7 @@ function LogName({ row }: { row: Row }): JSX.Element | null {
     <>
       <span class={`level ${log.level}`}>{log.level}</span>
       <span class="message" title={`${clock(log.at, true)} ${log.service}`}>
-        {log.message}
+        <LogText log={log} />
       </span>
     </>
   );

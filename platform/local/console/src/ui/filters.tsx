@@ -2,6 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect } from "preact/hooks";
+import { services } from "../data/contents.ts";
 import { place, setQuery } from "../data/router.ts";
 
 export function Filters({ children, label }: { children: ComponentChildren; label: string }): JSX.Element {
@@ -29,6 +30,10 @@ export function Choice(props: { name: string; label: string; options: [string, s
   );
 }
 
+export function ServiceChoice(): JSX.Element {
+  return <Choice name="service" label="Service" options={[["", "any"], ...services.value.map((name): [string, string] => [name, name])]} />;
+}
+
 /** A text that is looked for a moment after the last key, or at once with Enter. */
 export function TextFilter(props: {
   name: string;
@@ -40,7 +45,7 @@ export function TextFilter(props: {
   const set = place.value.query.get(props.name) ?? "";
   const typed = useSignal(set);
   useEffect(() => {
-    typed.value = set;
+    if (typed.value.trim() !== set) typed.value = set;
   }, [set]);
   useEffect(() => {
     if (typed.value === set) return undefined;

@@ -1,7 +1,9 @@
 // Small pieces that every page is made of.
+import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import type { AskError } from "../data/api.ts";
-import { full, moment } from "../data/format.ts";
+import { hue } from "../data/contents.ts";
+import { exact, full, moment } from "../data/format.ts";
 import type { Live } from "../data/live.ts";
 import type { SloState, State } from "../data/types.ts";
 
@@ -46,39 +48,6 @@ export function ServiceName({ name }: { name: string }): JSX.Element {
       <span>{name}</span>
     </span>
   );
-}
-
-const HUES = 10;
-const MOST_KEPT = 60;
-const hues = new Map<string, number>(keptHues());
-
-function keptHues(): [string, number][] {
-  try {
-    const found: unknown = JSON.parse(localStorage.getItem("hues") ?? "[]");
-    if (!Array.isArray(found)) return [];
-    return found.filter((each): each is [string, number] => typeof each?.[0] === "string" && Number.isInteger(each?.[1]));
-  } catch {
-    return [];
-  }
-}
-
-/** A name's colour: its own wherever it stands, and nobody else's while there are enough. */
-export function hue(name: string): number {
-  const known = hues.get(name);
-  if (known !== undefined) return known;
-  let hash = 2166136261;
-  for (let at = 0; at < name.length; at += 1) hash = Math.imul(hash ^ name.charCodeAt(at), 16777619);
-  // The low bits of this hash cluster; its high ones are spread.
-  let chosen = ((hash >>> 0) >>> 7) % HUES;
-  const taken = new Set(hues.values());
-  while (hues.size < HUES && taken.has(chosen)) chosen = (chosen + 1) % HUES;
-  hues.set(name, chosen);
-  try {
-    localStorage.setItem("hues", JSON.stringify([...hues].filter(([each]) => each.length < 80).slice(0, MOST_KEPT)));
-  } catch {
-    // Without storage the colours last as long as the page.
-  }
-  return chosen;
 }
 
 export function Panel(props: {
@@ -135,12 +104,48 @@ export function Loaded<T>({ live, children }: { live: Live<T>; children: (data: 
   );
 }
 
-/** A wide thing that scrolls by itself on a narrow screen, by keyboard too. */
-export function Scroll({ label, children }: { label: string; children: ComponentChildren }): JSX.Element {
+/** A disclosure whose content is only rendered while it is open. `open` holds until the reader chooses. */
+export function Fold(props: { summary: ComponentChildren; open?: boolean; class?: string; children: ComponentChildren }): JSX.Element {
+  const chosen = useSignal<boolean | null>(null);
+  const open = chosen.value ?? props.open ?? false;
+  const toggle = (event: Event): void => {
+    event.preventDefault();
+    chosen.value = !open;
+  };
   return (
-    <div class="scroll" tabIndex={0} role="region" aria-label={label}>
-      {children}
-    </div>
+    <details class={props.class ?? "fold"} open={open}>
+      <summary onClick={toggle}>{props.summary}</summary>
+      {open && props.children}
+    </details>
+  );
+}
+
+/** The first items of a long list, and a button for more. */
+export function Limited<T>({ items, limit, children }: { items: T[]; limit: number; children: (shown: T[]) => ComponentChildren }): JSX.Element {
+  const shown = useSignal(limit);
+  return (
+    <>
+      {children(items.slice(0, shown.value))}
+      {items.length > shown.value && (
+        <button type="button" class="more" onClick={() => (shown.value *= 4)}>
+          Show more ({exact(items.length - shown.value)} hidden)
+        </button>
+      )}
+    </>
+  );
+}
+
+/** The button that loads the next page of a list. */
+export function NextPage({ label, more, problem }: { label: string; more: (() => Promise<void>) | null; problem: string }): JSX.Element {
+  return (
+    <>
+      {problem && <p class="bad-text" role="alert">{problem}</p>}
+      {more && (
+        <button type="button" class="more" onClick={() => void more()}>
+          {label}
+        </button>
+      )}
+    </>
   );
 }
 
@@ -164,14 +169,14 @@ export function Waiting({ count, release }: { count: number; release: () => void
 }
 
 /** A line of small bars: how something went, at a glance. Its numbers stand beside it. */
-export function Spark({ values }: { values: number[] }): JSX.Element {
+export function Spark({ values, service }: { values: number[]; service: string }): JSX.Element {
   const most = Math.max(1, ...values);
   const width = 100 / Math.max(values.length, 1);
   return (
     <svg class="spark" viewBox="0 0 100 24" preserveAspectRatio="none" aria-hidden="true">
       {values.map((value, at) => {
         const height = value === 0 ? 0 : Math.max((value / most) * 23, 1.5);
-        return <rect key={at} x={at * width} y={24 - height} width={width * 0.72} height={height} />;
+        return <rect key={at} class={`hue${hue(service)}`} x={at * width} y={24 - height} width={width * 0.72} height={height} />;
       })}
     </svg>
   );

@@ -2,7 +2,8 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { LOCAL } from "../data/api.ts";
-import { clock, count, exact } from "../data/format.ts";
+import { dataEnd } from "../data/contents.ts";
+import { ago, clock, count, exact, moment } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { link, place } from "../data/router.ts";
 import { paused, refreshed, theme } from "../data/settings.ts";
@@ -14,6 +15,7 @@ const PAGES: [string, string][] = [
   ["monitors", "Monitors"],
   ["traces", "Traces"],
   ["logs", "Logs"],
+  ["metrics", "Metrics"],
   ["map", "Map"],
   ["events", "Events"],
   ["dashboards", "Dashboards"],
@@ -57,10 +59,23 @@ export function Shell({ children }: { children: ComponentChildren }): JSX.Elemen
         </div>
       </header>
       <main id="main" tabIndex={-1}>
+        <OldData />
         {children}
       </main>
       <Intake />
     </div>
+  );
+}
+
+function OldData(): JSX.Element | null {
+  if (dataEnd.value === null) return null;
+  return (
+    <p class="notice old-data">
+      <span>
+        The newest data is from {moment(dataEnd.value)}, {ago(dataEnd.value)} ago. Time ranges end there; states of monitors are current.
+      </span>
+      <button type="button" onClick={() => (dataEnd.value = null)}>Go to now</button>
+    </p>
   );
 }
 

@@ -1,5 +1,6 @@
 """Queries for the pages of the console, returned in the format of its API."""
 
+from sightline_local.reads.contents import find_active_metrics, find_contents, find_metric_tags
 from sightline_local.reads.logs import LogFilter, find_logs
 from sightline_local.reads.one_trace import find_trace
 from sightline_local.reads.overview import find_overview
@@ -10,7 +11,10 @@ from sightline_local.reads.traces import TraceFilter, find_traces
 __all__ = [
     "LogFilter",
     "TraceFilter",
+    "find_active_metrics",
+    "find_contents",
     "find_logs",
+    "find_metric_tags",
     "find_overview",
     "find_service",
     "find_service_map",

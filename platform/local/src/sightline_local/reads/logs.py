@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -55,7 +56,7 @@ def find_logs(store: Store, wanted: LogFilter) -> dict[str, Any]:
         [*parameters, limit + 1],
     )
     return {
-        "logs": [log_row(row) for row in rows[:limit]],
+        "logs": _add_requests(store, rows[:limit]),
         "histogram": _histogram(store, wanted, where),
         "truncated": len(rows) > limit,
     }
@@ -74,6 +75,23 @@ def log_row(row: tuple[Any, ...]) -> dict[str, Any]:
         "span_id": None if span is None else f"{span:016x}",
         "attributes": orjson.loads(attributes or b"{}"),
     }
+
+
+def _add_requests(store: Store, rows: list[tuple[Any, ...]]) -> list[dict[str, Any]]:
+    """Return records with the `request` that their service was serving: most lines do not name it themselves."""
+    traces = ", ".join({str(int(row[4])) for row in rows if row[4] is not None}) or "NULL"
+    requests = defaultdict(list)
+    for trace, service, start, end, method, route, status in store.rows(
+        "SELECT trace_lo, service, start_ns, start_ns + duration_ns, "  # noqa: S608 - only integers
+        "coalesce(tags ->> '/http.request.method', tags ->> '/http.method'), route, status_code "
+        f"FROM spans WHERE trace_lo IN ({traces}) AND entry AND route IS NOT NULL"
+    ):
+        requests[trace, service].append((start, end, {"method": method, "route": route, "status": status}))
+    records = []
+    for row in rows:
+        running = [request for start, end, request in requests[row[4], row[1]] if start <= row[0] <= end]
+        records.append({**log_row(row), "request": running[0] if len(running) == 1 else None})
+    return records
 
 
 def _histogram(store: Store, wanted: LogFilter, where: Where) -> list[list[int]]:

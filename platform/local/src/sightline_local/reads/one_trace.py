@@ -17,7 +17,7 @@ MAX_SPANS = 20_000
 _MAX_LOGS = 2_000
 _FIELDS = (
     "trace_hi, span_id, parent_id, service, name, resource, type, kind, start_ns, duration_ns, error, "
-    "status_code, source, tags"
+    "status_code, source, tags, entry"
 )
 
 
@@ -26,7 +26,7 @@ def find_trace(store: Store, id_text: str) -> dict[str, Any] | None:
 
     The ID has 32 hexadecimal digits; its low 64 bits are also accepted, as 16 digits or in decimal. If several traces
     have the same low 64 bits, the newest is returned. Duplicate spans are removed. `missing_parents` are the IDs of
-    parent spans that were not received.
+    parent spans that were not received, except `external_parents`: those of the caller that started the trace.
     """
     key = parse_trace_id(id_text.strip().lower())
     if key is None:
@@ -55,7 +55,11 @@ def find_trace(store: Store, id_text: str) -> dict[str, Any] | None:
         f"SELECT {COLUMNS} FROM logs WHERE trace_lo = ? ORDER BY at_ns LIMIT ?",  # noqa: S608 - only constants
         (low, _MAX_LOGS),
     )
-    missing = sorted({row[2] for row in ordered if row[2] and row[2] not in spans})
+    orphans = [row for row in ordered if row[2] and row[2] not in spans]
+    # A load generator, browser or proxy starts a trace with a header, and sends no span of its own.
+    has_root = any(not row[2] for row in ordered)
+    external = {row[2] for row in orphans if not has_root and _is_request(row) and row[3] == orphans[0][3]}
+    missing = sorted({row[2] for row in orphans} - external)
     return {
         "trace_id": hex_id(max(row[0] for row in ordered) or high, low),
         "start_ns": str(start),
@@ -64,11 +68,16 @@ def find_trace(store: Store, id_text: str) -> dict[str, Any] | None:
         "spans": [_span(row, start) for row in ordered],
         "logs": [log_row(row) for row in records],
         "missing_parents": [f"{span_id:016x}" for span_id in missing],
+        "external_parents": [f"{span_id:016x}" for span_id in sorted(external)],
     }
 
 
+def _is_request(row: tuple[Any, ...]) -> bool:
+    return bool(row[14]) and row[7] not in {"client", "producer"}
+
+
 def _span(row: tuple[Any, ...], start: int) -> dict[str, Any]:
-    _, span_id, parent_id, service, name, resource, kind_type, kind, at, length, error, status, source, tags = row
+    _, span_id, parent_id, service, name, resource, kind_type, kind, at, length, error, status, source, tags, _ = row
     return {
         "span_id": f"{span_id:016x}",
         "parent_id": f"{parent_id:016x}" if parent_id else None,

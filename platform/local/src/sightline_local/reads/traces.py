@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_local.intake.ids import parse_status_code, parse_trace_id
-from sightline_local.reads.where import Where, hex_id
+from sightline_local.reads.where import ROUTE_TAG, Where, hex_id
 
 if TYPE_CHECKING:
     from sightline_local.store import Store
 
 _AROUND_NS = 3600 * 1_000_000_000
 _QUEUED_S = 1.0
+_FULL_ID = 16
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,11 +27,14 @@ class TraceFilter:
         error: whether the span has an error.
         status: HTTP status code, or a class such as `5xx`.
         route: HTTP route.
-        q: a trace ID, or text in the resource, operation, service or tags, ignoring case.
+        q: a trace ID, or text in the resource, operation, service or tags, ignoring case. With a full ID (16
+            characters or more), the time range and the other filters are ignored.
         from_ms: start, inclusive (Unix milliseconds).
         to_ms: end, exclusive (Unix milliseconds).
         min_ms: minimum duration.
         traffic: customer, synthetic or load.
+        sort: `time` for the newest first, `duration` for the longest first.
+        after: the sort key and the ID of the last trace of the previous page.
         limit: maximum number of traces.
     """
 
@@ -43,29 +47,26 @@ class TraceFilter:
     to_ms: int | None = None
     min_ms: float | None = None
     traffic: str | None = None
+    sort: str = "time"
+    after: tuple[int, int] | None = None
     limit: int = 50
 
 
 def find_traces(store: Store, wanted: TraceFilter) -> dict[str, Any]:
-    """Return `traces`, newest first, and `truncated`, whether there are more."""
-    where = _where(wanted)
+    """Return a page of `traces`, `truncated`, whether there are more, and `next`, the cursor of the next page."""
     limit = max(1, min(wanted.limit, 1000))
-    newest = (
-        f"SELECT trace_lo, max(start_ns) AS newest, min(start_ns) FROM spans WHERE {where} "  # noqa: S608 - only constants, values are parameters
-        "GROUP BY trace_lo ORDER BY newest DESC LIMIT ?"
-    )
-    found = store.rows(newest, [*where.parameters, limit + 1])
+    found = _select(store, wanted, limit + 1)
     if not found:
         # The first trace of a service may still be queued: whoever has sent it looks for it at once.
         with suppress(SightlineError):
             store.flush(_QUEUED_S)
-        found = store.rows(newest, [*where.parameters, limit + 1])
+        found = _select(store, wanted, limit + 1)
     chosen = found[:limit]
     if not chosen:
-        return {"traces": [], "truncated": False}
-    first = min(start for _, _, start in chosen) - _AROUND_NS
-    last = max(at for _, at, _ in chosen) + _AROUND_NS
-    listed = ", ".join(str(int(trace)) for trace, _, _ in chosen)
+        return {"traces": [], "truncated": False, "next": None}
+    first = min(start for _, _, start, _ in chosen) - _AROUND_NS
+    last = max(at for _, at, _, _ in chosen) + _AROUND_NS
+    listed = ", ".join(str(int(trace)) for trace, *_ in chosen)
     order = "row(parent_id <> 0, NOT entry, start_ns)"
     rows = store.rows(
         "SELECT trace_lo, max(trace_hi), "  # noqa: S608 - only integers and constants
@@ -77,9 +78,28 @@ def find_traces(store: Store, wanted: TraceFilter) -> dict[str, Any]:
     )
     by_trace = {row[0]: _row(row) for row in rows}
     return {
-        "traces": [by_trace[trace] for trace, _, _ in chosen if trace in by_trace],
+        "traces": [by_trace[trace] for trace, *_ in chosen if trace in by_trace],
         "truncated": len(found) > limit,
+        "next": f"{chosen[-1][3]}_{chosen[-1][0]}" if len(found) > limit else None,
     }
+
+
+def _select(store: Store, wanted: TraceFilter, limit: int) -> list[tuple[Any, ...]]:
+    """Return the ID, the start of the last and of the first span, and the sort key of each trace of a page."""
+    where, key = _where(wanted), "max(start_ns)"
+    condition = str(where)
+    if wanted.sort == "duration":
+        # The duration is that of the whole trace, as it is shown, not that of the matching spans.
+        condition = f"trace_lo IN (SELECT trace_lo FROM spans WHERE {where})"  # noqa: S608 - only constants
+        key = "max(start_ns + duration_ns) - min(start_ns)"
+    page = Where()
+    if wanted.after is not None:
+        page.add("sort_key < ? OR sort_key = ? AND trace_lo < ?", wanted.after[0], *wanted.after)
+    return store.rows(
+        f"SELECT trace_lo, max(start_ns), min(start_ns), {key} AS sort_key FROM spans WHERE {condition} "  # noqa: S608 - only constants, values are parameters
+        f"GROUP BY trace_lo HAVING {page} ORDER BY sort_key DESC, trace_lo DESC LIMIT ?",
+        [*where.parameters, *page.parameters, limit],
+    )
 
 
 def _row(row: tuple[Any, ...]) -> dict[str, Any]:
@@ -102,20 +122,21 @@ def _row(row: tuple[Any, ...]) -> dict[str, Any]:
 
 def _where(wanted: TraceFilter) -> Where:
     where = Where()
+    text = (wanted.q or "").strip().lower()
+    key = parse_trace_id(text)
+    if key is not None and len(text) >= _FULL_ID:
+        where.add("trace_lo = ?", key[0])
+        return where
     if wanted.from_ms is not None:
         where.add("start_ns >= ?", wanted.from_ms * 1_000_000)
     if wanted.to_ms is not None:
         where.add("start_ns < ?", wanted.to_ms * 1_000_000)
-    key = parse_trace_id(wanted.q.strip()) if wanted.q else None
-    if key is not None:
-        where.add("trace_lo = ?", key[0])
-        return where
     if not wanted.q and not wanted.error:
         where.add("entry")
     equal = (
         ("service = ?", wanted.service),
         ("error = ?", wanted.error),
-        ("route = ?", wanted.route),
+        (f"? IN (route, {ROUTE_TAG})", wanted.route),
         ("traffic = ?", wanted.traffic),
         ("duration_ns >= ?", None if wanted.min_ms is None else int(wanted.min_ms * 1e6)),
     )
@@ -124,9 +145,10 @@ def _where(wanted: TraceFilter) -> Where:
             where.add(condition, value)
     if wanted.status:
         _add_status(where, wanted.status)
-    if wanted.q:
-        text = wanted.q.strip().lower()
-        where.add("contains(lower(concat_ws(' ', resource, name, service, tags)), ?)", text)
+    if text:
+        # A short number may be a decimal ID, but is more often a status code or the number of an order.
+        searched = "contains(lower(concat_ws(' ', resource, name, service, tags)), ?) OR trace_lo = ?"
+        where.add(searched, text, key[0] if key else None)
     return where
 
 

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+ROUTE_TAG = r"lower(regexp_replace(route, '<(?:[^:<>]*:)?([^<>]*)>', ':\1', 'g'))"
+"""SQL for the route of a span as metrics are tagged with it: `/orders/<int:id>` is `/orders/:id`."""
+
 
 class Where:
     """The conditions of a `WHERE` clause with their parameters; without conditions, every row matches."""

@@ -171,7 +171,7 @@ def compute_remaining_budget(points: Sequence[tuple[int, Count]], budget: float)
     return result
 
 
-_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic"}
+TRACE_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic"}
 
 
 def find_trace_filter(slo: Slo, start: int, end: int) -> dict[str, Any]:
@@ -189,8 +189,8 @@ def find_trace_filter(slo: Slo, start: int, end: int) -> dict[str, Any]:
     found: dict[str, Any] = {"from": start * 1000, "to": end * 1000}
     if queries:
         for term in queries[0].where.parts:
-            if isinstance(term, tree.Term) and not term.negated and term.key in _FILTERS and term.value:
-                found[_FILTERS[term.key]] = term.value
+            if isinstance(term, tree.Term) and not term.negated and term.key in TRACE_FILTERS and term.value:
+                found[TRACE_FILTERS[term.key]] = term.value
         condition = queries[0].condition
         if condition is not None and condition.comparator in {"<", "<="}:
             return found | {"min_ms": round(condition.threshold * 1000)}

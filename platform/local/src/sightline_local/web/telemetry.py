@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from typing import TYPE_CHECKING
 
 from starlette.concurrency import run_in_threadpool
@@ -12,6 +11,17 @@ from sightline_local import reads
 from sightline_local.api.answers import Refusal, answer, integer
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.web import PREFIX
+from sightline_local.web.monitors import count_states
+from sightline_local.web.parameters import (
+    read_cursor,
+    read_duration,
+    read_end_s,
+    read_flag,
+    read_ms,
+    read_ns,
+    read_sort,
+    read_window,
+)
 from sightline_local.web.slos import Pages
 
 if TYPE_CHECKING:
@@ -20,16 +30,13 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
 
-WINDOW_S = 900
-LONGEST_WINDOW_S = 7 * 86400
-_LATEST_MS = 2**43
-
 
 def routes(backend: Backend) -> list[Route]:
     """Return the routes."""
     views = Views(backend)
     return [
         Route(f"{PREFIX}/overview", views.overview),
+        Route(f"{PREFIX}/contents", views.contents),
         Route(f"{PREFIX}/counters", views.counters),
         Route(f"{PREFIX}/traces", views.traces),
         Route(f"{PREFIX}/traces/{{id}}", views.trace),
@@ -48,12 +55,17 @@ class Views:
 
     async def overview(self, request: Request) -> Response:
         """Return rate, errors and duration of each service; the SLOs; the number of monitors by state."""
-        window = _read_window(request)
-        store, now_ms = self._backend.store, self._backend.now_s() * 1000
-        found = await run_in_threadpool(reads.find_overview, store, now_ms, window)
+        window = read_window(request)
+        store, end_ms = self._backend.store, read_end_s(request, self._backend) * 1000
+        found = await run_in_threadpool(reads.find_overview, store, end_ms, window)
         slos = await run_in_threadpool(self._pages.rows)
-        states = await run_in_threadpool(self._pages.states)
+        states = await run_in_threadpool(count_states, self._backend)
         return answer({**found, "slos": slos, "monitors": states})
+
+    async def contents(self, _request: Request) -> Response:
+        """Return the time of the newest data, all services, and whether data has arrived since the start."""
+        found = await run_in_threadpool(reads.find_contents, self._backend.store, self._backend.now_s() * 1000)
+        return answer({**found, "received": any(row["received"] for row in self._backend.intake.counters().values())})
 
     async def counters(self, _request: Request) -> Response:
         """Return what was received, stored and dropped by protocol, and statistics of the store and the evaluator."""
@@ -64,18 +76,20 @@ class Views:
         return answer({"protocols": self._backend.intake.counters(), "store": kept, "evaluator": runs})
 
     async def traces(self, request: Request) -> Response:
-        """Return the newest traces with a span that matches the filter."""
+        """Return a page of the traces with a span that matches the filter."""
         query = request.query_params
         wanted = reads.TraceFilter(
             service=query.get("service") or None,
-            error=_read_flag(request, "error"),
+            error=read_flag(request, "error"),
             status=query.get("status") or None,
             route=query.get("route") or None,
             q=query.get("q") or None,
-            from_ms=_read_ms(request, "from"),
-            to_ms=_read_ms(request, "to"),
-            min_ms=_read_duration(request, "min_ms"),
+            from_ms=read_ms(request, "from"),
+            to_ms=read_ms(request, "to"),
+            min_ms=read_duration(request, "min_ms"),
             traffic=query.get("traffic") or None,
+            sort=read_sort(request),
+            after=read_cursor(request),
             limit=integer(request, "limit", 50, highest=1000),
         )
         return answer(await run_in_threadpool(reads.find_traces, self._backend.store, wanted))
@@ -99,9 +113,9 @@ class Views:
             service=query.get("service") or None,
             level=query.get("level") or None,
             trace_id=trace_id,
-            from_ms=_read_ms(request, "from"),
-            to_ms=_read_ms(request, "to"),
-            before_ns=_read_ns(request, "before"),
+            from_ms=read_ms(request, "from"),
+            to_ms=read_ms(request, "to"),
+            before_ns=read_ns(request, "before"),
             limit=integer(request, "limit", 100, highest=1000),
         )
         return answer(await run_in_threadpool(reads.find_logs, self._backend.store, wanted))
@@ -109,54 +123,14 @@ class Views:
     async def service(self, request: Request) -> Response:
         """Return one service over time. Its name is a query parameter, since it may contain a slash."""
         name = request.query_params.get("name", "")
-        now_ms = self._backend.now_s() * 1000
+        end_ms = read_end_s(request, self._backend) * 1000
         return answer(
-            await run_in_threadpool(reads.find_service, self._backend.store, name, now_ms, _read_window(request))
+            await run_in_threadpool(reads.find_service, self._backend.store, name, end_ms, read_window(request))
         )
 
     async def service_map(self, request: Request) -> Response:
         """Return the calls between services."""
-        now_ms = self._backend.now_s() * 1000
+        end_ms = read_end_s(request, self._backend) * 1000
         return answer(
-            await run_in_threadpool(reads.find_service_map, self._backend.store, now_ms, _read_window(request))
+            await run_in_threadpool(reads.find_service_map, self._backend.store, end_ms, read_window(request))
         )
-
-
-def _read_window(request: Request) -> int:
-    return max(integer(request, "window", WINDOW_S, highest=LONGEST_WINDOW_S), 1)
-
-
-def _read_ms(request: Request, name: str) -> int | None:
-    if not request.query_params.get(name):
-        return None
-    return integer(request, name, 0, highest=_LATEST_MS)
-
-
-def _read_ns(request: Request, name: str) -> int | None:
-    """Return a parameter in Unix nanoseconds, which have 19 digits: one more than `integer` accepts."""
-    text = request.query_params.get(name)
-    if not text:
-        return None
-    if not text.isascii() or not text.isdigit() or len(text) > 19:
-        raise Refusal(400, f"The value provided for parameter '{name}' is invalid")
-    return min(int(text), 2**63 - 1)
-
-
-def _read_duration(request: Request, name: str) -> float | None:
-    text = request.query_params.get(name)
-    if not text:
-        return None
-    try:
-        value = float(text)
-    except ValueError:
-        value = math.nan
-    if not 0 <= value < 1e9:
-        raise Refusal(400, f"The value provided for parameter '{name}' is invalid")
-    return value
-
-
-def _read_flag(request: Request, name: str) -> bool | None:
-    text = request.query_params.get(name, "")
-    if text not in {"", "true", "false"}:
-        raise Refusal(400, f"The value provided for parameter '{name}' is invalid: use true or false")
-    return {"true": True, "false": False}.get(text)

@@ -1,0 +1,50 @@
+// What the backend holds: its services, and until when it has data.
+import { signal } from "@preact/signals";
+import { LOCAL, ask } from "./api.ts";
+
+interface Contents {
+  now: number;
+  last: number | null;
+  received: boolean;
+  services: string[];
+}
+
+const OLD_MS = 300_000;
+const REFRESH_MS = 15_000;
+const FIRST_ANSWER_MS = 3000;
+const HUES = 10;
+
+export const services = signal<string[]>([]);
+/** Where time ranges end if the console was opened on old data; null if they end now. */
+export const dataEnd = signal<number | null>(null);
+
+const hues = new Map<string, number>();
+
+/** A service's colour. It follows from the backend's order of services, so every page and browser has the same. */
+export function hue(name: string): number {
+  const chosen = hues.get(name) ?? hues.size % HUES;
+  hues.set(name, chosen);
+  return chosen;
+}
+
+async function load(opening: boolean): Promise<void> {
+  try {
+    const { now, last, received, services: names } = await ask<Contents>(`${LOCAL}/contents`);
+    names.forEach(hue);
+    services.value = names.toSorted();
+    // A console that is already open stays at the present when data stops: that may be the outage.
+    if (opening || dataEnd.value !== null) dataEnd.value = last !== null && (!received || now - last > OLD_MS) ? last : null;
+  } catch {
+    // The pages report a backend that cannot be reached.
+  }
+}
+
+/** Load the contents and keep them up to date. Resolves when the first page can be drawn. */
+export function watchContents(): Promise<unknown> {
+  const refresh = (): void => {
+    if (!document.hidden) void load(false);
+  };
+  window.setInterval(refresh, REFRESH_MS);
+  document.addEventListener("visibilitychange", refresh);
+  return Promise.race([load(true), new Promise((resolve) => window.setTimeout(resolve, FIRST_ANSWER_MS))]);
+}

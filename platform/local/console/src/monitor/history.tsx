@@ -1,0 +1,59 @@
+// The values that a monitor compares with its thresholds, over time.
+import type { JSX } from "preact";
+import { LOCAL, withQuery } from "../data/api.ts";
+import { plural } from "../data/format.ts";
+import { useLive } from "../data/live.ts";
+import { type Range, windowQuery } from "../data/range.ts";
+import { tracesOf } from "../data/router.ts";
+import { labelOf } from "../data/series.ts";
+import type { Evidence, Measurement } from "../data/types.ts";
+import { amount, quantity } from "../data/units.ts";
+import { Chart } from "../ui/chart.tsx";
+import { chooseColours } from "../ui/groups.tsx";
+import { Loaded } from "../ui/parts.tsx";
+import type { Mark } from "../ui/plot.ts";
+import { describeThreshold } from "./sentence.ts";
+
+interface Values {
+  seconds: number[];
+  lines: { group: string[]; values: (number | null)[] }[];
+  line_count: number;
+}
+
+export function History(props: { id: number; measurement: Measurement; evidence: Evidence; range: Range }): JSX.Element {
+  const { measurement, evidence } = props;
+  const { critical, warning, unit } = measurement;
+  const path = withQuery(`${LOCAL}/monitors/${props.id}/history`, windowQuery(props.range));
+  const live = useLive<Values>(path, () => path, 10_000);
+  const marks: Mark[] = [{ value: critical, label: `alert ${describeThreshold(measurement, critical)}` }];
+  if (warning !== null) marks.push({ value: warning, label: `warning ${describeThreshold(measurement, warning)}`, colour: "--warn-fill" });
+  return (
+    <Loaded live={live}>
+      {({ seconds, lines, line_count }) => {
+        const colours = chooseColours(lines.map((line) => (evidence.service && lines.length === 1 ? [`service:${evidence.service}`] : line.group)));
+        return (
+          <>
+            <Chart
+              label="Evaluated values and thresholds"
+              seconds={seconds}
+              lines={lines.map((line, at) => ({
+                label: labelOf(line.group) || "value",
+                values: line.values,
+                colour: colours[at] ?? "--accent",
+                kind: "line",
+                show: (value) => quantity(value, unit),
+              }))}
+              show={(value) => amount(value, unit)}
+              marks={marks}
+              height={220}
+              onPick={(second) => {
+                location.hash = tracesOf({ ...evidence, from: (second - measurement.window.length_s) * 1000, to: second * 1000 });
+              }}
+            />
+            {line_count > lines.length && <p class="muted">{lines.length} of {plural(line_count, "group")} are shown, firing ones first.</p>}
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

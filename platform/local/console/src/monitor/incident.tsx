@@ -1,0 +1,75 @@
+// An incident: the alerts of one cause.
+import type { JSX } from "preact";
+import { ago, ms, plural } from "../data/format.ts";
+import { link } from "../data/router.ts";
+import type { Cause, Incident } from "../data/types.ts";
+import { LogText } from "../ui/log.tsx";
+import { Badge, Fold, Limited, ServiceName, Time } from "../ui/parts.tsx";
+import { MonitorRows } from "./rows.tsx";
+
+function titleOf({ cause, service, slos, alerts }: Incident): string {
+  if (cause) return `${cause.kind === "slow" ? "Slow requests" : "Errors"} in ${cause.service}`;
+  return service && alerts.length > 1 ? `Alerts of ${service}` : (slos[0]?.name ?? alerts[0]?.name ?? "");
+}
+
+export function IncidentCard({ incident }: { incident: Incident }): JSX.Element {
+  const { cause, slos, alerts } = incident;
+  return (
+    <article class={`panel incident ${incident.state === "WARN" ? "warn" : ""}`} aria-label={`Incident: ${titleOf(incident)}`}>
+      <header>
+        <h2>
+          <Badge state={incident.state} text={incident.state === "WARN" ? "Warning" : "Incident"} /> {titleOf(incident)}
+        </h2>
+        <span class="muted">
+          alerting since <Time at={incident.since} /> ({ago(incident.since)})
+        </span>
+      </header>
+      <div class="halves">
+        {cause && <CauseView cause={cause} />}
+        {slos.length > 0 && (
+          <div>
+            <h3>{plural(slos.length, "SLO")} burning</h3>
+            <Limited items={slos} limit={8}>
+              {(shown) => (
+                <ul class="burning">
+                  {shown.map((slo) => (
+                    <li key={slo.id}>
+                      <a href={link(["slos", slo.id])}>{slo.name}</a>
+                      <span class="muted nowrap">since <Time at={slo.since} /></span>
+                    </li>
+                  ))}
+                </ul>
+              )}
+            </Limited>
+          </div>
+        )}
+      </div>
+      <Fold summary={plural(alerts.length, "alert")} open={alerts.length === 1}>
+        <MonitorRows rows={alerts} />
+      </Fold>
+    </article>
+  );
+}
+
+export function CauseView({ cause }: { cause: Cause }): JSX.Element {
+  const slow = cause.kind === "slow";
+  return (
+    <div class="cause">
+      <h3>{slow ? "Most time is spent in" : "Deepest failing service"}</h3>
+      <p>
+        <a href={link(["services", cause.service])}>
+          <ServiceName name={cause.service} />
+        </a>
+        <span>{cause.resource}</span>
+        <span class="muted">
+          {slow ? `${ms(cause.duration_ms)} at` : "first error at"} <Time at={cause.at} />
+        </span>
+      </p>
+      {(cause.log || cause.error) && <blockquote>{cause.log ? <LogText log={cause.log} /> : cause.error}</blockquote>}
+      <p>
+        <a class="button" href={link(["traces", cause.trace_id], { span: cause.span_id })}>Open the trace</a>
+        <a class="button" href={link(["logs"], { trace_id: cause.trace_id })}>Logs of the trace</a>
+      </p>
+    </div>
+  );
+}

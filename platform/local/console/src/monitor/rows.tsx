@@ -1,0 +1,28 @@
+// A list of monitors with their states.
+import type { JSX } from "preact";
+import { ago } from "../data/format.ts";
+import { link } from "../data/router.ts";
+import type { MonitorRow } from "../data/types.ts";
+import { Badge, Limited } from "../ui/parts.tsx";
+import { describeState } from "./sentence.ts";
+
+export function MonitorRows({ rows }: { rows: MonitorRow[] }): JSX.Element {
+  return (
+    <Limited items={rows} limit={100}>
+      {(shown) => (
+        <ul class="states">
+          {shown.map((row) => (
+            <li key={`${row.id} ${row.group}`}>
+              <Badge state={row.state} />
+              <span>
+                <a href={link(["monitors", String(row.id)])}>{row.name}</a> <span class="muted">{row.group.join(", ")}</span>
+              </span>
+              <span>{describeState(row)}</span>
+              <span class="muted">{row.since !== null && `for ${ago(row.since)}`}</span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </Limited>
+  );
+}

@@ -1,0 +1,59 @@
+// Charts with a line for each group of a query.
+import type { JSX } from "preact";
+import { hue } from "../data/contents.ts";
+import { plural } from "../data/format.ts";
+import type { Series } from "../data/series.ts";
+import type { Unit } from "../data/types.ts";
+import { NO_UNIT, amount, quantity } from "../data/units.ts";
+import { Chart, onGrid } from "./chart.tsx";
+import type { Mark } from "./plot.ts";
+
+const MAX_LINES = 10;
+
+/** A colour for each group. The first line of a service has the service's; other lines get those that are left. */
+export function chooseColours(groups: string[][]): string[] {
+  const own = groups.map((tags) => {
+    const service = tags.find((tag) => tag.startsWith("service:"));
+    return service ? hue(service.slice("service:".length)) : -1;
+  });
+  const left = [...Array(MAX_LINES).keys()].filter((colour) => !own.includes(colour));
+  return own.map((colour, at) => `--hue${colour >= 0 && own.indexOf(colour) === at ? colour : (left.shift() ?? 0)}`);
+}
+
+export interface Timeseries {
+  series: (Series & { label: string; unit: Unit })[];
+  interval: number;
+  from: number;
+  to: number;
+}
+
+export function GroupChart(props: { label: string; data: Timeseries; height: number; bars?: boolean; marks?: Mark[] }): JSX.Element {
+  const { series, interval, from, to } = props.data;
+  const peaks = new Map(series.map((line) => [line, line.points.reduce((peak, [, value]) => Math.max(peak, Math.abs(value ?? 0)), 0)]));
+  const highest = new Set(series.toSorted((one, other) => (peaks.get(other) ?? 0) - (peaks.get(one) ?? 0)).slice(0, MAX_LINES));
+  const shown = series.filter((line) => highest.has(line));
+  const colours = chooseColours(shown.map((line) => line.tags));
+  const grid = (points: Series["points"]) => onGrid(from / 1000, (to - 1) / 1000, interval, points);
+  const sameUnit = new Set(shown.map((line) => JSON.stringify(line.unit))).size === 1;
+  const unit = (sameUnit && shown[0]?.unit) || NO_UNIT;
+  return (
+    <>
+      <Chart
+        label={props.label}
+        seconds={grid([]).seconds}
+        until={to}
+        lines={shown.map((line, at) => ({
+          label: line.label,
+          values: grid(line.points).values,
+          colour: colours[at] ?? "--accent",
+          kind: props.bars && shown.length === 1 ? "bars" : "line",
+          show: (value) => (shown.length > 2 ? amount(value, line.unit) : quantity(value, line.unit)),
+        }))}
+        show={(value) => amount(value, unit)}
+        height={props.height}
+        marks={props.marks ?? []}
+      />
+      {series.length > MAX_LINES && <p class="muted">The highest {MAX_LINES} of {plural(series.length, "series", "series")} are shown.</p>}
+    </>
+  );
+}

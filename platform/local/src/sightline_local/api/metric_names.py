@@ -1,0 +1,85 @@
+"""`/api/v1/metrics`: the list of active metrics, and the metadata of each."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from starlette.concurrency import run_in_threadpool
+from starlette.routing import Route
+
+from sightline_datadog.query import parse_metric_query, tree
+from sightline_local import metadata, reads
+from sightline_local.api import fields
+from sightline_local.api.answers import Refusal, answer, integer, json_body
+from sightline_local.store.metrics import floor_to_slice
+
+if TYPE_CHECKING:
+    from starlette.requests import Request
+    from starlette.responses import Response
+
+    from sightline_local.backend import Backend
+
+_EDITABLE = ("description", "short_name", "unit", "per_unit")
+
+
+def routes(backend: Backend) -> list[Route]:
+    """Return the family's routes."""
+    family = MetricNames(backend)
+    return [
+        Route("/api/v1/metrics", family.list_active, methods=["GET"]),
+        Route("/api/v1/metrics/{name}", family.get, methods=["GET"]),
+        Route("/api/v1/metrics/{name}", family.update, methods=["PUT"]),
+    ]
+
+
+class MetricNames:
+    """The handlers."""
+
+    def __init__(self, backend: Backend) -> None:
+        self._backend = backend
+
+    async def list_active(self, request: Request) -> Response:
+        """Return the metrics with data since `from` (Unix seconds; at any time), by `host` or `tag_filter`."""
+        since = integer(request, "from", 0, highest=fields.LAST_EPOCH)
+        store, where = self._backend.store, _read_filter(request)
+        names = await run_in_threadpool(reads.find_active_metrics, store, floor_to_slice(since), where)
+        return answer({"from": str(since), "metrics": names})
+
+    async def get(self, request: Request) -> Response:
+        """Return the metadata of a metric."""
+        return answer(await run_in_threadpool(self._describe, request.path_params["name"]))
+
+    async def update(self, request: Request) -> Response:
+        """Change the description, short name or units of a metric. Its type is that of its data."""
+        body = await json_body(request)
+        changes = {key: body[key] for key in _EDITABLE if key in body}
+        if not changes and not body.keys() & {"type", "statsd_interval"}:
+            raise Refusal(400, f"Invalid payload: expected one of {', '.join(_EDITABLE)}")
+        for key, value in changes.items():
+            if not isinstance(value, str | None):
+                raise Refusal(400, f"The value provided for parameter '{key}' is invalid: expected a string")
+        return answer(await run_in_threadpool(self._update, request.path_params["name"], changes))
+
+    def _update(self, name: str, changes: dict[str, Any]) -> dict[str, Any]:
+        described, objects = self._describe(name), self._backend.objects
+        objects.put(metadata.KIND, name, (objects.get(metadata.KIND, name) or {}) | changes)
+        return described | changes
+
+    def _describe(self, name: str) -> dict[str, Any]:
+        described = metadata.Metadata(self._backend).describe(name)
+        if described["type"] is None:
+            raise Refusal(404, f"Metric not found: {name[:200]}")
+        return {key: value for key, value in described.items() if value is not None}
+
+
+def _read_filter(request: Request) -> tree.Filter:
+    host, text = request.query_params.get("host"), request.query_params.get("tag_filter")
+    if host and text:
+        raise Refusal(400, "The parameters 'host' and 'tag_filter' cannot be combined")
+    if not text:
+        return tree.Term(f"host:{host}" if host else "*")
+    query, problems = parse_metric_query(f"sum:metric{{{text}}}")
+    if problems or not isinstance(query, tree.MetricQuery):
+        reason = problems[0].message if problems else "expected tags such as `env:prod AND service:web`"
+        raise Refusal(400, f"The value provided for parameter 'tag_filter' is invalid: {reason}")
+    return query.where

@@ -1,0 +1,59 @@
+"""What the store contains: until when it has data, its services, its metrics and their tags."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.evaluate.matching import matches
+
+if TYPE_CHECKING:
+    from sightline_datadog.query import tree
+    from sightline_local.store import Store
+
+MAX_TAG_VALUES = 1000
+_POINTS = (
+    "(SELECT series, ts FROM counts UNION ALL SELECT series, ts FROM gauges UNION ALL SELECT series, ts FROM samples)"
+)
+
+
+def find_contents(store: Store, now_ms: int) -> dict[str, Any]:
+    """Return `now`, `last` (the end of the second of the newest data, or None; Unix milliseconds) and `services`.
+
+    Services are in the order of their first request, so that a new one does not change the colours of the others.
+    """
+    ((last_s,),) = store.rows(
+        "SELECT max(second) FROM (SELECT start_ns // 1000000000 AS second FROM spans UNION ALL "  # noqa: S608 - only constants
+        f"SELECT at_ns // 1000000000 FROM logs UNION ALL SELECT ts FROM {_POINTS}) WHERE second <= ?",
+        (now_ms // 1000,),
+    )
+    services = store.rows(
+        "SELECT service FROM (SELECT service FROM spans UNION SELECT service FROM logs) "
+        "LEFT JOIN operations USING (service) WHERE service <> '' "
+        "GROUP BY service ORDER BY min(hits) NULLS LAST, service"
+    )
+    last = None if last_s is None else (last_s + 1) * 1000
+    return {"now": now_ms, "last": last, "services": [name for (name,) in services]}
+
+
+def find_active_metrics(store: Store, since_s: int, where: tree.Filter) -> list[str]:
+    """Return the sorted names of the metrics with a point since a Unix second, in a series that matches the filter."""
+    rows = store.rows(f"SELECT DISTINCT series FROM {_POINTS} WHERE ts >= ?", (since_s,))  # noqa: S608 - only constants
+    active = {identity for (identity,) in rows}
+    return [
+        name
+        for name in store.index.names()
+        if any(series.id in active and matches(where, series.values) for series in store.index.find(name))
+    ]
+
+
+def find_metric_tags(store: Store, name: str) -> list[dict[str, Any]]:
+    """Return the tags of a metric, sorted: `key`, its most frequent `values`, and the `count` of all its values."""
+    values: dict[str, Counter[str]] = defaultdict(Counter)
+    for series in store.index.find(name):
+        for key, held in series.values.items():
+            values[key].update(held)
+    return [
+        {"key": key, "values": sorted(value for value, _ in counted.most_common(MAX_TAG_VALUES)), "count": len(counted)}
+        for key, counted in sorted(values.items())
+    ]

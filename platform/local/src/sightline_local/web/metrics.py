@@ -1,0 +1,45 @@
+"""Routes of the console's API for the names, tags and units of metrics."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import TYPE_CHECKING
+
+from starlette.routing import Route
+
+from sightline_datadog.query import parse_metric_query, tree
+from sightline_local import reads
+from sightline_local.api.answers import answer
+from sightline_local.metadata import Metadata, Unit
+from sightline_local.web import PREFIX
+
+if TYPE_CHECKING:
+    from starlette.requests import Request
+    from starlette.responses import Response
+
+    from sightline_local.backend import Backend
+
+
+def routes(backend: Backend) -> list[Route]:
+    """Return the routes. Starlette runs their handlers in threads."""
+
+    def list_metrics(_request: Request) -> Response:
+        """Return every metric that has data, with its metadata."""
+        metadata = Metadata(backend)
+        names = reads.find_active_metrics(backend.store, 0, tree.Term("*"))
+        return answer({"metrics": [{"name": name, **metadata.describe(name)} for name in names]})
+
+    def list_tags(request: Request) -> Response:
+        """Return the tags of the metric `name`."""
+        return answer({"tags": reads.find_metric_tags(backend.store, request.query_params.get("name", ""))})
+
+    def find_unit(request: Request) -> Response:
+        """Return the unit of `query`; it is unknown if the query is invalid."""
+        expression, _ = parse_metric_query(request.query_params.get("query", ""))
+        return answer(asdict(Unit() if expression is None else Metadata(backend).find_unit(expression)))
+
+    return [
+        Route(f"{PREFIX}/metrics", list_metrics),
+        Route(f"{PREFIX}/metric-tags", list_tags),
+        Route(f"{PREFIX}/unit", find_unit),
+    ]

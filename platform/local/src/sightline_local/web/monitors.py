@@ -1,0 +1,140 @@
+"""Routes of the console's API for monitors and incidents."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from starlette.routing import Route
+
+from sightline_datadog.evaluate.machine import worst_group
+from sightline_datadog.evaluate.monitor import prepare
+from sightline_datadog.query import canonical, parse_monitor_query, tree
+from sightline_local.api.answers import Refusal, answer
+from sightline_local.metadata import Metadata
+from sightline_local.sources import create_sources
+from sightline_local.web import PREFIX, arithmetic
+from sightline_local.web.explanation import Explanation, evaluate_history
+from sightline_local.web.incidents import find_incidents
+from sightline_local.web.parameters import read_end_s, read_window
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from starlette.requests import Request
+    from starlette.responses import Response
+
+    from sightline_datadog.evaluate.interface import Group
+    from sightline_datadog.evaluate.states import GroupState
+    from sightline_local.backend import Backend
+
+MAX_GROUPS = 100
+MAX_LINES = 10
+# Each point of a chart is an evaluation of all groups.
+_POINTS, _POINTS_OF_MANY_GROUPS = 60, 12
+_SLICE_S = 10
+_STATES = ("OK", "WARN", "ALERT", "NO DATA", "NOT EVALUATED")
+
+
+def routes(backend: Backend) -> list[Route]:
+    """Return the routes."""
+    pages = MonitorPages(backend)
+    return [
+        Route(f"{PREFIX}/monitors", pages.list_monitors),
+        Route(f"{PREFIX}/monitors/{{id}}", pages.show_monitor),
+        Route(f"{PREFIX}/monitors/{{id}}/history", pages.show_history),
+        Route(f"{PREFIX}/incidents", pages.list_incidents),
+    ]
+
+
+def count_states(backend: Backend) -> dict[str, int]:
+    """Return the number of monitors by state."""
+    states = backend.group_states.all()
+    counted = dict.fromkeys(_STATES, 0)
+    for monitor in backend.objects.all("monitor"):
+        state = states.get(str(monitor["id"]))
+        counted[state.state if state else "NO DATA"] += 1
+    return counted
+
+
+class MonitorPages:
+    """The request handlers. Starlette runs them in threads."""
+
+    def __init__(self, backend: Backend) -> None:
+        self._backend = backend
+
+    def list_monitors(self, _request: Request) -> Response:
+        """Return every monitor with the state of its worst group."""
+        return answer({"monitors": [groups[0].describe_row() for groups in self._explain_all()]})
+
+    def list_incidents(self, _request: Request) -> Response:
+        """Return the alerts that fire, grouped by their cause."""
+        groups = (group for groups in self._explain_all() for group in groups)
+        return answer({"incidents": find_incidents(self._backend.store, groups, self._backend.now_s())})
+
+    def show_monitor(self, request: Request) -> Response:
+        """Return one monitor: state, last evaluation, groups, transitions, and the cause if it fires."""
+        backend, groups = self._backend, self._explain_one(request)
+        end = read_end_s(request, backend)
+        worst = groups[0]
+        row, state = worst.describe_row(), worst.state
+        query, _ = parse_monitor_query(row["type"], row["query"])
+        incidents = find_incidents(backend.store, [worst], end)
+        return answer(
+            {
+                "monitor": worst.body,
+                **worst.describe_state(),
+                "evaluation": {
+                    "at": state.at * 1000 if state else None,
+                    "reason": row["reason"],
+                    "values": state.values if state else {},
+                },
+                "groups": [
+                    {**group.describe_state(), "evidence": group.find_trace_filter(end)}
+                    for group in groups[:MAX_GROUPS]
+                ],
+                "metric_query": canonical(query.expression) if isinstance(query, tree.MetricAlert) else None,
+                "group_count": len(groups),
+                "transitions": backend.group_states.transitions(str(row["id"])),
+                "slo_id": row["slo_id"],
+                "slo_name": row["slo_name"],
+                "evidence": worst.find_trace_filter(end),
+                "cause": incidents[0]["cause"] if incidents else None,
+            }
+        )
+
+    def show_history(self, request: Request) -> Response:
+        """Return the values that a monitor compares with its threshold over time, for its worst groups."""
+        groups = self._explain_one(request)
+        end, window = read_end_s(request, self._backend), read_window(request)
+        points = _POINTS if len(groups) <= MAX_GROUPS else _POINTS_OF_MANY_GROUPS
+        step = -(-window // points // _SLICE_S) * _SLICE_S
+        seconds = [*range(max(end - window, 0) // step * step + step, end, step), end]
+        lines = evaluate_history(groups[0].monitor, create_sources(self._backend), seconds)
+        ordered = [group for group in dict.fromkeys([*(known.group for known in groups), *lines]) if group in lines]
+        shown = [{"group": group, "values": lines[group]} for group in ordered[:MAX_LINES]]
+        return answer({"seconds": seconds, "lines": shown, "line_count": len(lines)})
+
+    def _explain_all(self) -> Iterator[list[Explanation]]:
+        backend = self._backend
+        states, metadata = backend.group_states.every(), Metadata(backend)
+        slos = {slo["id"]: slo for slo in backend.objects.all("slo")}
+        for body in backend.objects.all("monitor"):
+            yield _explain(body, states.get(str(body["id"]), {}), slos.get(arithmetic.find_slo_id(body)), metadata)
+
+    def _explain_one(self, request: Request) -> list[Explanation]:
+        backend, monitor_id = self._backend, request.path_params["id"]
+        body = backend.objects.get("monitor", monitor_id)
+        if body is None:
+            raise Refusal(404, "Monitor not found")
+        slo_id = arithmetic.find_slo_id(body)
+        slo = backend.objects.get("slo", slo_id) if slo_id else None
+        return _explain(body, backend.group_states.groups(monitor_id), slo, Metadata(backend))
+
+
+def _explain(
+    body: Mapping[str, Any], states: Mapping[Group, GroupState], slo: Mapping[str, Any] | None, metadata: Metadata
+) -> list[Explanation]:
+    """Return at least one group of a monitor: the worst first, then the others that fire."""
+    monitor, worst = prepare(body), worst_group(states)
+    groups = [Explanation(body, monitor, group, states.get(group), slo, metadata) for group in states or [()]]
+    return sorted(groups, key=lambda group: (group.state is not worst, not group.is_firing, group.group))

@@ -1,0 +1,87 @@
+"""Query parameters of the console's API. An invalid one raises `Refusal`; a missing one is None or its default."""
+
+from __future__ import annotations
+
+import math
+import re
+from typing import TYPE_CHECKING
+
+from sightline_local.api.answers import Refusal, integer
+
+if TYPE_CHECKING:
+    from starlette.requests import Request
+
+    from sightline_local.backend import Backend
+
+WINDOW_S = 900
+LONGEST_WINDOW_S = 7 * 86400
+_LATEST_MS = 2**43
+
+
+def read_end_s(request: Request, backend: Backend) -> int:
+    """Return the Unix second at which a page's time range ends: `to` (milliseconds), at the latest now."""
+    end_ms, now = read_ms(request, "to"), backend.now_s()
+    return now if end_ms is None else min(end_ms // 1000, now)
+
+
+def read_window(request: Request) -> int:
+    """Return `window`, in seconds."""
+    return max(integer(request, "window", WINDOW_S, highest=LONGEST_WINDOW_S), 1)
+
+
+def read_ms(request: Request, name: str) -> int | None:
+    """Return a parameter in Unix milliseconds."""
+    if not request.query_params.get(name):
+        return None
+    return integer(request, name, 0, highest=_LATEST_MS)
+
+
+def read_ns(request: Request, name: str) -> int | None:
+    """Return a parameter in Unix nanoseconds, which have 19 digits: one more than `integer` accepts."""
+    text = request.query_params.get(name)
+    if not text:
+        return None
+    if not text.isascii() or not text.isdigit() or len(text) > 19:
+        raise Refusal(400, f"The value provided for parameter '{name}' is invalid")
+    return min(int(text), 2**63 - 1)
+
+
+def read_duration(request: Request, name: str) -> float | None:
+    """Return a duration, which may have a fraction."""
+    text = request.query_params.get(name)
+    if not text:
+        return None
+    try:
+        value = float(text)
+    except ValueError:
+        value = math.nan
+    if not 0 <= value < 1e9:
+        raise Refusal(400, f"The value provided for parameter '{name}' is invalid")
+    return value
+
+
+def read_flag(request: Request, name: str) -> bool | None:
+    """Return a parameter that is `true` or `false`."""
+    text = request.query_params.get(name, "")
+    if text not in {"", "true", "false"}:
+        raise Refusal(400, f"The value provided for parameter '{name}' is invalid: use true or false")
+    return {"true": True, "false": False}.get(text)
+
+
+def read_sort(request: Request) -> str:
+    """Return `sort`: `time` or `duration`."""
+    text = request.query_params.get("sort") or "time"
+    if text not in {"time", "duration"}:
+        raise Refusal(400, "The value provided for parameter 'sort' is invalid: use time or duration")
+    return text
+
+
+def read_cursor(request: Request) -> tuple[int, int] | None:
+    """Return `cursor`: the sort key and the trace after which a page begins."""
+    text = request.query_params.get("cursor")
+    if not text:
+        return None
+    found = re.fullmatch(r"(-?[0-9]{1,19})_([0-9]{1,20})", text)
+    if not found:
+        raise Refusal(400, "The value provided for parameter 'cursor' is invalid: use `next` of the previous page")
+    return int(found[1]), int(found[2])

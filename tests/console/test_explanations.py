@@ -1,0 +1,56 @@
+"""Alerts explain themselves, and lead to the log line with the cause."""
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from .world import REASON
+
+pytestmark = pytest.mark.browser
+CAUSE = f"payment failed: {REASON}"
+
+
+def test_from_a_metric_monitor_to_the_cause_in_one_click(desk, world):
+    desk.visit(f"monitors/{world.metric_monitors['Few orders']}")
+    expect(desk.page.locator(".reason")).to_have_text(re.compile(r"^[\d,.]+ orders in 2 h, below 100,000$"))
+    chart = desk.page.get_by_role("figure", name="Evaluated values")
+    chart.get_by_text("alert below 100,000").wait_for()
+    chart.get_by_text("warning below 200,000").wait_for()
+    desk.page.get_by_role("link", name="Logs of the trace").click()
+    desk.page.locator("ol.logs li", has_text=CAUSE).wait_for()
+
+
+def test_from_a_metric_monitor_through_its_traces_in_two_clicks(desk, world):
+    desk.visit(f"monitors/{world.metric_monitors['Few orders']}")
+    desk.page.get_by_role("link", name="Failing traces").click()
+    desk.page.locator("table.traces tbody a").first.click()
+    desk.row(CAUSE).wait_for()
+
+
+def test_from_the_incident_to_the_cause_in_one_click(desk):
+    """The alerts of several services are one incident, folded."""
+    desk.visit("")
+    incident = desk.page.get_by_role("article", name="Incident: Errors in payments")
+    incident.get_by_role("link", name="payments: payment-success").wait_for()
+    incident.get_by_role("link", name="orders: checkout-availability").wait_for()
+    assert incident.locator(".states li").count() == 0
+    incident.get_by_role("link", name="Logs of the trace").click()
+    expect(desk.page.locator("ol.logs li", has_text=CAUSE)).to_contain_text("POST /v1/payments 503")
+    desk.page.go_back()
+    incident.locator("summary").click()
+    incident.get_by_role("link", name="Few orders").wait_for()
+
+
+def test_monitors_are_grouped_and_no_data_is_not_zero(desk):
+    desk.visit("monitors")
+    groups = desk.page.locator(".monitor-group")
+    expect(groups.filter(has_text="SLO payments: payment-success").locator("li")).to_have_count(3)
+    expect(groups.filter(has_text="Few orders").locator("summary")).to_contain_text("orders")
+    groups.get_by_text("Without a service").click()
+    expect(desk.page.locator(".states li", has_text="Refunds")).to_contain_text(
+        "No data in 5 min, which this monitor counts as 0; alerts above 5"
+    )
+    desk.page.get_by_label("Search").fill("Slow requests")
+    expect(desk.page.locator(".states")).to_have_count(1)
+    expect(desk.page.locator(".states li")).to_contain_text(re.compile(r"\d+ ms on average in 2 h; alerts above 2 s"))

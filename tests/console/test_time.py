@@ -1,0 +1,65 @@
+"""Older data: pages of traces, incomplete intervals, and a console that is opened long after a run."""
+
+import time
+
+import pytest
+from playwright.sync_api import expect
+
+from .backend import running, until
+from .desk import Desk
+from .hostile import CHAIN
+from .spans import Trace
+from .world import World
+
+pytestmark = pytest.mark.browser
+
+
+def test_traces_are_paged_sorted_and_found_outside_the_range(desk):
+    page = desk.page
+    desk.visit("traces?window=7200")
+    rows = page.locator("table.traces tbody tr")
+    for count in (200, 260):
+        page.get_by_role("button", name="Older traces").click()
+        expect(rows).to_have_count(count)
+    assert page.get_by_role("button", name="Older traces").count() == 0
+    page.get_by_role("button", name="Duration").click()
+    page.get_by_role("heading", name="The longest 100 traces").wait_for()
+    expect(rows.first).to_contain_text("error 502")
+    page.get_by_label("Search").fill(f"{CHAIN:032x}")
+    expect(rows.first).to_contain_text("GET /deep")
+
+
+def test_an_incomplete_minute_is_not_drawn(desk, world):
+    """The range ends ten seconds into a minute, which has a sixth of the payments: the chart ends before it."""
+    end = world.now - world.now % 60 - 110
+    desk.visit(f"metrics?query=sum:shop.payments.attempted{{*}}.as_count()&from={end - 3600}000&to={end}000")
+    last_drawn = desk.page.locator("figcaption b").inner_text()
+    desk.page.get_by_text("Numbers").click()
+    rows = desk.page.locator(".numbers tbody tr")
+    expect(rows.first).to_contain_text("(incomplete)")
+    assert int(rows.first.inner_text().split()[-2]) <= 13
+    assert int(last_drawn.split()[0]) >= 54
+
+
+@pytest.mark.slow
+def test_old_data_opens_at_its_last_hour(chromium, tmp_path):
+    ended = int(time.time()) - 5 * 86400 - 60
+    with running(tmp_path / "data") as backend:
+        for number, age_s in enumerate((0, 3000, 4000), 1):
+            trace = Trace(number, (ended - age_s) * 10**9)
+            trace.serve(None, "invoices", ("GET /invoices", 200), 0, 5)
+            backend.spans(trace.spans)
+        until(lambda: len(backend.ask("/api/local/v1/traces")["traces"]) == 3)
+        desk = Desk(chromium, World(backend, ended))
+        desk.visit("")
+        desk.page.get_by_text("5 d ago").wait_for()
+        desk.page.get_by_role("link", name="invoices").click()
+        desk.page.get_by_role("link", name="GET /invoices").click()
+        desk.page.get_by_role("heading", name="2 traces").wait_for()
+        desk.page.get_by_role("button", name="Earlier").click()
+        desk.page.get_by_role("heading", name="1 trace").wait_for()
+        desk.page.get_by_role("button", name="Later").click()
+        desk.page.get_by_role("button", name="Go to now").click()
+        desk.page.get_by_text("No trace matches the filter").wait_for()
+        desk.close()
+    assert desk.trouble == []

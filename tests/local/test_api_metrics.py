@@ -1,0 +1,97 @@
+"""Names, metadata and units of metrics, and what the console's API says about monitors over them."""
+
+import time
+from urllib.parse import quote
+
+import pytest
+
+from sightline_local.metadata import guess_unit
+from sightline_telemetry.signals import INSTRUMENTS
+
+from .kit import running, until
+from .vendor_calls import Client
+
+COUNT, GAUGE = 1, 3
+
+
+@pytest.fixture(scope="module")
+def backend(tmp_path_factory):
+    sent = [
+        ("invoices.sent", COUNT, 100, 7, ["service:billing", "env:prod", "host:a"]),
+        ("invoices.sent", COUNT, 100, 90, ["service:portal", "env:prod"]),
+        ("queue.age", GAUGE, 7200, 5, ["env:test"]),
+        ("shop.orders.revenue", COUNT, 100, 1250, ["currency:eur"]),
+    ]
+    series = [
+        {"metric": name, "type": kind, "tags": tags, "points": [{"timestamp": int(time.time()) - age, "value": value}]}
+        for name, kind, age, value, tags in sent
+    ]
+    with running(tmp_path_factory.mktemp("metrics"), evaluate_every_s=0.1) as found:
+        found.api("POST", "/api/v2/series", {"series": series})
+        found.store.flush()
+        yield found
+
+
+@pytest.fixture
+def vendor(backend):
+    client = Client(backend.addresses["api"])
+    yield client
+    client.close()
+
+
+def test_active_metrics_are_listed_by_time_host_and_tags(backend, vendor):
+    def list_names(since=0, **filters):
+        return vendor("v1", "list_active_metrics", _from=since, **filters).metrics
+
+    assert list_names(int(time.time()) - 3600) == ["invoices.sent", "shop.orders.revenue"]
+    assert list_names(host="a") == ["invoices.sent"]
+    assert list_names(tag_filter="env IN (test, prod) AND NOT service:*") == ["queue.age"]
+    assert backend.send("api", "GET", "/api/v1/metrics?from=0&tag_filter=(a").status == 400
+
+
+def test_a_unit_can_be_set(backend, vendor):
+    vendor("v1", "update_metric_metadata", {"unit": "minute"}, metric_name="queue.age")
+    assert vendor("v1", "get_metric_metadata", metric_name="queue.age").to_dict() == {"type": "gauge", "unit": "minute"}
+    assert backend.api("GET", "/api/local/v1/unit?query=avg:queue.age{*}")["name"] == "minute"
+
+
+@pytest.mark.parametrize(
+    ("query", "unit"),
+    [
+        ("sum:invoices.sent{*}.as_count()", "invoice"),
+        ("sum:invoices.sent{*}.as_rate()", "invoice second"),
+        ("100 * sum:invoices.sent{env:prod} / sum:invoices.sent{*}", "percent"),
+        ("sum:shop.orders.revenue{*}.as_count()", "minor unit EUR"),
+        ("sum:shop.orders.revenue{*} / 100", ""),
+        ("p95:trace.flask.request{*}", "second"),
+        ("count:trace.flask.request{*}", ""),
+        ("avg:process.memory_bytes{*}", "byte"),
+        ("sum:db.queries{*}", "query"),
+        ("avg:job.status{*}", ""),
+        ("avg:orders.speed{*}", ""),
+    ],
+)
+def test_the_unit_of_a_query(backend, query, unit):
+    assert " ".join(filter(None, backend.api("GET", f"/api/local/v1/unit?query={quote(query)}").values())) == unit
+
+
+def test_our_metrics_have_their_declared_units():
+    for name, instrument in INSTRUMENTS.items():
+        declared = "second" if instrument.unit == "s" else instrument.unit.strip("{}").replace("_", " ")
+        assert guess_unit(name) == declared, name
+
+
+def test_a_monitor_has_its_groups_history_and_incident(backend):
+    query = "sum(last_10m):sum:invoices.sent{*} by {service}.as_count() > 50"
+    created = backend.api("POST", "/api/v1/monitor", {"name": "Many", "type": "query alert", "query": query})
+    path = f"/api/local/v1/monitors/{created['id']}"
+    until(lambda: backend.api("GET", path)["state"] == "ALERT")
+    groups = backend.api("GET", path)["groups"]
+    assert [(group["evidence"]["service"], group["measurement"]["value"]) for group in groups] == [
+        ("portal", 90),
+        ("billing", 7),
+    ]
+    lines = backend.api("GET", f"{path}/history")["lines"]
+    assert [(line["values"][0], line["values"][-1]) for line in lines] == [(None, 90), (None, 7)]
+    (incident,) = backend.api("GET", "/api/local/v1/incidents")["incidents"]
+    assert (incident["service"], incident["cause"], len(incident["alerts"])) == ("portal", None, 1)
