@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { ago } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import type { MonitorRow } from "../data/types.ts";
-import { Badge, Limited } from "../ui/parts.tsx";
+import { Badge, Limited, Tags } from "../ui/parts.tsx";
 import { describeState } from "./sentence.ts";
 
 export function MonitorRows({ rows }: { rows: MonitorRow[] }): JSX.Element {
@@ -14,9 +14,10 @@ export function MonitorRows({ rows }: { rows: MonitorRow[] }): JSX.Element {
           {shown.map((row) => (
             <li key={`${row.id} ${row.group}`}>
               <Badge state={row.state} />
-              <span>
-                <a href={link(["monitors", String(row.id)])}>{row.name}</a> <span class="muted">{row.group.join(", ")}</span>
-              </span>
+              <div>
+                <a href={link(["monitors", String(row.id)])}>{row.name}</a>
+                <Tags tags={row.group} />
+              </div>
               <span>{describeState(row)}</span>
               <span class="muted">{row.since !== null && `for ${ago(row.since)}`}</span>
             </li>
