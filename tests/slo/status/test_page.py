@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -77,3 +78,19 @@ def test_a_browser_shows_it_to_everybody(scheme: str, width: int, chromium: Brow
         assert [each["id"] for each in result.response["violations"]] == []
     finally:
         view.close()
+
+
+@pytest.mark.slow
+@pytest.mark.browser
+@pytest.mark.parametrize("width", [390, 1030, 1280])
+def test_no_column_is_cut_off(width: int, chromium: Browser, tmp_path: Path) -> None:
+    """Long names wrap, and on a phone each value has its label."""
+    firing = (TriggeredAlert("Fast", "page"), TriggeredAlert("Slow", "ticket"))
+    long = replace(STATUSES[0], key="warehouse-parcels-leave-within-one-working-day", firing=firing)
+    with chromium.new_page(viewport={"width": width, "height": 1100}) as view:
+        view.set_content(page([long, *STATUSES[2:]], "here", NOW))
+        view.screenshot(path=tmp_path / f"status-{width}.png")
+        table = view.get_by_role("region", name="All SLOs")
+        assert table.evaluate("element => element.scrollWidth - element.clientWidth") == 0
+        label = table.locator("td").last.evaluate("cell => getComputedStyle(cell, '::before').content")
+        assert (label == '"alerts"') == (width == 390)

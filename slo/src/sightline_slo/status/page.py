@@ -32,6 +32,8 @@ p{margin:.25rem 0}.soft{color:var(--soft)}
 table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums}
 caption{text-align:left;color:var(--soft);padding-bottom:.5rem}
 th,td{padding:.4rem .75rem;text-align:left;border-bottom:1px solid var(--line);white-space:nowrap}
+.scroll th,.scroll td:last-child{white-space:normal}
+.scroll thead th,.scroll td:last-child{overflow-wrap:normal}
 td.number,th.number{text-align:right}
 a{color:var(--ink)}a:focus-visible,summary:focus-visible,.scroll:focus-visible{outline:3px solid var(--ink);
 outline-offset:2px}
@@ -40,6 +42,14 @@ section{background:var(--card);border:1px solid var(--line);border-radius:.5rem;
 .chart{display:block;width:100%;max-width:48rem;height:auto;margin:.75rem 0}
 .chart text{fill:var(--soft);font-size:12px}.grid{stroke:var(--line)}.zero{stroke:var(--fg);stroke-width:1.5}
 .left{fill:none;stroke:var(--ink);stroke-width:2;stroke-linejoin:round}.area{fill:var(--area)}
+@media (max-width:64rem){
+.scroll table,.scroll caption,.scroll tbody{display:block}.scroll thead{display:none}
+.scroll tr{display:grid;grid-template-columns:repeat(auto-fit,minmax(9rem,1fr));gap:.25rem .75rem;padding:.75rem 0;
+border-top:1px solid var(--line);break-inside:avoid}
+.scroll tr th,.scroll tr td{padding:0;border:0;text-align:left;white-space:normal}
+.scroll th,.scroll td:first-child{grid-column:1/-1}
+td[data-label]::before{content:attr(data-label);display:block;color:var(--soft);font-size:.8125rem}}
+@media (max-width:30rem){.chart{overflow:visible}.chart text{font-size:18px}}
 @media print{section{break-inside:avoid}details{display:none}}
 """
 
@@ -77,7 +87,10 @@ def _state(status: SloStatus) -> str:
 def _row(status: SloStatus) -> str:
     texts = cells(status)
     link = f'<th scope="row"><a href="#{_anchor(status)}">{escape(texts[1])}</a></th>'
-    rest = "".join(f"<td{_align(column)}>{escape(text)}</td>" for column, text in enumerate(texts[2:], 2))
+    rest = "".join(
+        f'<td{_align(column)} data-label="{HEAD[column]}">{escape(text)}</td>'
+        for column, text in enumerate(texts[2:], 2)
+    )
     return f"<tr><td>{_state(status)}</td>{link}{rest}</tr>"
 
 
