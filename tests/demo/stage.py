@@ -58,6 +58,8 @@ class Backend:
     pages_after_s: float | None = 40.0
     recovers_after_s: float | None = 290.0
     silent: tuple[str, ...] = ()
+    trouble: list[str] = field(default_factory=list)
+    """What happens to the next reads: `slow` or `busy`."""
     failing_since: float | None = None
     fixed_at: float | None = None
     asked: list[tuple[str, str, dict[str, list[str]]]] = field(default_factory=list)
@@ -146,6 +148,12 @@ def stage(backend: Backend, folder: Path) -> Iterator[tuple[RunContext, io.Strin
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
+            if self.command == "GET" and backend.trouble:
+                if backend.trouble.pop(0) == "busy":
+                    self.send_error(503)
+                else:
+                    self.rfile.read()  # until the client gives up
+                return
             parts = urlsplit(self.path)
             found = backend.answer(self.command, parts.path, parse_qs(parts.query))
             self.rfile.read(int(self.headers.get("content-length") or 0))

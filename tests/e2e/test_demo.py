@@ -5,15 +5,21 @@ from __future__ import annotations
 import ipaddress
 import json
 import os
+import pty
+import re
+import select
 import signal
 import subprocess
 import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import click
 import psutil
 import pytest
 
+from sightline_demo.api import Api
+from sightline_demo.summary import REOPEN
 from tests.e2e.traps import KEY, traps
 
 if TYPE_CHECKING:
@@ -138,6 +144,61 @@ def test_a_failed_step_is_named_and_fails_the_run(tmp_path: Path) -> None:
     assert process.returncode == 1, narrated(folder)
     assert "FAILED    4. a browser" in output
     assert left(folder) == []
+    assert "http://" not in output
+    check_reopening(output)
+
+
+def check_reopening(output: str) -> str:
+    """Run the printed command in a shell elsewhere, find the run's data, and return the console's address."""
+    command = ["/bin/sh", "-c", "exec " + output.split(REOPEN)[1].strip().splitlines()[0]]
+    with subprocess.Popen(command, cwd="/", stdout=subprocess.PIPE) as server:
+        assert server.stdout
+        try:
+            api = Api(json.loads(server.stdout.readline())["api"])
+            assert api.get("/api/local/v1/traces")["traces"]
+            assert api.get("/api/v1/dashboard")["dashboards"]
+        finally:
+            server.terminate()
+    return api.base
+
+
+def read_until(terminal: int, text: str) -> str:
+    """Return what a terminal shows, at least up to a text."""
+    shown = b""
+    while text.encode() not in shown:
+        assert select.select([terminal], [], [], 120)[0], shown.decode()
+        shown += os.read(terminal, 65536)
+    return click.unstyle(shown.decode())
+
+
+@pytest.mark.timeout(300)
+@pytest.mark.browser
+def test_at_a_terminal_it_stays_up_until_ctrl_c(tmp_path: Path) -> None:
+    """The summary's links work. Ctrl-C is a normal end, after which the console can be opened at the same address."""
+    folder = tmp_path / "the team's run"
+    terminal, device = pty.openpty()
+    options = ["--free-ports", "--no-fault", "--warm-up", "5s", "--seed", "5", "--dir", str(folder)]
+    process = subprocess.Popen(
+        [".make/clean-env", ".venv/bin/sightline", "demo", *options],
+        cwd=ROOT,
+        preexec_fn=lambda: os.login_tty(device),  # noqa: PLW1509 - Ctrl-C needs a controlling terminal
+    )
+    try:
+        story = read_until(terminal, "Ctrl-C to stop")
+        with pytest.raises(subprocess.TimeoutExpired):
+            process.wait(3)
+        links = dict(re.findall(r"^(console|shop) +(\S+)/", story, re.MULTILINE))
+        assert eventually(lambda: Api(links["console"]).responds("/") and Api(links["shop"]).responds("/"), 30)
+        os.write(terminal, b"\x03")
+        ending = read_until(terminal, "all processes have ended")
+        assert process.wait(40) == 0, story
+    finally:
+        process.kill()
+        process.wait()
+        os.close(terminal)
+        os.close(device)
+    assert left(folder) == []
+    assert check_reopening(ending) == links["console"]
 
 
 @pytest.mark.timeout(120)

@@ -11,7 +11,17 @@ from sightline_core.http_client import HttpClient, NoAnswerError
 from sightline_core.loopback import require_loopback
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
+
+READ_TIMEOUTS_S = (5.0, 15.0)
+"""The timeout of the first attempt of a read, and that of later ones."""
+WRITE_TIMEOUT_S = 30.0
+"""Longer, because a write is sent only once."""
+_BUSY = frozenset({429, 502, 503, 504})
+
+
+class _BusyError(SightlineError):
+    """The server cannot answer now."""
 
 
 class Api:
@@ -20,15 +30,19 @@ class Api:
     Args:
         base: its address, `http://127.0.0.1:…`.
         headers: sent with every request.
+        retry: called after a read got no answer; waits, and returns whether to try again.
 
     Raises:
         SightlineError: the address is not a loopback address.
     """
 
-    def __init__(self, base: str, headers: Mapping[str, str] | None = None) -> None:
+    def __init__(
+        self, base: str, headers: Mapping[str, str] | None = None, *, retry: Callable[[], bool] = lambda: False
+    ) -> None:
         self.base = require_loopback(base, setting="base").rstrip("/")
         self._headers = dict(headers or {})
-        self._http = HttpClient(timeout_s=5, loopback_only=True)
+        self._http = HttpClient(loopback_only=True)
+        self._retry = retry
 
     def responds(self, path: str) -> bool:
         """Whether `path` returns status 200 within half a second."""
@@ -44,7 +58,15 @@ class Api:
             SightlineError: no response, a status other than 2xx, or invalid JSON.
         """
         given = {name.rstrip("_"): str(value) for name, value in query.items() if value is not None}
-        return self._request("GET", path + (f"?{urlencode(given)}" if given else ""), None)
+        target = path + (f"?{urlencode(given)}" if given else "")
+        timeout_s = READ_TIMEOUTS_S[0]
+        while True:
+            try:
+                return self._request("GET", target, None, timeout_s)
+            except (NoAnswerError, _BusyError):
+                if not self._retry():
+                    raise
+            timeout_s = READ_TIMEOUTS_S[1]
 
     def send(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
         """Send JSON and return the JSON response; None if it is empty.
@@ -52,18 +74,20 @@ class Api:
         Raises:
             SightlineError: no response, a status other than 2xx, or invalid JSON.
         """
-        return self._request(method, path, body)
+        return self._request(method, path, body, WRITE_TIMEOUT_S)
 
-    def _request(self, method: str, path: str, body: Mapping[str, Any] | None) -> Any:
+    def _request(self, method: str, path: str, body: Mapping[str, Any] | None, timeout_s: float) -> Any:
         url = self.base + path
         response = self._http.request(
             method,
             url,
             headers={**self._headers, **({"content-type": "application/json"} if body is not None else {})},
             body=None if body is None else json.dumps(body).encode(),
+            timeout_s=timeout_s,
         )
         if not response.ok:
-            raise SightlineError(f"status {response.status}", where=f"{method} {url}", why=response.text[:400])
+            failure = _BusyError if response.status in _BUSY else SightlineError
+            raise failure(f"status {response.status}", where=f"{method} {url}", why=response.text[:400])
         if not response.data:
             return None
         try:

@@ -19,7 +19,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.number_option import FiniteRange
-from sightline_demo import ports, runner, stack, summary
+from sightline_demo import ports, reopening, runner, stack, summary
 from sightline_demo.context import RunContext
 from sightline_demo.environment import build_environment
 from sightline_demo.folder import create_run_folder
@@ -64,6 +64,8 @@ def main(
 ) -> int:
     """Run the shop, break it, and show the alert and the recovery.
 
+    At a terminal, it then keeps running until Ctrl-C, unless --for or --json is given.
+
     Exit code 0 if every step passed, 1 if one failed, 2 on errors, 130 if interrupted.
     """
     console = Console.detect()
@@ -89,6 +91,7 @@ def main(
     try:
         with contextlib.ExitStack() as ending:
             ending.callback(Path(stack.redis_socket(run_id)).unlink, missing_ok=True)
+            after_stop = ending.enter_context(contextlib.ExitStack())
             supervisor = ending.enter_context(Supervisor(run_id, interrupt))
             context = RunContext(
                 options=options,
@@ -103,11 +106,15 @@ def main(
                 wall=time.time,
             )
             console.note(f"data and logs are in {where}")
+            context.facts["reopen"] = reopening.format_reopen_command(context)
+            after_stop.callback(reopening.print_reopen_hint, context)
             outcomes = runner.run_steps(context)
+            if not (options.stay or as_json):
+                after_stop.pop_all()  # the summary has the hint
             if as_json:
                 console.out(dumps(envelope(summary.as_json(outcomes, context.facts))), end="")
             else:
-                console.out_lines(summary.as_text(outcomes, context.facts))
+                console.out_lines(summary.as_text(outcomes, context.facts, staying=options.stay))
             if options.stay:
                 runner.keep_running(context)
     except BrokenPipeError:

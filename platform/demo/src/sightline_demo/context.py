@@ -36,6 +36,7 @@ class RunContext:
         traffic_key: signs synthetic traffic.
         clock: returns monotonic seconds.
         wall: returns Unix seconds.
+        deadline: the end of the current step's time limit, by `clock`. Reads are retried until then.
     """
 
     options: Options
@@ -50,12 +51,18 @@ class RunContext:
     wall: Callable[[], float]
     load: RunningProcess | None = None
     load_started: float = 0.0
+    deadline: float = 0.0
     facts: dict[str, Any] = field(default_factory=dict)
 
     @property
     def backend(self) -> Api:
         """Client of the local backend."""
-        return Api(self.ports.url("api"))
+        return Api(self.ports.url("api"), retry=self._wait_to_retry)
+
+    @property
+    def backend_folder(self) -> Path:
+        """The backend's data directory, which is kept after the run."""
+        return self.folder / "backend"
 
     @property
     def folder(self) -> Path:
@@ -82,6 +89,14 @@ class RunContext:
     def note(self, text: str) -> None:
         """Print an indented line."""
         self.console.note(f"    {text}")
+
+    def _wait_to_retry(self) -> bool:
+        self.supervisor.require_alive()
+        if self.clock() >= self.deadline:
+            return False
+        self.note("the backend is slow to answer; trying again")
+        self.interrupt.pause(2.0)
+        return True
 
 
 def module(name: str, *arguments: str) -> list[str]:

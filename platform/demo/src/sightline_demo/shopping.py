@@ -49,7 +49,8 @@ def totals(context: RunContext) -> dict[str, Any]:
     """
     if not ledger(context).is_file():
         return {"visits": 0, "orders": 0, "left": 0, "emptied": 0, "declined": {}, "system_failures": {}, "revenue": {}}
-    done = context.sightline("load", "ledger", str(ledger(context)), "--json", timeout=30)
+    timeout = max(30.0, context.deadline - context.clock())
+    done = context.sightline("load", "ledger", str(ledger(context)), "--json", timeout=timeout)
     if done.code not in {ExitCode.OK, ExitCode.NOTHING}:
         raise SightlineError(
             "cannot read the ledger of the load test", where=str(ledger(context)), why=done.stderr.strip()

@@ -78,7 +78,7 @@ def _backend(context: RunContext) -> ProcessSpec:
     return ProcessSpec(
         BACKEND,
         command(
-            "local", "serve", "--data", str(context.folder / "backend"),
+            "local", "serve", "--data", str(context.backend_folder),
             "--api-port", str(context.ports["api"]), "--agent-port", str(context.ports["agent"]),
             "--otlp-port", str(context.ports["otlp"]), "--otlp-grpc-port", str(context.ports["otlp_grpc"]),
             "--dogstatsd-port", str(context.ports["dogstatsd"]),

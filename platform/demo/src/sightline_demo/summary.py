@@ -9,6 +9,8 @@ if TYPE_CHECKING:
 
     from sightline_demo.outcome import Outcome
 
+REOPEN = "to open this run in the console again:"
+
 
 def as_json(outcomes: Sequence[Outcome], facts: dict[str, Any]) -> dict[str, Any]:
     """Return the outcomes as a JSON object."""
@@ -17,18 +19,20 @@ def as_json(outcomes: Sequence[Outcome], facts: dict[str, Any]) -> dict[str, Any
         "not_held": [item.title for item in outcomes if not item.held],
         "steps": [item.as_json() for item in outcomes],
         "bought": facts.get("bought"),
+        "reopen": facts.get("reopen"),
     }
 
 
-def as_text(outcomes: Sequence[Outcome], facts: dict[str, Any]) -> str:
-    """Return the outcomes as text."""
+def as_text(outcomes: Sequence[Outcome], facts: dict[str, Any], *, staying: bool = True) -> str:
+    """Return the outcomes as text: with links if the servers are `staying` up, else with the command to reopen it."""
     lines = [
         f"{_word(item):<8}  {item.number}. {item.title} ({item.seconds:.0f} s)"
         + (f"\n            {why}" if (why := item.skipped or item.why_not) else "")
         for item in outcomes
     ]
     every = {name: value for item in outcomes for name, value in item.facts.items()}
-    lines += ["", *_times(every), *_bought(facts.get("bought")), *_memory(every.get("memory")), *_links(every)]
+    lines += ["", *_times(every), *_bought(facts.get("bought")), *_memory(every.get("memory"))]
+    lines += _links(every) if staying else [REOPEN, f"    {facts['reopen']}"]
     return "\n".join(lines)
 
 

@@ -14,15 +14,18 @@ if TYPE_CHECKING:
 TITLE = "customers shop: browse, cart, checkout; some leave, some cards are declined"
 TIMEOUT_S = 120.0
 EVALUATIONS = 2
+ENOUGH_VISITS = 500
+"""3% of the visits have a declined card. So many have none with fewer than one seed in a million."""
+PROGRESS_EVERY_S = 30.0
 
 
 def run(context: RunContext) -> Outcome:
     """Start the traffic; after some declined cards and two evaluations, check that no monitor alerts."""
     shopping.start(context)
     context.note(f"seed {context.options.seed}, {context.options.rate:g} visits per second")
-    context.interrupt.wait_until(
-        lambda: _has_enough_traffic(context), timeout=context.options.warm_up_s + TIMEOUT_S, every=2.0
-    )
+    traffic_s = context.options.warm_up_s + ENOUGH_VISITS / context.options.rate + TIMEOUT_S
+    context.deadline = context.clock() + traffic_s + TIMEOUT_S
+    _wait_for_traffic(context, traffic_s)
     before = _evaluations(context)
     context.interrupt.wait_until(lambda: _evaluations(context) >= before + EVALUATIONS, timeout=TIMEOUT_S, every=1.0)
 
@@ -52,12 +55,28 @@ def run(context: RunContext) -> Outcome:
     )
 
 
-def _has_enough_traffic(context: RunContext) -> bool:
-    context.supervisor.require_alive()
-    if context.clock() - context.load_started < context.options.warm_up_s:
-        return False
-    bought = shopping.totals(context)
-    return bool(bought["orders"] and bought["declined"] and bought["left"] + bought["emptied"])
+def _wait_for_traffic(context: RunContext, timeout: float) -> None:
+    """Wait for the warm-up, and then until each kind of visit has happened or should have."""
+    next_progress = context.clock()
+
+    def is_enough() -> bool:
+        nonlocal next_progress
+        context.supervisor.require_alive()
+        if context.clock() - context.load_started < context.options.warm_up_s:
+            return False
+        bought = shopping.totals(context)
+        seen = {
+            "order": bought["orders"],
+            "declined card": bought["declined"],
+            "abandoned cart": bought["left"] + bought["emptied"],
+        }
+        missing = [name for name, count in seen.items() if not count]
+        if missing and context.clock() >= next_progress:
+            next_progress = context.clock() + PROGRESS_EVERY_S
+            context.note(f"waiting for the first {' and '.join(missing)}; visits so far: {bought['visits']}")
+        return not missing or bought["visits"] >= ENOUGH_VISITS
+
+    context.interrupt.wait_until(is_enough, timeout=timeout, every=max(2.0, 1 / context.options.rate))
 
 
 def _evaluations(context: RunContext) -> int:

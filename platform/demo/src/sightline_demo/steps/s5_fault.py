@@ -19,10 +19,12 @@ OUTAGE_S = 75.0
 """The minimum duration of the fault."""
 RECOVER_WITHIN_S = 600.0
 CHAIN_WITHIN_S = 30.0
+LIMIT_S = PAGE_WITHIN_S + OUTAGE_S + CHAIN_WITHIN_S + RECOVER_WITHIN_S
 
 
 def run(context: RunContext) -> Outcome:
     """Make payments fail, wait for the alert, find its cause, end the fault, and wait for the recovery."""
+    context.deadline = context.clock() + LIMIT_S
     context.note("The alert fires above a burn rate of 14.4 over 1 h and over 5 min, as Datadog's recommendation says.")
     context.note("In a total outage, that takes only minutes.")
     faults.set_payments(context, failing=True)

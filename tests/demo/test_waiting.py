@@ -1,0 +1,62 @@
+"""The demo outlasts slow answers and thin traffic, but not forever."""
+
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from sightline_core.errors import SightlineError
+from sightline_demo import api, shopping
+from sightline_demo.context import RunContext
+from sightline_demo.interrupt import DemoInterruptedError
+from sightline_demo.steps import s3_shop, s5_fault
+from tests.demo.stage import Backend, Clock, stage
+
+
+def test_a_slow_answer_does_not_end_a_step(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A read that times out, and then finds the backend busy, is sent again."""
+    monkeypatch.setattr(api, "READ_TIMEOUTS_S", (0.05, 15.0))
+    backend = Backend(Clock(), pages_after_s=0, recovers_after_s=0, trouble=["slow", "busy"])
+    with stage(backend, tmp_path) as (context, output):
+        assert s5_fault.run(context).held
+    assert backend.trouble == []
+    assert "trying again" in output.getvalue()
+
+
+def test_what_ends_the_retries(tmp_path: Path) -> None:
+    """An answer that will not change, the step's limit, and Ctrl-C."""
+    backend = Backend(Clock(0))
+    with stage(backend, tmp_path) as (context, _):
+        context.deadline = 6
+        with pytest.raises(SightlineError, match="404"):
+            context.query_backend("/absent")
+        assert backend.clock() == 0
+        backend.trouble = ["busy"] * 10
+        with pytest.raises(SightlineError, match="503"):
+            context.query_backend("/slos")
+        assert backend.clock() == 6
+        context.deadline = 100
+        context.interrupt.set()
+        with pytest.raises(DemoInterruptedError):
+            context.query_backend("/slos")
+
+
+@pytest.mark.parametrize(("first_decline", "failure"), [(200, ""), (10**6, "some cards are declined: 0 declined")])
+def test_few_visits_are_judged_by_their_number(
+    first_decline: int, failure: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A first decline after a quarter of an hour passes; a shop that never declines a card fails."""
+
+    def count(context: RunContext) -> dict[str, Any]:
+        visits = int(context.clock() * context.options.rate)
+        declined = {"expired_card": 1} if visits >= first_decline else {}
+        return {"visits": visits, "orders": 1, "left": 1, "emptied": 0, "declined": declined, "system_failures": {}}
+
+    monkeypatch.setattr(shopping, "start", lambda _context: None)
+    monkeypatch.setattr(shopping, "totals", count)
+    with stage(Backend(Clock(0)), tmp_path) as (context, output):
+        context.options = replace(context.options, rate=0.2)
+        assert s3_shop.run(context).why_not == failure
+        assert count(context)["visits"] < min(first_decline, s3_shop.ENOUGH_VISITS) + 10
+    assert "waiting for the first declined card" in output.getvalue()
