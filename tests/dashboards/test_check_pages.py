@@ -1,46 +1,40 @@
 """The examples on the pages of the DASH rules are right."""
 
-from __future__ import annotations
-
-import importlib.util
-from typing import TYPE_CHECKING, Any
+import re
+import shutil
+from pathlib import Path
 
 import pytest
 
-from sightline_core.render import render
-from sightline_dashboards.compile import compile_modules
+from sightline_core.cli import run
+from tests.dashboards.files import write_boards
 from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
 
-if TYPE_CHECKING:
-    from pathlib import Path
+PUSH = ["dashboards", "push", "--project", "shop", "--dir", ".", "--source", "payments/boards"]
 
 
-def loaded(path: Path) -> Any:
-    specification = importlib.util.spec_from_file_location(path.stem, path)
-    assert specification is not None
-    assert specification.loader is not None
-    module = importlib.util.module_from_spec(specification)
-    specification.loader.exec_module(module)
-    return module
+@pytest.fixture(autouse=True)
+def _project(remote: object, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: ARG001 - replaces the API
+    """Work in an empty directory; another one has pushed the dashboard `overview`."""
+    monkeypatch.chdir(tmp_path)
+    assert run([*PUSH, "--dir", str(write_boards(tmp_path / "other", "overview")), "--source", "orders/boards"]) == 0
 
 
 @pytest.mark.parametrize("name", examples("DASH"))
-def test_the_bad_example_gives_the_output_on_the_page(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    """There is one finding, at the function that builds the dashboard."""
-    monkeypatch.chdir(EXAMPLES)
-    monkeypatch.setattr("sys.dont_write_bytecode", True)
-    _, findings, sources = compile_modules([loaded(EXAMPLES / name)])
+def test_the_bad_example_gives_the_output_on_the_page(name: str, capsys: pytest.CaptureFixture[str]) -> None:
+    """There is one finding, with the page's code."""
+    shutil.copy(EXAMPLES / name, name)
+    run(PUSH)
     code = name.partition(".")[0]
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, sources))
+    (finding,) = re.findall(r"^\w+\[.*?= see: .*?$", capsys.readouterr().err, re.DOTALL | re.MULTILINE)
+    assert f"[{code}]" in finding
+    hold_answer(code, finding)
 
 
 @pytest.mark.parametrize("name", examples("DASH"))
-def test_the_good_example_has_no_findings(name: str, tmp_path: Path) -> None:
-    """The recommended code compiles."""
-    ((language, _, text),) = good(name.partition(".")[0])
-    assert language == "python"
-    (tmp_path / "good_board.py").write_text(text, encoding="utf-8")
-    documents, findings, _ = compile_modules([loaded(tmp_path / "good_board.py")])
-    assert findings == []
-    assert documents
+def test_the_good_example_has_no_findings(name: str, capsys: pytest.CaptureFixture[str]) -> None:
+    """The recommended code is pushed."""
+    ((_, _, text),) = good(name.partition(".")[0])
+    Path(name).write_text(text, encoding="utf-8")
+    assert run(PUSH) == 0
+    assert "= see: " not in capsys.readouterr().err

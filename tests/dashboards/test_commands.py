@@ -5,20 +5,20 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
-import pytest
-
 from sightline_core.cli import run
 from sightline_dashboards.compile import compile_boards
-from sightline_datadog import session
 from sightline_datadog.directory import read
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import read_mark
-from tests.datadog.remote import Remote
 from tests.datadog.test_sync import push as push_documents
 from tests.datadog.test_sync import slo
 
 if TYPE_CHECKING:
     from pathlib import Path
+
+    import pytest
+
+    from tests.datadog.remote import Remote
 
 SHOWN = (
     "payments-payment-success",
@@ -26,15 +26,6 @@ SHOWN = (
     "orders-checkout-latency",
     "storefront-availability",
 )
-
-
-@pytest.fixture
-def remote(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Remote:
-    """Replace the API by one in memory."""
-    made = Remote()
-    monkeypatch.setattr(session, "ClientTransport", lambda *_, **__: made)
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    return made
 
 
 def test_list_and_compile(capsys: pytest.CaptureFixture[str]) -> None:

@@ -1,117 +1,150 @@
-"""The rules for dashboards."""
+"""Checks dashboards as `sightline datadog check` does, and for overlaps and unused variables.
+
+Generated JSON has no lines to point to, so the rules here repeat Datadog's rules for widgets with the widget's title.
+"""
 
 from __future__ import annotations
 
-import json
 import re
-from itertools import combinations
+from dataclasses import replace
+from functools import reduce
+from operator import getitem
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule, rules_in
-from sightline_dashboards.widgets import COLUMNS
-from sightline_datadog.query import parse_metric_query
+from sightline_datadog.checks import Fault, check, dashboards, find_issues
+from sightline_datadog.inspection import texts, widgets
+from sightline_datadog.query import parse_formula, parse_metric_query
+from sightline_datadog.schema.issues import Wrong
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
+    from sightline_core.located import Path
     from sightline_datadog.documents import Document
+
+NARROWEST_CHART = 4
+_REPEATED = {
+    dashboards.check_dashboard_layout.code,
+    dashboards.check_widget_queries.code,
+    dashboards.check_formulas.code,
+    dashboards.check_template_variables.code,
+}
+_VARIABLE = re.compile(r"\$([\w.-]+)")
 
 
 def run(documents: Sequence[Document]) -> list[Diagnostic]:
-    """Check all dashboards. A rule gets the body of a dashboard and yields messages."""
-    return [
-        rule.report(Finding(f"{document.name}: {message}", document.span))
-        for rule in rules_in(__name__)
-        for document in documents
-        for message in rule.check(document.body)
-    ]
-
-
-NARROWEST_CHART = 4
+    """Return the findings of all dashboards."""
+    findings = [finding for finding in check(documents) if finding.code not in _REPEATED]
+    for document in filter(_is_well_typed, documents):
+        titles = {path: _title(widget) for path, widget in widgets(document)}
+        for board_rule in rules_in(__name__):
+            for fault in board_rule.check(document):
+                parents = (fault.path[:length] for length in range(len(fault.path), 0, -1))
+                widget = next((f"`{titles[path]}`: " for path in parents if path in titles), "")
+                finding = Finding(f"{document.name}: {widget}{fault.message}", document.span, help=fault.help)
+                findings.append(replace(board_rule.report(finding), severity=fault.severity))
+    return findings
 
 
 @rule(
     "DASH001",
-    "overlapping or too narrow widgets",
-    "A widget is outside of the 12 columns, overlaps another one, or is a chart narrower than 4 "
-    "columns. Datadog moves overlapping widgets, and narrow charts have no readable time axis.",
+    "misplaced or too narrow widgets",
+    "A widget is outside of the 12 columns, or does not fit the dashboard's type of layout. Overlapping widgets and "
+    "charts narrower than 4 columns are warnings: Datadog moves the former, and the latter have no readable time axis.",
     fix="Change the widget's size or position. `place` moves what does not fit to the next row.",
 )
-def check_placement(body: Mapping[str, Any]) -> Iterator[str]:
-    """Compare the widgets of the dashboard, and those of each group."""
-    for holder in [body, *(widget["definition"] for widget in _widgets(body) if "widgets" in widget["definition"])]:
-        placed = holder.get("widgets") or []
-        for widget in placed:
-            layout, title = widget["layout"], _title(widget)
-            if layout["x"] < 0 or layout["y"] < 0 or layout["x"] + layout["width"] > COLUMNS:
-                yield f"`{title}` is outside the {COLUMNS} columns"
-            if widget["definition"]["type"] == "timeseries" and layout["width"] < NARROWEST_CHART:
-                yield f"`{title}` is too narrow: {layout['width']} columns, minimum {NARROWEST_CHART}"
-        for one, other in combinations(placed, 2):
-            if _overlap(one["layout"], other["layout"]):
-                yield f"`{_title(one)}` and `{_title(other)}` overlap"
+def check_placement(document: Document) -> Iterator[Fault]:
+    """Compare the widgets of the dashboard, and those of each group. A free layout has no columns."""
+    yield from dashboards.check_dashboard_layout.check(document, {})
+    if document.body.get("layout_type") == "free" or document.body.get("reflow_type") == "auto":
+        return
+    groups: dict[Path, list[Mapping[str, Any]]] = {}
+    for path, widget in widgets(document):
+        layout = widget.get("layout")
+        if not isinstance(layout, dict):
+            continue
+        if all(isinstance(layout.get(field), int) for field in ("x", "y", "width", "height")):
+            groups.setdefault(path[:-1], []).append(widget)
+            if (widget.get("definition") or {}).get("type") == "timeseries" and layout["width"] < NARROWEST_CHART:
+                message = f"too narrow: {layout['width']} columns"
+                yield Fault(message, f"use at least {NARROWEST_CHART}", path, severity=Severity.WARNING)
+    for group in groups.values():
+        # On wide screens, a column break starts a second grid, whose rows are counted from 0 again.
+        if not any(widget["layout"].get("is_column_break") for widget in group):
+            yield from _find_overlaps(group)
 
 
-def _overlap(one: Mapping[str, int], other: Mapping[str, int]) -> bool:
-    across = one["x"] < other["x"] + other["width"] and other["x"] < one["x"] + one["width"]
-    down = one["y"] < other["y"] + other["height"] and other["y"] < one["y"] + one["height"]
-    return across and down
-
-
-def _title(widget: Mapping[str, Any]) -> str:
-    definition = widget["definition"]
-    return str(definition.get("title") or definition["type"])
-
-
-_NAME = re.compile(r"[A-Za-z_]\w*(?!\w*\()")
+def _find_overlaps(group: Sequence[Mapping[str, Any]]) -> Iterator[Fault]:
+    """Sweep from top to bottom, with the lowest edge in each column. A widget is reported once."""
+    lowest: dict[int, tuple[int, str]] = {}
+    for widget in sorted(group, key=lambda widget: widget["layout"]["y"]):
+        layout, title = widget["layout"], _title(widget)
+        covered = None
+        for column in range(max(layout["x"], 0), min(layout["x"] + layout["width"], dashboards.COLUMNS)):
+            bottom, above = lowest.get(column, (layout["y"], ""))
+            if bottom > layout["y"] and layout["height"] > 0:
+                covered = above
+            lowest[column] = max((bottom, above), (layout["y"] + layout["height"], title))
+        if covered is not None:
+            yield Fault(f"`{covered}` and `{title}` overlap", "move one of them", severity=Severity.WARNING)
 
 
 @rule(
     "DASH002",
     "invalid query or formula",
-    "A query of a widget is invalid, or a formula uses a query that the widget does not have. The "
+    "A query or formula of a widget is invalid, or a formula uses a query that the widget does not have. The "
     "widget would show an error.",
     fix="Fix the query, or use the name of one of the widget's queries.",
 )
-def check_queries(body: Mapping[str, Any]) -> Iterator[str]:
-    """Check the queries and formulas of all widgets."""
-    for widget in _widgets(body):
-        definition = widget["definition"]
-        for request in definition.get("requests") or []:
-            names = set()
-            for query in request.get("queries") or []:
-                names.add(query["name"])
-                _, problems = parse_metric_query(query["query"])
-                for problem in problems:
-                    yield f"`{definition.get('title')}`: query {query['name']}: {problem.message}"
-            for formula in request.get("formulas") or []:
-                for unknown in sorted(set(_NAME.findall(formula["formula"])) - names):
-                    yield f"`{definition.get('title')}`: unknown query `{unknown}` in the formula"
-
-
-_USED = re.compile(r"\$([a-z_]+)")
+def check_queries(document: Document) -> Iterator[Fault]:
+    """Check the metric queries and the formulas of all widgets."""
+    yield from dashboards.check_widget_queries.check(document, {})
+    for fault in dashboards.check_formulas.check(document, {}):
+        formula = _read_text(document, fault.path)
+        # The parser knows neither template variables nor the tags in `percentile(a, 'p90', { * })`.
+        uncertain = "$" in formula or ("{" in formula and parse_formula(formula)[0] is None)
+        yield replace(fault, severity=Severity.WARNING if uncertain else Severity.ERROR)
 
 
 @rule(
     "DASH003",
     "undeclared or unused variable",
-    "A query uses a template variable that is not declared, or a declared variable is never used. An "
-    "undeclared variable matches nothing.",
-    fix="Declare the variable under `template_variables`, or remove it.",
+    "A metric query uses a template variable that is not declared, and so matches nothing; or a variable is declared "
+    "twice. Unused variables are warnings, and so are undeclared ones in searches, where `$` may be text.",
+    fix="Declare the variable once under `template_variables`, or remove it.",
 )
-def check_variables(body: Mapping[str, Any]) -> Iterator[str]:
-    """Compare the declared variables with those in the queries."""
-    declared = {each["name"] for each in body.get("template_variables") or []}
-    used = set(_USED.findall(json.dumps(body.get("widgets") or [])))
-    for name in sorted(used - declared):
-        yield f"undeclared variable ${name} in a query"
-    for name in sorted(declared - used):
-        yield f"unused variable ${name}"
+def check_variables(document: Document) -> Iterator[Fault]:
+    """Compare the declared variables with those in the widgets."""
+    for fault in dashboards.check_template_variables.check(document, {}):
+        in_metric_query = fault.at and parse_metric_query(_read_text(document, fault.path))[0]
+        yield replace(fault, severity=Severity.ERROR) if in_metric_query else fault
+    used = set()
+    for path, text in texts(document.body.get("widgets")):
+        if "template_variables" in path:  # a powerpack names them without `$`
+            used.add(text)
+        for word in _VARIABLE.findall(text):
+            # Dots and dashes may belong to the name, or follow it, as in `$env.value`.
+            used |= {word[: end.start()] for end in re.finditer(r"[.-]|$", word)}
+    for variable in document.body.get("template_variables") or []:
+        if (name := variable.get("name")) and name not in used:
+            yield Fault(f"unused variable ${name}", "use it in a query, or remove it", severity=Severity.WARNING)
 
 
-def _widgets(body: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
-    """Yield all widgets, including those in groups."""
-    for widget in body.get("widgets") or []:
-        yield widget
-        yield from _widgets(widget.get("definition") or {})
+def _is_well_typed(document: Document) -> bool:
+    try:
+        return not any(issue.wrong is Wrong.TYPE for issue in find_issues(document))
+    except RecursionError:
+        return False  # `check` reports it
+
+
+def _read_text(document: Document, path: Path) -> str:
+    body: Any = document.body
+    return str(reduce(getitem, path, body))
+
+
+def _title(widget: Mapping[str, Any]) -> str:
+    definition = widget.get("definition") or {}
+    return str(definition.get("title") or definition.get("type") or "widget")

@@ -11,14 +11,15 @@ from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
-from sightline_core.suggest import did_you_mean
 from sightline_dashboards.compile import compile_boards, list_keys
+from sightline_dashboards.loading import SAMPLES
 from sightline_datadog.documents import Kind
-from sightline_datadog.options import plan_options, push_options
+from sightline_datadog.options import json_option, plan_options, push_options
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Sequence
 
+    from sightline_core.diagnostics import Diagnostic
     from sightline_datadog.push_request import PushRequest
 
 
@@ -27,17 +28,34 @@ def main() -> None:
     """Compile, plan and push dashboards."""
 
 
-_JSON = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+_DIRECTORY = click.option(
+    "--dir",
+    "directory",
+    type=click.Path(exists=True, file_okay=False, path_type=Path),
+    default=SAMPLES,
+    help="Directory of the dashboards' Python files. Default: that of the sample shop.",
+)
+_SOURCE = click.option(
+    "--source",
+    metavar="NAME",
+    help="Name of the directory; only dashboards pushed under it are changed. Default: its repository and path.",
+)
 
 
 @main.command("list")
-@_JSON
-def list_boards(*, as_json: bool) -> int:
-    """List the dashboards."""
+@_DIRECTORY
+@json_option
+def list_boards(directory: Path, *, as_json: bool) -> int:
+    """List the dashboards.
+
+    Exit code 1 if a file cannot be imported, 3 if there are none.
+    """
     console = Console.detect()
-    found = list_keys()
-    console.out(dumps(envelope(found)) if as_json else "".join(f"{key}\n" for key in found), end="")
-    return ExitCode.OK
+    keys, findings, sources = list_keys(directory)
+    console.out(dumps(envelope(keys, findings)) if as_json else "".join(f"{key}\n" for key in keys), end="")
+    if not as_json:
+        console.findings(findings, sources)
+    return _conclude(len(keys), findings, directory, console)
 
 
 @main.command("compile")
@@ -48,67 +66,80 @@ def list_boards(*, as_json: bool) -> int:
     type=click.Path(file_okay=False, path_type=Path),
     help="Write files to this directory, for `sightline datadog`.",
 )
-@_JSON
-def compile_command(boards: tuple[str, ...], out: Path | None, *, as_json: bool) -> int:
+@_DIRECTORY
+@json_option
+def compile_command(boards: tuple[str, ...], out: Path | None, directory: Path, *, as_json: bool) -> int:
     """Print dashboards as JSON, or write them to files.
 
-    Without names, all of them. Exit code 1 if one is invalid.
+    Without names, all of them. Invalid ones are left out. Exit code 1 if one is invalid, 3 if there are none.
     """
     console = Console.detect()
-    documents, findings, sources = compile_boards(_require_known(boards))
+    documents, findings, sources = compile_boards(boards, directory)
     if not as_json:
         console.findings(findings, sources)
-    invalid = has_errors(findings)
-    if out is not None and not invalid:
+    if out is not None:
         from sightline_datadog.directory import write
 
         for path in write(out, documents):
             console.note(f"wrote {path}")
-    if as_json or not (invalid or out):
-        data = [] if invalid else [{"kind": each.kind, "key": each.key, "body": each.body} for each in documents]
+    if as_json or (documents and not out):
+        data = [{"kind": document.kind, "key": document.key, "body": document.body} for document in documents]
         console.out(dumps(envelope(data, findings if as_json else ())), end="")
-    return ExitCode.NO if invalid else ExitCode.OK
+    return _conclude(len(documents), findings, directory, console)
 
 
 @main.command()
+@_DIRECTORY
+@_SOURCE
 @plan_options
-def plan(project: str, **flags: Any) -> int:
+def plan(**flags: Any) -> int:
     """Show what a push would change.
 
-    Exit code 1 if there are changes.
+    Exit code 1 if there are changes, or if a dashboard is invalid.
     """
-    from sightline_datadog.push import run_plan
+    from sightline_dashboards.pushing import plan_boards
 
-    return _run_with_documents(project, flags, run_plan)
+    return plan_boards(*_build_request(flags), Console.detect())
 
 
 @main.command()
+@_DIRECTORY
+@_SOURCE
 @push_options
-def push(project: str, **flags: Any) -> int:
+def push(**flags: Any) -> int:
     """Create, update and delete dashboards to match the code.
 
-    SLOs that they show must exist already.
+    SLOs that they show must exist already. Invalid dashboards are skipped, with exit code 1. Dashboards of other
+    directories are left alone.
     """
-    from sightline_datadog.push import run_push
+    from sightline_dashboards.pushing import push_boards
 
-    return _run_with_documents(project, flags, run_push)
+    return push_boards(*_build_request(flags), Console.detect())
 
 
-def _run_with_documents(project: str, flags: dict[str, Any], run: Callable[[PushRequest, Console], int]) -> int:
+def _build_request(flags: dict[str, Any]) -> tuple[PushRequest, str]:
+    """Return the request for the directory's dashboards, and the name of their source."""
+    from sightline_dashboards.sources import add_source, name_source
     from sightline_datadog.push_request import PushRequest
-    from sightline_datadog.reporting.forms import reject_documents
 
-    console = Console.detect()
-    documents, findings, sources = compile_boards()
+    directory, project = flags["directory"], flags["project"]
+    source = name_source(directory, flags["source"])
+    documents, findings, texts = compile_boards(directory=directory)
+    documents = [add_source(document, source) for document in documents]
+    nothing = _describe_empty(directory)
+    request = PushRequest.of(documents, (Kind.DASHBOARD,), project, texts, flags, findings=findings, nothing=nothing)
+    return request, source
+
+
+def _conclude(count: int, findings: Sequence[Diagnostic], directory: Path, console: Console) -> int:
+    """Return the exit code, and say so if the directory has no dashboards."""
     if has_errors(findings):
-        return reject_documents(findings, sources, project, flags, console)
-    return run(PushRequest.of(documents, (Kind.DASHBOARD,), project, sources, flags), console)
+        return ExitCode.NO
+    if not count:
+        console.error(_describe_empty(directory))
+        return ExitCode.NOTHING
+    return ExitCode.OK
 
 
-def _require_known(boards: tuple[str, ...]) -> tuple[str, ...]:
-    available = list_keys()
-    for board in boards:
-        if board not in available:
-            near = did_you_mean(board, available)
-            raise click.BadParameter(f"unknown dashboard `{board}`" + (f"; did you mean `{near}`?" if near else ""))
-    return boards
+def _describe_empty(directory: Path) -> str:
+    return f"no dashboards found in {directory}: no Python file has a `KEY` and a function `build`"

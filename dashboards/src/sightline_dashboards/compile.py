@@ -1,54 +1,59 @@
-"""Builds the dashboards and checks them."""
+"""Builds the dashboards of a directory and checks them."""
 
 from __future__ import annotations
 
-import inspect
-import pkgutil
-from importlib import import_module
-from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Span
-from sightline_dashboards import boards, checks
-from sightline_datadog.documents import Document, Kind
+from sightline_core.diagnostics import Diagnostic, has_errors
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+from sightline_dashboards import checks
+from sightline_dashboards.loading import SAMPLES, Loader
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
+    from collections.abc import Collection, Mapping
+    from pathlib import Path
 
-    from sightline_core.diagnostics import Diagnostic
-
-
-def list_keys() -> list[str]:
-    """Return the keys of all dashboards."""
-    return [module.KEY for module in _modules()]
+    from sightline_datadog.documents import Document
 
 
-def compile_boards(wanted: Collection[str] = ()) -> tuple[list[Document], list[Diagnostic], Mapping[str, str]]:
-    """Build and check the dashboards with these keys, by default all; see `compile_modules`."""
-    return compile_modules([module for module in _modules() if not wanted or module.KEY in wanted])
+def list_keys(directory: Path = SAMPLES) -> tuple[list[str], list[Diagnostic], Mapping[str, str]]:
+    """Return the keys of the dashboards, the findings of files that cannot be imported, and the source code."""
+    loader = Loader(directory)
+    with loader.importing():
+        boards, findings = loader.find_boards()
+    return [board.key for board in boards], findings, loader.sources
 
 
-def compile_modules(modules: Iterable[Any]) -> tuple[list[Document], list[Diagnostic], Mapping[str, str]]:
-    """Build and check the dashboard of each module.
+def compile_boards(
+    wanted: Collection[str] = (), directory: Path = SAMPLES
+) -> tuple[list[Document], list[Diagnostic], Mapping[str, str]]:
+    """Build and check the dashboards with these keys, by default all.
 
     Returns:
-        The documents, the findings, and the source code by file name, for code frames.
+        The documents that have no errors, the findings, and the source code by file name, for code frames.
+
+    Raises:
+        SightlineError: no file has a wanted key, although all were imported.
     """
-    documents, sources = [], {}
-    for module in modules:
-        span = _locate(module.build)
-        documents.append(Document(Kind.DASHBOARD, module.KEY, module.build(), span))
-        sources[span.file] = Path(module.__file__).read_text(encoding="utf-8")
-    return documents, checks.run(documents), sources
-
-
-def _modules() -> list[Any]:
-    return [import_module(f"{boards.__name__}.{each.name}") for each in pkgutil.iter_modules(boards.__path__)]
-
-
-def _locate(build: Any) -> Span:
-    lines, first = inspect.getsourcelines(build)
-    file = Path(inspect.getsourcefile(build) or "")
-    here = Path.cwd()
-    shown = file.relative_to(here) if file.is_relative_to(here) else file
-    return Span(str(shown), first, 1, first, len(lines[0].rstrip()) + 1)
+    loader = Loader(directory)
+    with loader.importing():
+        boards, findings = loader.find_boards()
+        keys, selected = {board.key for board in boards}, set(wanted)
+        unknown = sorted(selected - keys)
+        if unknown and not findings:
+            help_text = suggestion(unknown[0], keys, "use a key that `sightline dashboards list` prints, or set --dir")
+            raise SightlineError(f"unknown dashboard `{unknown[0]}`", where=str(directory), help=help_text)
+        if selected and not unknown:
+            findings = []  # they are about other files
+        results = [loader.build(board) for board in boards if not selected or board.key in selected]
+    documents = []
+    for result in results:
+        if isinstance(result, Diagnostic):
+            findings.append(result)
+            continue
+        found = checks.run([result])
+        findings += found
+        if not has_errors(found):
+            documents.append(result)
+    return documents, findings, loader.sources

@@ -5,11 +5,17 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from sightline_datadog.query import parse_metric_query, tree
+
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    Queries = Mapping[str, str | Mapping[str, Any]]
+    """By the names that formulas use: metric queries, or Datadog's JSON of queries of any data source."""
+
 COLUMNS = 12
 """The width of an `ordered` dashboard."""
+_CANONICAL_UNITS = {"%": "percent", "s": "second", "ms": "millisecond", "B": "byte"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,12 +29,13 @@ class Widget:
 
 def timeseries(
     title: str,
-    queries: Mapping[str, str],
+    queries: Queries,
     *,
     formulas: Sequence[tuple[str, str]] = (),
     display: str = "line",
     width: int = 4,
     markers: Sequence[Mapping[str, str]] = (),
+    unit: str = "",
 ) -> Widget:
     """Return a chart of queries over time.
 
@@ -39,11 +46,15 @@ def timeseries(
         display: line, bars or area.
         width: in columns.
         markers: horizontal lines, such as a threshold.
+        unit: `s`, `ms`, `B` or `%`, which Datadog knows, or a label of up to 12 characters.
     """
     request = {
         "response_format": "timeseries",
         "queries": _queries(queries),
-        "formulas": [{"formula": formula, "alias": label} for formula, label in formulas or _default_formulas(queries)],
+        "formulas": [
+            {"formula": formula, "alias": label, **_format_unit(unit)}
+            for formula, label in formulas or _default_formulas(queries)
+        ],
         "display_type": display,
     }
     definition: dict[str, Any] = {"type": "timeseries", "title": title, "show_legend": True, "requests": [request]}
@@ -52,11 +63,24 @@ def timeseries(
     return Widget(definition, width, 3)
 
 
-def value(title: str, queries: Mapping[str, str], formula: str, *, precision: int = 0, width: int = 2) -> Widget:
-    """Return a widget with one number for the selected time range."""
+def value(
+    title: str,
+    queries: Queries,
+    formula: str,
+    *,
+    precision: int = 0,
+    width: int = 2,
+    unit: str = "",
+    aggregator: str | None = None,
+) -> Widget:
+    """Return a widget with one number for the selected time range.
+
+    Counts (`.as_count()`, `count:`) are summed over the time range, and other metrics are averaged, unless
+    `aggregator` is given: avg, sum, min, max or last. `unit` is shown after the number.
+    """
     request = {
         "response_format": "scalar",
-        "queries": [{**query, "aggregator": "sum"} for query in _queries(queries)],
+        "queries": _aggregate(queries, aggregator),
         "formulas": [{"formula": formula}],
     }
     definition = {
@@ -66,15 +90,19 @@ def value(title: str, queries: Mapping[str, str], formula: str, *, precision: in
         "autoscale": True,
         "requests": [request],
     }
+    if unit:
+        definition["custom_unit"] = unit
     return Widget(definition, width, 2)
 
 
-def toplist(title: str, queries: Mapping[str, str], formula: str, *, width: int = 4) -> Widget:
-    """Return a list of the ten groups with the highest values."""
+def toplist(
+    title: str, queries: Queries, formula: str, *, width: int = 4, unit: str = "", aggregator: str | None = None
+) -> Widget:
+    """Return a list of the ten groups with the highest values; `aggregator` is as in `value`."""
     request = {
         "response_format": "scalar",
-        "queries": [{**query, "aggregator": "sum"} for query in _queries(queries)],
-        "formulas": [{"formula": formula, "limit": {"count": 10, "order": "desc"}}],
+        "queries": _aggregate(queries, aggregator),
+        "formulas": [{"formula": formula, "limit": {"count": 10, "order": "desc"}, **_format_unit(unit)}],
     }
     return Widget({"type": "toplist", "title": title, "requests": [request]}, width, 3)
 
@@ -99,9 +127,44 @@ def note(text: str, *, width: int = 12, height: int = 1) -> Widget:
     return Widget(definition, width, height)
 
 
-def _queries(queries: Mapping[str, str]) -> list[dict[str, Any]]:
-    return [{"data_source": "metrics", "name": name, "query": text} for name, text in queries.items()]
+def _queries(queries: Queries) -> list[dict[str, Any]]:
+    return [
+        {"data_source": "metrics", "name": name, **({"query": query} if isinstance(query, str) else query)}
+        for name, query in queries.items()
+    ]
 
 
-def _default_formulas(queries: Mapping[str, str]) -> list[tuple[str, str]]:
+def _aggregate(queries: Queries, aggregator: str | None) -> list[dict[str, Any]]:
+    """Return the queries, those of metrics with the function that reduces their points to one number."""
+    named = _queries(queries)
+    for query in named:
+        if query["data_source"] == "metrics":
+            expression, _ = parse_metric_query(query.get("query", ""))
+            query.setdefault("aggregator", aggregator or ("sum" if _is_count(expression) else "avg"))
+    return named
+
+
+def _is_count(expression: tree.Expression | None) -> bool:
+    """Whether the points add up over time. `sum:` does not tell: it adds series, also those of a gauge."""
+    match expression:
+        case tree.MetricQuery():
+            return expression.has("as_count") or (expression.aggregator == "count" and not expression.has("as_rate"))
+        case tree.Arithmetic(operator="/", right=divisor) if tree.queries(divisor):
+            return False
+        case tree.Arithmetic(left=left, right=right):
+            return _is_count(left) or _is_count(right)
+        case tree.Function(name=name, arguments=arguments) if not name.startswith("per_"):
+            return any(map(_is_count, arguments))
+        case _:
+            return False
+
+
+def _format_unit(unit: str) -> dict[str, Any]:
+    """Return the fields that give a formula its unit."""
+    if unit in _CANONICAL_UNITS:
+        return {"number_format": {"unit": {"type": "canonical_unit", "unit_name": _CANONICAL_UNITS[unit]}}}
+    return {"number_format": {"unit": {"type": "custom_unit_label", "label": unit}}} if unit else {}
+
+
+def _default_formulas(queries: Queries) -> list[tuple[str, str]]:
     return [(name, name) for name in queries]

@@ -58,20 +58,30 @@ def _business() -> Group:
         "started": _sum("shop.checkout.started"),
         "completed": _sum("shop.checkout.completed"),
     }
+    stages = (("carts", "carts created"), ("started", "checkouts started"), ("completed", "checkouts completed"))
     failed = "sum:shop.payments.failed{" + _KPI + "} by {failure_reason}.as_count()"
     return Group(
         "Business",
         "vivid_blue",
         (
-            value("Orders", {"orders": _sum("shop.orders.placed", "outcome:accepted")}, "orders"),
-            value("Revenue", {"revenue": _sum("shop.orders.revenue")}, "revenue / 100", precision=2),
-            value("Carts to orders, %", funnel, "completed / carts * 100", precision=1),
+            value("Accepted orders", {"orders": _sum("shop.orders.placed", "outcome:accepted")}, "orders"),
+            # The metric counts cents, and amounts in different currencies must not be added.
+            value(
+                "Order revenue",
+                {"cents": _sum("shop.orders.revenue", "currency:eur")},
+                "cents / 100",
+                precision=2,
+                unit="EUR",
+            ),
+            value("Carts ordered", funnel, "completed / carts * 100", precision=1, unit="%"),
             value("Abandoned carts", {"abandoned": _sum("shop.carts.abandoned")}, "abandoned"),
-            value("Fulfilled", {"fulfilled": _sum("shop.orders.fulfilled")}, "fulfilled"),
-            value("System failures", {"failed": _sum("shop.payments.failed", "failure_class:system")}, "failed"),
-            timeseries("Orders", orders, display="bars"),
-            timeseries("From cart to order", funnel),
-            toplist("Failed payments by reason", {"failed": failed}, "failed"),
+            value("Fulfilled orders", {"fulfilled": _sum("shop.orders.fulfilled")}, "fulfilled"),
+            value(
+                "Payment system failures", {"failed": _sum("shop.payments.failed", "failure_class:system")}, "failed"
+            ),
+            timeseries("Orders by outcome", orders, display="bars", unit="orders"),
+            timeseries("Carts and checkouts", funnel, formulas=stages),
+            toplist("Failed payments by reason", {"failed": failed}, "failed", unit="payments"),
         ),
     )
 
@@ -85,16 +95,20 @@ def _requests() -> Group:
         "Services: rate, errors, duration",
         "vivid_purple",
         (
-            timeseries("Requests", {"requests": by_service}, display="bars"),
+            timeseries("Requests by service", {"requests": by_service}, display="bars", unit="requests"),
             timeseries(
-                "Errors, %", {"bad": bad, "requests": by_service}, formulas=(("bad / requests * 100", "errors"),)
+                "Share of failed requests by service",
+                {"bad": bad, "requests": by_service},
+                formulas=(("bad / requests * 100", "errors"),),
+                unit="%",
             ),
             timeseries(
-                "p95 duration, s",
+                "p95 request duration by service",
                 {"p95": f"p95:{duration}"},
                 markers=({"value": "y = 0.3", "display_type": "warning dashed", "label": "checkout objective"},),
+                unit="s",
             ),
-            toplist("Failing routes", {"bad": by_route}, "bad", width=12),
+            toplist("Failed requests by route", {"bad": by_route}, "bad", width=12, unit="requests"),
         ),
     )
 
@@ -107,8 +121,8 @@ def _journeys() -> Group:
         "vivid_orange",
         (
             note("A browser regularly buys something in staging. If it fails, customers probably cannot buy either."),
-            timeseries("Runs by outcome", {"runs": runs}, display="bars", width=6),
-            timeseries("p95 duration, s", {"p95": duration}, width=6),
+            timeseries("Journey runs by outcome", {"runs": runs}, display="bars", width=6, unit="runs"),
+            timeseries("p95 journey duration", {"p95": duration}, width=6, unit="s"),
         ),
     )
 
