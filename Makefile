@@ -10,10 +10,10 @@ BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
 # What `make tools` built is found before an older one of the machine.
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 
-.PHONY: help demo test test-slow test-long test-platform test-promtool test-isolated lint format types install browser tools lock update bench compose-test clean
+.PHONY: help demo test test-slow test-long test-platform test-containers test-promtool test-isolated lint format types install browser tools lock update bench compose-test clean
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' Makefile
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-15s %s\n", $$1, $$2}' Makefile
 
 demo: install browser ## run the shop on this machine, break it, and show the alert and the recovery (ARGS="--no-fault", "--telemetry otel", …)
 	@$(BROWSER) $(CLEAN) .venv/bin/sightline demo $(ARGS)
@@ -30,6 +30,9 @@ test-long: install browser ## the long forms of slow tests (minutes each)
 
 test-platform: install ## against real servers (Vault, kube-apiserver, helm, …), where `make tools` has built them
 	@$(CLEAN) $(PY) -m pytest -m real_servers -q -rs --durations=10 $(ARGS)
+
+test-containers: install ## PostgreSQL, Redis, Datadog's test agent and a collector in containers, where a Docker engine is
+	@$(CLEAN) .make/test-containers $(ARGS)
 
 test-promtool: install tools ## the rules of each kind of SLI, and every exported test of the shop's SLOs, by promtool (minutes)
 	@$(CLEAN) $(PY) -m pytest tests/slo/promtool -q -rs

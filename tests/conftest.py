@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Browser
 
-pytest_plugins = ["tests.support.servers.fixtures"]
+pytest_plugins = ["tests.support.fixtures", "tests.support.servers.fixtures"]
 VENDOR_PREFIXES = ("DD_", "DATADOG_", "OTEL_")
 
 

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.support.postgres import fresh_database, postgres_server
 from tests.support.redis import redis_server
 from tests.support.service import require_problem, wait_for
 
@@ -19,19 +18,12 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
-@pytest.fixture(scope="module")
-def server() -> Iterator[str]:
-    with postgres_server() as url:
-        yield url
-
-
 @pytest.fixture
-def shop(tmp_path: Path, server: str) -> Iterator[Shop]:
+def shop(tmp_path: Path, postgres_url: str) -> Iterator[Shop]:
     """The orders on PostgreSQL and a real Redis."""
     with (
-        fresh_database(server) as url,
         redis_server() as (redis_url, client),
-        open_shop(tmp_path, redis_url, url) as opened,
+        open_shop(tmp_path, redis_url, postgres_url) as opened,
     ):
         yield opened
         wait_for(lambda: opened.orders.rows("SELECT count(*) AS n FROM outbox")[0]["n"] == 0)

@@ -24,12 +24,11 @@ from sqlalchemy import text
 from sightline_telemetry import process_names
 from sightline_telemetry.kpi import LEASE_S, KpiRelay, KpiRow, KpiStore, Series
 from sightline_telemetry.process_names import is_gone, process_name
-from tests.support.postgres import fresh_database, postgres_server
 
 from .kit import Clock, made
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
 
 CARTS = Series.of("shop.carts.created", {"traffic": "customer"})
@@ -116,12 +115,6 @@ def test_workers_at_once_count_each_fact_once(events: dict[int, str]) -> None:
         KpiRelay(kpis, receiver, clock=clock).drain()
         assert (receiver.counted, dict(kpis.totals())) == (orders, {CARTS: orders})
         database.dispose()
-
-
-@pytest.fixture(scope="module")
-def server() -> Iterator[str]:
-    with postgres_server() as url:
-        yield url
 
 
 def test_a_lease_is_one_holders_until_it_ends(tmp_path: Path) -> None:
@@ -224,13 +217,13 @@ def test_a_database_of_an_earlier_release_gets_its_lease(tmp_path: Path) -> None
 
 
 @pytest.mark.slow
-def test_workers_on_postgresql_count_each_fact_once(server: str) -> None:
+def test_workers_on_postgresql_count_each_fact_once(postgres_url: str) -> None:
     """Four start at once on an empty database, and relay while orders are written: their number is counted."""
     receiver = Counter()
     barrier = threading.Barrier(4)
 
     def work(_number: int) -> None:
-        database, kpis = made(url)
+        database, kpis = made(postgres_url)
         relay = KpiRelay(kpis, receiver, interval_s=0.001, batch=7)
         barrier.wait()
         relay.start()
@@ -240,9 +233,8 @@ def test_workers_on_postgresql_count_each_fact_once(server: str) -> None:
         relay.stop(timeout_s=60)  # four threads on a busy machine may need more than the default
         database.dispose()
 
-    with fresh_database(server) as url:
-        with ThreadPoolExecutor(4) as workers:
-            list(workers.map(work, range(4)))
-        database, kpis = made(url)
-        assert (receiver.counted, dict(kpis.totals())) == (400, {CARTS: 400})
-        database.dispose()
+    with ThreadPoolExecutor(4) as workers:
+        list(workers.map(work, range(4)))
+    database, kpis = made(postgres_url)
+    assert (receiver.counted, dict(kpis.totals())) == (400, {CARTS: 400})
+    database.dispose()

@@ -59,7 +59,7 @@ class Process:
 
 
 @contextmanager
-def process(name: str, folder: Path, environ: Mapping[str, str], port: int = 0) -> Iterator[Process]:
+def process(name: str, folder: Path, environ: Mapping[str, str], port: int = 0, package: str = "") -> Iterator[Process]:
     """Start a service and wait until it is ready; it ends with the block."""
     where = port or free_port()
     env = {key: value for key, value in os.environ.items() if not key.startswith(("SIGHTLINE_", "DD_", "OTEL_"))}
@@ -75,7 +75,7 @@ def process(name: str, folder: Path, environ: Mapping[str, str], port: int = 0) 
     out = folder / f"{name}.out"
     with out.open("ab") as log:
         popen = subprocess.Popen(
-            [sys.executable, "-P", "-m", f"sightline_{name}"],
+            [sys.executable, "-P", "-m", package or f"sightline_{name}"],
             env=env,
             stdout=log,
             stderr=subprocess.STDOUT,

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import redis
 
+from tests.support.containers import ENGINE
 from tests.support.service import wait_for
 
 if TYPE_CHECKING:
@@ -19,25 +20,39 @@ if TYPE_CHECKING:
 
 @contextmanager
 def redis_server() -> Iterator[tuple[str, Any]]:
-    """Start the broker that the shop starts; give its address and a client."""
+    """Start an empty Redis, in a container or else the one that the demo starts; give its URL and a client."""
+    with ENGINE.provide("redis", _run_container(), _run_embedded()) as url, redis.Redis.from_url(url) as client:
+        yield url, client
+
+
+@contextmanager
+def _run_container() -> Iterator[str]:
+    url = "redis://127.0.0.1:{}/0"
+    command = "redis-server --appendonly yes --protected-mode no"
+    with ENGINE.run("redis", port=6379, is_ready=lambda port: _answers(url.format(port)), command=command) as port:
+        yield url.format(port)
+
+
+@contextmanager
+def _run_embedded() -> Iterator[str]:
     # A Unix socket's path has 107 bytes at most; pytest's folders lie deeper.
     with tempfile.TemporaryDirectory(prefix="sightline-") as name:
         socket = Path(name) / "redis.sock"
         command = [sys.executable, "-m", "sightline_service.redis", "--data", f"{name}/data", "--socket", str(socket)]
         server = subprocess.Popen(command, stdout=subprocess.DEVNULL)
-        client: Any = redis.Redis(unix_socket_path=str(socket))
+        url = f"unix://{socket}"
         try:
-            wait_for(lambda: _answers(client), 20)
-            yield f"unix://{socket}", client
+            wait_for(lambda: _answers(url), 20)
+            yield url
         finally:
-            client.close()
             server.terminate()
             server.wait(timeout=20)
 
 
-def _answers(client: Any) -> bool:
+def _answers(url: str) -> bool:
     """Ask it: its socket is there a moment before it listens."""
     try:
-        return bool(client.ping())
-    except redis.ConnectionError:
+        with redis.Redis.from_url(url, socket_timeout=2) as client:
+            return bool(client.ping())
+    except (redis.ConnectionError, redis.TimeoutError):
         return False

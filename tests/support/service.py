@@ -106,6 +106,7 @@ def running(
     redis_url: str = NO_REDIS,
     peers: Mapping[str, str] | None = None,
     database_url: str = "",
+    traffic_key: str = TRAFFIC_KEY,
 ) -> Iterator[Service]:
     """Run a service's app without a server; its threads end with the block."""
     settings = ServiceSettings(
@@ -116,12 +117,12 @@ def running(
         database_url=database_url or f"sqlite:///{folder / name}.db",
         redis_url=redis_url,
         admin_token=TOKEN,
-        traffic_key=TRAFFIC_KEY,
+        traffic_key=traffic_key,
         peers=peers or {},
     )
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("SIGHTLINE_ENV", "test")
-        patch.setenv("SIGHTLINE_TRAFFIC_KEY", TRAFFIC_KEY)
+        patch.setenv("SIGHTLINE_TRAFFIC_KEY", traffic_key)
         patch.setenv("SIGHTLINE_LOG_FILE", str(folder / f"{name}.jsonl"))
         app = create(settings)
         _forget_loggers()

@@ -86,7 +86,7 @@ class Run:
         return [line for line in self.lines if all(line.get(key) == value for key, value in fields.items())]
 
 
-def run(mode: str, folder: Path, redis_socket: str = "", **env: str) -> Run:
+def run(mode: str, folder: Path, redis_url: str = "", **env: str) -> Run:
     """Run the scenario once."""
     log = folder / f"{mode}.jsonl"
     with receiver() as state:
@@ -103,8 +103,8 @@ def run(mode: str, folder: Path, redis_socket: str = "", **env: str) -> Run:
                 "SIGHTLINE_LOG_FILE": str(log),
                 "SIGHTLINE_TRAFFIC_KEY": KEY,
                 "SCENARIO_PEER": state.url,
-                "SCENARIO_BROKER": redis_socket,
-                "SCENARIO_REQUESTS": json.dumps([one for one in REQUESTS if redis_socket or one[0] != "publish"]),
+                "SCENARIO_BROKER": redis_url,
+                "SCENARIO_REQUESTS": json.dumps([one for one in REQUESTS if redis_url or one[0] != "publish"]),
                 **env,
             },
             capture_output=True,

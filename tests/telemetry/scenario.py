@@ -135,7 +135,7 @@ def main() -> None:
     peer = os.environ["SCENARIO_PEER"]
     broker = None
     if os.environ.get("SCENARIO_BROKER"):
-        client = redis.Redis(unix_socket_path=os.environ["SCENARIO_BROKER"], decode_responses=True)
+        client = redis.Redis.from_url(os.environ["SCENARIO_BROKER"], decode_responses=True)
         client.flushall()
         broker = Broker(client, relation="link" if os.environ.get("SCENARIO_LINK") else "parent")
     app = build(telemetry, peer, broker)

@@ -1,0 +1,76 @@
+"""Fixtures of the servers that services are deployed with, and the summary that says which ones a run has used.
+
+Some imports are local, because each extra is also tested without the packages of the others.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from tests.support.containers import ENGINE
+from tests.support.intakes import LocalBackend, agent_server, collector_server, serve_backend
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+
+@pytest.fixture(scope="session")
+def _postgres_server() -> Iterator[str]:
+    from tests.support.postgres import postgres_server
+
+    with postgres_server() as url:
+        yield url
+
+
+@pytest.fixture
+def postgres_url(_postgres_server: str) -> Iterator[str]:
+    """The URL of an empty PostgreSQL database."""
+    from tests.support.postgres import fresh_database
+
+    with fresh_database(_postgres_server) as url:
+        yield url
+
+
+@pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.slow)])
+def database_url(request: pytest.FixtureRequest, tmp_path: Path) -> str:
+    """The URL of an empty database of each supported kind."""
+    return request.getfixturevalue("postgres_url") if request.param == "postgres" else f"sqlite:///{tmp_path}/test.db"
+
+
+@pytest.fixture
+def local_backend(tmp_path: Path) -> Iterator[LocalBackend]:
+    """A local backend that reads the log files in `tmp_path`."""
+    with serve_backend(tmp_path) as backend:
+        yield backend
+
+
+@pytest.fixture
+def agent_url(local_backend: LocalBackend) -> Iterator[str]:
+    """The URL of a trace agent whose traces arrive in `local_backend`."""
+    with agent_server(local_backend) as url:
+        yield url
+
+
+@pytest.fixture
+def collector_url(local_backend: LocalBackend) -> Iterator[str]:
+    """The URL of an OTLP collector whose data arrives in `local_backend`."""
+    with collector_server(local_backend) as url:
+        yield url
+
+
+def pytest_sessionfinish(session: pytest.Session) -> None:
+    """Pass the notes of an xdist worker to its controller."""
+    getattr(session.config, "workeroutput", {})["servers"] = sorted(ENGINE.notes)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_testnodedown(node: Any) -> None:
+    ENGINE.notes.update(getattr(node, "workeroutput", {}).get("servers", ()))
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    for note in sorted(ENGINE.notes):
+        terminalreporter.write_line(note)
