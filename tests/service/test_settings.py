@@ -27,7 +27,7 @@ def test_secrets_are_not_shown() -> None:
     assert "hunter" not in repr(found)
 
 
-@pytest.mark.parametrize("bad", ["x", "-1", "1.5", "4 3", "\u0661"])
+@pytest.mark.parametrize("bad", ["x", "-1", "1.5", "4 3", "65536", "\u0661"])
 def test_a_port_that_is_none_is_named(bad: str) -> None:
     """The error names the variable and what to do."""
     with pytest.raises(SightlineError) as raised:
@@ -60,3 +60,18 @@ def test_a_wrong_mode_ends_with_a_sentence() -> None:
     assert done.returncode == 1
     assert "telepathy" in done.stderr
     assert "Traceback" not in done.stderr
+
+
+def test_any_service_has_settings_and_peers() -> None:
+    """A peer's URL comes from its variable, and the error names a missing one."""
+    found = from_env("bike-rentals", {"SIGHTLINE_TAX_RATES_URL": "http://127.0.0.1:8001/"})
+    assert (found.port, found.data.name, found.peer("tax-rates")) == (8000, "bike-rentals", "http://127.0.0.1:8001")
+    with pytest.raises(SightlineError) as raised:
+        found.peer("locks")
+    assert raised.value.where == "SIGHTLINE_LOCKS_URL"
+
+
+@pytest.mark.parametrize("name", ["", "a/b", "two words"])
+def test_an_invalid_name_is_refused(name: str) -> None:
+    with pytest.raises(SightlineError, match="invalid service name"):
+        from_env(name, {})

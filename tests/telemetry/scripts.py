@@ -1,6 +1,7 @@
 """Runs a script of a user in its own process, against receivers of one's own."""
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -22,6 +23,15 @@ def environment(state: Receiver, mode: str, **variables: str) -> dict[str, str]:
         "SIGHTLINE_LOG_FILE": "log.jsonl",
         **variables,
     }
+
+
+def write_examples(page: str, folder: Path) -> dict[str, str]:
+    """Write the code blocks of a Markdown page that follow a file's name; return their texts by name."""
+    files = dict(re.findall(r"^`([\w/]+\.\w+)`[^\n]*:\n\n```\w+\n(.*?)```", page, re.DOTALL | re.MULTILINE))
+    for name, text in files.items():
+        (folder / name).parent.mkdir(exist_ok=True)
+        (folder / name).write_text(text)
+    return files
 
 
 def run_script(code: str, folder: Path, env: dict[str, str]) -> str:

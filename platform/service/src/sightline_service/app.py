@@ -26,7 +26,7 @@ MAX_BODY = 64 * 1024
 def make_app(
     settings: ServiceSettings,
     import_name: str,
-    ready: Mapping[str, Callable[[], bool]],
+    ready: Mapping[str, Callable[[], bool]] | None = None,
     render: Callable[[Problem], Response] = Problem.response,
     outages: Mapping[type[Exception], str] | None = None,
 ) -> tuple[Flask, Telemetry]:
@@ -51,7 +51,7 @@ def make_app(
         return {"status": "ok"}
 
     def readyz() -> ResponseReturnValue:
-        checks = {name: check() for name, check in ready.items()}
+        checks = {name: check() for name, check in (ready or {}).items()}
         if all(checks.values()):
             return {"status": "ready", "checks": checks}
         # Returned, not raised: probes come ten times a second during the start, and each raised problem is logged.

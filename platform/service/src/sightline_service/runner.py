@@ -5,9 +5,12 @@ from __future__ import annotations
 import os
 import sys
 from importlib import import_module
+from importlib.machinery import PathFinder
+from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any
 
 from gunicorn.app.base import BaseApplication
+from gunicorn.arbiter import Arbiter
 
 from sightline_core.errors import SightlineError
 from sightline_service.settings import from_env
@@ -31,7 +34,11 @@ class _Application(BaseApplication):  # type: ignore[misc]  # gunicorn ships no 
             self.cfg.set(name, value)
 
     def load(self) -> Flask:
-        return self._factory()
+        try:
+            return self._factory()
+        except SightlineError as error:
+            sys.stderr.write(f"{error.frame()}\n")
+            sys.exit(Arbiter.WORKER_BOOT_ERROR)  # after other exit codes, gunicorn starts the worker again
 
 
 def prepare(name: str) -> None:
@@ -52,11 +59,46 @@ def prepare(name: str) -> None:
         ddtrace.prepare(telemetry)
 
 
-def _app(name: str, package: str, settings: ServiceSettings) -> Flask:
+def _find_module(package: str) -> str:
+    """Return the name of the module that has `create`, without importing that module."""
+    try:
+        spec = find_spec(package)
+        if spec is not None and spec.submodule_search_locations is not None:
+            spec = PathFinder.find_spec(f"{package}.app", spec.submodule_search_locations)
+    except (ImportError, ValueError):
+        spec = None
+    if spec is None:
+        raise SightlineError(
+            f"cannot find the module `{package}.app`",
+            help="pass the package that contains `app.py` to `run(name, package)`; install it, or start in its parent",
+        )
+    return spec.name
+
+
+def _create_data_directory(settings: ServiceSettings) -> None:
+    try:
+        settings.data.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise SightlineError(
+            "cannot create the data directory",
+            where=str(settings.data),
+            why=error.strerror or str(error),
+            help="set SIGHTLINE_DATA to a writable directory",
+        ) from error
+
+
+def _create_app(module: str, settings: ServiceSettings) -> Flask:
     # Imported in the worker, not before the fork: reference counting soon copies the shared pages, which costs 8 MB per
     # service, 24 MB with ddtrace.
-    factory: Callable[[ServiceSettings], Flask] = import_module(f"{package or f'sightline_{name}'}.app").create
-    return factory(settings)
+    create = getattr(import_module(module), "create", None)
+    app: Flask | None = create(settings) if callable(create) else None
+    if not callable(app):
+        raise SightlineError(
+            "`create` did not return an app" if callable(create) else "missing function `create`",
+            where=module,
+            help="define `create(settings)`, and return the Flask app from it",
+        )
+    return app
 
 
 def run(name: str, package: str = "") -> None:
@@ -64,15 +106,16 @@ def run(name: str, package: str = "") -> None:
 
     Args:
         name: the name of the service.
-        package: the package whose `app.create` returns the app, `sightline_<name>` by default. A name, because it must
-            be imported after `prepare`.
+        package: the package whose `app.create(settings)` returns the app, or a single module with `create`;
+            `sightline_<name>` by default. A name, because it must be imported after `prepare`.
     """
     try:
         settings = from_env(name)
         prepare(name)
+        module = _find_module(package or f"sightline_{name}")
+        _create_data_directory(settings)
     except SightlineError as error:
         sys.exit(error.frame())
-    settings.data.mkdir(parents=True, exist_ok=True)
     _Application(
         {
             "bind": f"{settings.host}:{settings.port}",
@@ -88,5 +131,5 @@ def run(name: str, package: str = "") -> None:
             "worker_tmp_dir": "/dev/shm" if os.path.isdir("/dev/shm") else None,  # noqa: S108, PTH112 - recommended by gunicorn: writing its heartbeat file must not block on a disk
             "control_socket_disable": True,
         },
-        lambda: _app(name, package, settings),
+        lambda: _create_app(module, settings),
     ).run()
