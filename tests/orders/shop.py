@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_orders.app import create
-from tests.support.service import NO_REDIS, Asked, Peer, Reply, Service, peer, running
+from tests.support.service import NO_REDIS, TRAFFIC_KEY, Asked, Peer, Reply, Service, peer, running
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -79,7 +79,9 @@ def _payment(status: str) -> dict[str, object]:
 
 
 @contextmanager
-def open_shop(folder: Path, redis_url: str = NO_REDIS, database_url: str = "") -> Iterator[Shop]:
+def open_shop(
+    folder: Path, redis_url: str = NO_REDIS, database_url: str = "", key: str = TRAFFIC_KEY
+) -> Iterator[Shop]:
     """Run the orders between their peers."""
     shop = Shop()
     with ExitStack() as stack:
@@ -87,7 +89,9 @@ def open_shop(folder: Path, redis_url: str = NO_REDIS, database_url: str = "") -
         shop.payment_peer = stack.enter_context(peer(shop.on_payment))
         urls = {"cart": shop.cart_peer.url, "payments": shop.payment_peer.url}
         shop.orders = stack.enter_context(
-            running("orders", create, folder, redis_url=redis_url, peers=urls, database_url=database_url)
+            running(
+                "orders", create, folder, redis_url=redis_url, peers=urls, database_url=database_url, traffic_key=key
+            )
         )
         shop.fill()
         yield shop

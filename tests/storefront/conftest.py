@@ -51,7 +51,9 @@ class Front:
         cart = self.carts.get(rest[0])
         if cart is None:
             return NOT_FOUND
-        if asked.method == "POST":
+        if rest[1:] == ["close"]:
+            cart["state"] = "ordered"
+        elif asked.method == "POST":
             if not isinstance(asked.body["quantity"], int):
                 problem = {"type": "/problems/invalid", "title": "No", "status": 422, "detail": "`quantity` is none."}
                 return 422, problem | {"member": "quantity"}

@@ -31,7 +31,7 @@ def fill(browser: Browser, quantity: str = "2") -> None:
 
 
 def test_a_customer_buys(front: Front, browser: Browser) -> None:
-    """Search, look, add, check out, thanks: the order shows, and the cart is forgotten."""
+    """Search, look, add, check out, thanks: the order shows, and the cart is closed."""
     assert "found for" in browser.get("/?q=mug").text
     fill(browser)
     assert "19.80 EUR" in browser.page

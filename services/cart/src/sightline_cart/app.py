@@ -1,11 +1,12 @@
-"""The routes of the cart service. A cart is closed by the message that its order was placed."""
+"""The routes of the cart service."""
 
 from __future__ import annotations
 
+import json
 import os
 from typing import TYPE_CHECKING
 
-from sightline_cart.store import MAX_QUANTITY, SHARED_TABLES, Line, Store, mark_ordered
+from sightline_cart.store import MAX_QUANTITY, SHARED_TABLES, Line, Store
 from sightline_service import body, broker, upkeep
 from sightline_service.app import make_app
 from sightline_service.background import Background
@@ -46,7 +47,9 @@ def create(settings: ServiceSettings) -> Flask:
         stream=STREAM,
         group="cart",
         key=lambda message: message.fields["order_id"],
-        handle=lambda connection, message: mark_ordered(connection, message.fields["cart_id"]),
+        handle=lambda connection, message: store.close(
+            connection, message.fields["cart_id"], dict(json.loads(message.fields["lines"]))
+        ),
     )
     background = Background(app)
     upkeep.start(background, telemetry, store.kpis, closer)
@@ -88,6 +91,14 @@ def create(settings: ServiceSettings) -> Flask:
         _log.info("removed from cart", cart=cart_id, product=product_id)
         return store.get(cart_id)
 
+    @app.post("/carts/<id:cart_id>/close")
+    def close(cart_id: str) -> ResponseReturnValue:
+        """Close a cart that was ordered, without waiting for the message."""
+        ordered = _read_quantities()
+        with database.write() as connection:
+            store.close(connection, cart_id, ordered)
+        return store.get(cart_id)
+
     @app.delete("/carts/<id:cart_id>")
     def abandon(cart_id: str) -> ResponseReturnValue:
         """Abandon a cart."""
@@ -96,6 +107,13 @@ def create(settings: ServiceSettings) -> Flask:
         return "", 204
 
     return app
+
+
+def _read_quantities() -> dict[str, int]:
+    ordered = body.json_object("ordered").get("ordered")
+    if not isinstance(ordered, dict) or not all(map(body.is_id, ordered)):
+        raise invalid("`ordered` must be an object of product IDs and quantities.", member="ordered")
+    return {product_id: body.integer(ordered, product_id, lowest=1, highest=MAX_QUANTITY) for product_id in ordered}
 
 
 def _sweep(store: Store, idle_s: float) -> None:

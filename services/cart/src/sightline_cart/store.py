@@ -28,7 +28,7 @@ from sightline_service.tables import SharedTables
 from sightline_telemetry import current_traffic
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Mapping
 
     from sqlalchemy import ColumnElement, Connection
 
@@ -54,6 +54,13 @@ ITEM = Table(
     Column("currency", String(3), nullable=False),
     Column("quantity", Integer, nullable=False),
 )
+SUCCESSOR = Table(
+    "cart_successor",
+    METADATA,
+    Column("cart_id", String(64), ForeignKey("cart.id", ondelete="CASCADE"), primary_key=True),
+    Column("next_cart_id", String(64), ForeignKey("cart.id", ondelete="CASCADE"), nullable=False),
+)
+"""Links an ordered cart to the cart with the items that were added during its payment."""
 OPEN, ORDERED, ABANDONED = "open", "ordered", "abandoned"
 MAX_QUANTITY = 99
 MAX_LINES = 50
@@ -81,15 +88,11 @@ class Store:
 
     def create(self) -> str:
         """Create a cart and return its random ID."""
-        cart_id = secrets.token_urlsafe(16)
-        row = {"id": cart_id, "state": OPEN, "traffic": current_traffic(), "touched_at": self._clock()}
         with self.database.write() as connection:
-            connection.execute(insert(CART).values(**row))
-            self.kpis.record(connection, "shop.carts.created")
-        return cart_id
+            return self._create(connection, current_traffic())
 
     def get(self, cart_id: str) -> dict[str, object]:
-        """Return a cart with its items and total.
+        """Return a cart with its items and total, and `next_cart_id` if items were left over from its order.
 
         Raises:
             Problem: 404 if there is no such cart.
@@ -100,9 +103,12 @@ class Store:
                 raise not_found("such cart")
             rows = connection.execute(select(ITEM).where(ITEM.c.cart_id == cart_id).order_by(ITEM.c.name)).mappings()
             lines = [{key: row[key] for key in ("product_id", "name", "price", "currency", "quantity")} for row in rows]
+            successor = select(SUCCESSOR.c.next_cart_id).where(SUCCESSOR.c.cart_id == cart_id)
+            next_cart_id = connection.execute(successor).scalar() if state == ORDERED else None
         total = sum(line["price"] * line["quantity"] for line in lines)
         currency = lines[0]["currency"] if lines else "EUR"
-        return {"id": cart_id, "state": state, "items": lines, "total": total, "currency": currency}
+        cart = {"id": cart_id, "state": state, "items": lines, "total": total, "currency": currency}
+        return {**cart, "next_cart_id": next_cart_id} if next_cart_id else cart
 
     def add(self, cart_id: str, line: Line) -> None:
         """Add an item, or raise its quantity if the cart has it.
@@ -135,6 +141,29 @@ class Store:
             self._require_open(connection, cart_id)
             connection.execute(delete(ITEM).where(ITEM.c.cart_id == cart_id, ITEM.c.product_id == product_id))
 
+    def close(self, connection: Connection, cart_id: str, ordered: Mapping[str, int]) -> None:
+        """Mark a cart as ordered, and move what was not ordered to a new cart. Does nothing unless the cart is open.
+
+        `ordered` has the quantity of each product in the order.
+        """
+        self.database.serialise(connection, cart_id)
+        close = update(CART).where(CART.c.id == cart_id, CART.c.state == OPEN).values(state=ORDERED)
+        if not connection.execute(close).rowcount:
+            return
+        items = connection.execute(select(ITEM).where(ITEM.c.cart_id == cart_id)).mappings().all()
+        left_over = [item for item in items if item["quantity"] > ordered.get(item["product_id"], 0)]
+        if not left_over:
+            return
+        traffic = connection.execute(select(CART.c.traffic).where(CART.c.id == cart_id)).scalar_one()
+        next_cart_id = self._create(connection, traffic)
+        connection.execute(insert(SUCCESSOR).values(cart_id=cart_id, next_cart_id=next_cart_id))
+        for item in left_over:
+            paid = ordered.get(item["product_id"], 0)
+            old = (ITEM.c.cart_id == cart_id) & (ITEM.c.product_id == item["product_id"])
+            connection.execute(update(ITEM).where(old).values(quantity=paid) if paid else delete(ITEM).where(old))
+            moved = {**item, "cart_id": next_cart_id, "quantity": item["quantity"] - paid}
+            connection.execute(insert(ITEM).values(moved))
+
     def abandon(self, cart_id: str) -> None:
         """Abandon a cart, unless it is abandoned or ordered.
 
@@ -161,6 +190,12 @@ class Store:
                     count += 1
         return count
 
+    def _create(self, connection: Connection, traffic: str) -> str:
+        cart_id = secrets.token_urlsafe(16)
+        connection.execute(insert(CART).values(id=cart_id, state=OPEN, traffic=traffic, touched_at=self._clock()))
+        self.kpis.record(connection, "shop.carts.created", traffic=traffic)
+        return cart_id
+
     def _require_open(self, connection: Connection, cart_id: str) -> None:
         self.database.serialise(connection, cart_id)
         state = connection.execute(select(CART.c.state).where(CART.c.id == cart_id)).scalar()
@@ -174,8 +209,3 @@ class Store:
 def _abandon(connection: Connection, which: ColumnElement[bool]) -> bool:
     """Abandon an open cart; return False if it is not open."""
     return connection.execute(update(CART).where(which, CART.c.state == OPEN).values(state=ABANDONED)).rowcount == 1
-
-
-def mark_ordered(connection: Connection, cart_id: str) -> None:
-    """Mark an open cart as ordered."""
-    connection.execute(update(CART).where(CART.c.id == cart_id, CART.c.state == OPEN).values(state=ORDERED))

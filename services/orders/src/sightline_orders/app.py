@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_orders import settle
 from sightline_orders.checkout import Checkout
+from sightline_orders.fingerprints import prepare_fingerprints
 from sightline_orders.payment import Payments
 from sightline_orders.store import Order, Store
 from sightline_orders.tables import REJECTED, SHARED_TABLES
@@ -24,6 +25,8 @@ if TYPE_CHECKING:
 
     from sightline_service.settings import ServiceSettings
 
+MAX_TOTAL = 10**15
+
 
 def create(settings: ServiceSettings) -> Flask:
     """Return the Flask app of the orders service."""
@@ -35,7 +38,9 @@ def create(settings: ServiceSettings) -> Flask:
     store = Store(database)
     app.register_blueprint(Faults((), settings.admin_token).blueprint())
     payments = Payments(telemetry.http, settings.peer("payments"))
-    checkout = Checkout(store, telemetry.http, settings.peer("cart"), payments, settings.traffic_key)
+    checkout = Checkout(
+        store, telemetry.http, settings.peer("cart"), payments, prepare_fingerprints(settings, database)
+    )
 
     background = Background(app)
     upkeep.start(background, telemetry, store.kpis)
@@ -46,10 +51,11 @@ def create(settings: ServiceSettings) -> Flask:
     def place() -> ResponseReturnValue:
         """Place an order. Repeating the request with the same key returns the same order."""
         key = body.idempotency_key()
-        given = body.json_object("cart_id", "card")
+        given = body.json_object("cart_id", "card", "total")
         cart_id = body.identifier(given, "cart_id")
         card = re.sub(r"[ -]", "", body.text(given, "card", longest=40))
-        order = checkout.run(key, cart_id, card)
+        total = body.integer(given, "total", lowest=0, highest=MAX_TOTAL) if "total" in given else None
+        order = checkout.run(key, cart_id, card, total)
         if order.state == REJECTED:
             raise Problem(
                 402,

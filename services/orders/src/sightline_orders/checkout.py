@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import hashlib
-import hmac
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_orders.store import Line, Order, OrderRequest, Store
 from sightline_orders.tables import FAILED, PENDING
@@ -12,6 +10,8 @@ from sightline_service.problems import Problem, invalid, unavailable
 from sightline_telemetry import get_logger, set_attribute
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from sightline_orders.payment import PaymentResult, Payments
     from sightline_telemetry import HttpClient
 
@@ -27,28 +27,30 @@ class Checkout:
         http: client for the cart service.
         cart_url: address of the cart service.
         payments: client of the payments service.
-        secret: HMAC key of the request fingerprints.
+        fingerprint: returns the fingerprint of a request.
     """
 
-    def __init__(self, store: Store, http: HttpClient, cart_url: str, payments: Payments, secret: str) -> None:
+    def __init__(
+        self, store: Store, http: HttpClient, cart_url: str, payments: Payments, fingerprint: Callable[[str], str]
+    ) -> None:
         self._store = store
         self._http = http
         self._cart_url = cart_url
         self._payments = payments
-        self._secret = secret
+        self._fingerprint = fingerprint
 
-    def run(self, key: str, cart_id: str, card: str) -> Order:
+    def run(self, key: str, cart_id: str, card: str, total: int | None = None) -> Order:
         """Place an order, or return the order that was placed with this key.
+
+        `total` is the amount that the customer saw, in minor units; a cart with another total is not ordered.
 
         Raises:
             Problem: the cart cannot be ordered, another request is ordering it, or a service failed (503, 504).
         """
-        # Card numbers are not stored, and a plain hash of one can be reversed by trying all numbers: hence an HMAC.
-        told = f"{key}\n{cart_id}\n{card}".encode()
-        fingerprint = hmac.new(self._secret.encode(), told, hashlib.sha256).hexdigest()
+        fingerprint = self._fingerprint(f"{key}\n{cart_id}\n{card}")
         begun = self._store.by_key(key, fingerprint)
         if begun is None:
-            order = self._store.claim(self._request_order(key, fingerprint, cart_id))
+            order = self._store.claim(self._request_order(key, fingerprint, cart_id, total))
         elif begun.decided:
             order = begun
         else:
@@ -59,19 +61,29 @@ class Checkout:
             return order
         return decide_order(self._store, order, self._payments.pay(order, card))
 
-    def _request_order(self, key: str, fingerprint: str, cart_id: str) -> OrderRequest:
+    def _request_order(self, key: str, fingerprint: str, cart_id: str, total: int | None) -> OrderRequest:
         response = self._http.get(f"{self._cart_url}/carts/{cart_id}", timeout_s=CART_TIMEOUT_S)
         if response.status == 404:
             raise invalid("There is no such cart.", member="cart_id")
         if not response.ok:
             raise unavailable("The cart", f"It answered {response.status}.")
         cart = response.json()
-        if cart["state"] != "open":
-            raise Problem(409, "cart-closed", "The cart is closed", f"It was {cart['state']}.")
-        if not cart["items"]:
-            raise invalid("The cart is empty.", member="cart_id")
+        if problem := _check_cart(cart, total):
+            # If the cart has an order, that is the more useful answer.
+            self._store.require_unordered(cart_id)
+            raise problem
         lines = tuple(Line(item["product_id"], item["name"], item["price"], item["quantity"]) for item in cart["items"])
         return OrderRequest(key, fingerprint, cart_id, cart["currency"], lines)
+
+
+def _check_cart(cart: dict[str, Any], total: int | None) -> Problem | None:
+    if cart["state"] != "open":
+        return Problem(409, "cart-closed", "The cart is closed", f"It was {cart['state']}.")
+    if not cart["items"]:
+        return invalid("The cart is empty.", member="cart_id")
+    if total is not None and total != cart["total"]:
+        return Problem(409, "cart-changed", "The cart has changed", "Your cart has changed. Check the new total.")
+    return None
 
 
 def decide_order(store: Store, order: Order, result: PaymentResult) -> Order:
@@ -99,7 +111,9 @@ def decide_order(store: Store, order: Order, result: PaymentResult) -> Order:
         decided = store.fail(order, result.reason or "invalid_card")
     _log.info("order decided", order=order.id, state=decided.state, reason=decided.reason, total=order.total)
     if decided.state == PENDING:
-        raise Problem(409, "in-progress", "In progress", "Another request with this key is in progress.")
+        raise Problem(
+            409, "in-progress", "In progress", "Another request with this key is in progress.", order_id=order.id
+        )
     if decided.state == FAILED and result.kind == "invalid":
         raise invalid("`card` is not a card's number.", member="card")
     if decided.state == FAILED:

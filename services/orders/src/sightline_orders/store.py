@@ -110,6 +110,11 @@ class Store:
             rows = connection.execute(select(LINE).where(LINE.c.order_id == order_id).order_by(LINE.c.name)).all()
         return [Line(row.product_id, row.name, row.price, row.quantity) for row in rows]
 
+    def require_unordered(self, cart_id: str) -> None:
+        """Raise a problem (409) with the `order_id` if the cart is ordered, or being ordered."""
+        with self.database.read() as connection:
+            _require_free(connection, cart_id)
+
     def claim(self, wish: OrderRequest) -> Order:
         """Create a pending order; if another request did so first, continue as `claim_again`.
 
@@ -206,7 +211,7 @@ class Store:
         if old.decided:
             return old
         if old.state == PENDING and now - old.claimed_at < CLAIM_S:
-            raise _in_progress("Another request with this key is in progress.")
+            raise _in_progress(old, "Another request with this key is in progress.")
         _require_free(connection, old.cart_id, besides=old.id)
         # Only a failed payment gets a new key; one with an unknown result is repeated with the old key.
         attempts = old.attempts + (1 if old.state == FAILED else 0)
@@ -237,15 +242,15 @@ def _require_same_request(found: Order | None, fingerprint: str) -> Order | None
 def _require_free(connection: Connection, cart_id: str, besides: str = "") -> None:
     """Raise a problem if the cart is ordered, or being ordered, with another key."""
     others = (ORDER.c.cart_id == cart_id) & ORDER.c.state.in_((PENDING, ACCEPTED)) & (ORDER.c.id != besides)
-    state = connection.execute(select(ORDER.c.state).where(others).limit(1)).scalar()
-    if state == ACCEPTED:
-        raise Problem(409, "cart-closed", "The cart is closed", "It was ordered.")
-    if state == PENDING:
-        raise _in_progress("Another checkout of this cart is in progress.")
+    other = _order(connection, others)
+    if other is not None and other.state == ACCEPTED:
+        raise Problem(409, "cart-closed", "The cart is closed", "It was ordered.", order_id=other.id)
+    if other is not None:
+        raise _in_progress(other, "Another checkout of this cart is in progress.")
 
 
-def _in_progress(detail: str) -> Problem:
-    return Problem(409, "in-progress", "In progress", detail, headers={"Retry-After": "1"})
+def _in_progress(order: Order, detail: str) -> Problem:
+    return Problem(409, "in-progress", "In progress", detail, headers={"Retry-After": "1"}, order_id=order.id)
 
 
 def _decide(connection: Connection, order: Order, state: str, reason: str) -> bool:

@@ -8,6 +8,7 @@ from flask import Response, request
 
 from sightline_service.app import make_app
 from sightline_service.faults import Faults
+from sightline_service.keys import load_secret_key
 from sightline_storefront import api, pages
 from sightline_storefront.forms import Forms
 from sightline_storefront.shop import Shop
@@ -36,7 +37,7 @@ def create(settings: ServiceSettings) -> Flask:
     shop = Shop(telemetry.http, settings)
     app.register_blueprint(Faults((), settings.admin_token).blueprint())
     app.register_blueprint(api.blueprint(shop))
-    app.register_blueprint(pages.blueprint(shop, Forms(settings.traffic_key)))
+    app.register_blueprint(pages.blueprint(shop, Forms(load_secret_key(settings))))
 
     @app.after_request
     def harden(response: Response) -> Response:

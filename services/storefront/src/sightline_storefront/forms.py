@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import hashlib
 import hmac
 import secrets
 
 from flask import Response, g, request
 
 from sightline_service.body import is_id
+from sightline_service.keys import sign
 from sightline_service.problems import Problem
 
 COOKIE = "shop_form"
@@ -17,10 +17,10 @@ FIELD = "form_token"
 
 
 class Forms:
-    """Signs and checks form tokens with `secret`; a random one if empty."""
+    """Signs and checks form tokens with `secret`."""
 
     def __init__(self, secret: str) -> None:
-        self._secret = secret or secrets.token_urlsafe(24)
+        self._secret = secret
 
     def token(self) -> str:
         """Return the token for a form on the current page."""
@@ -48,19 +48,21 @@ class Forms:
 
     def sign(self, text: str) -> str:
         """Return the HMAC-SHA-256 of a text in hexadecimal."""
-        return hmac.new(self._secret.encode(), text.encode(), hashlib.sha256).hexdigest()
+        return sign(self._secret, text)
 
 
 def read_cart_id() -> str:
-    """Return the cart ID of the request's cookie; empty if there is none or it is invalid."""
-    found = request.cookies.get(CART_COOKIE, "")
+    """Return the cart ID of the submitted form, or else of the cookie; empty if there is none or it is invalid."""
+    found = request.form.get("cart_id") or request.cookies.get(CART_COOKIE, "")
     return found if is_id(found) else ""
 
 
 def remember_cart(response: Response, cart_id: str) -> Response:
-    """Set the cart cookie; an empty ID deletes it."""
-    if cart_id:
-        response.set_cookie(CART_COOKIE, cart_id, httponly=True, samesite="Lax", max_age=7 * 86400)
-    else:
-        response.delete_cookie(CART_COOKIE)
+    """Set the cart cookie."""
+    response.set_cookie(CART_COOKIE, cart_id, httponly=True, samesite="Lax", max_age=7 * 86400)
     return response
+
+
+def read_total() -> int | None:
+    """Return the total that the submitted checkout form showed, in minor units; None if it has none."""
+    return request.form.get("total", type=int)

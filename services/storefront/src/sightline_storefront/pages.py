@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, Response, make_response, redirect, render_template, request, url_for
 
 from sightline_service.problems import Problem
-from sightline_storefront.forms import Forms, read_cart_id, remember_cart
+from sightline_storefront.forms import Forms, read_cart_id, read_total, remember_cart
+from sightline_storefront.purchase import add_item, find_cart, find_open_cart, pay_cart
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
@@ -47,57 +48,58 @@ def blueprint(shop: Shop, forms: Forms) -> Blueprint:  # noqa: C901 - one closur
 
     @pages.get("/cart")
     def cart() -> ResponseReturnValue:
-        return render_template("cart.html", cart=_cart(shop))
+        return render_template("cart.html", cart=find_open_cart(shop, read_cart_id()))
 
     @pages.post("/cart/items")
     def add() -> ResponseReturnValue:
         forms.check()
         quantity = request.form.get("quantity", "1")
         request_body = int(quantity) if quantity.isascii() and quantity.isdigit() and len(quantity) < 4 else quantity
-        cart = _cart(shop)
-        cart_id = cart["id"] if cart and cart["state"] == "open" else shop.new_cart()["id"]
-        shop.add(cart_id, request.form.get("product_id", ""), request_body)
+        cart_id = add_item(shop, read_cart_id(), request.form.get("product_id", ""), request_body)
         _log.info("customer added a product", product=request.form.get("product_id", "")[:64])
         return remember_cart(make_response(redirect(url_for("pages.cart"), 303)), cart_id)
 
     @pages.post("/cart/items/<id:product_id>/remove")
     def remove(product_id: str) -> ResponseReturnValue:
         forms.check()
-        cart = _cart(shop)
+        cart = find_open_cart(shop, read_cart_id())
         if cart:
             shop.remove(cart["id"], product_id)
         return redirect(url_for("pages.cart"), 303)
 
     @pages.get("/checkout")
     def checkout() -> ResponseReturnValue:
-        cart = _cart(shop)
-        if not cart or not cart["items"] or cart["state"] != "open":
+        cart = find_open_cart(shop, read_cart_id())
+        if not cart or not cart["items"]:
             return redirect(url_for("pages.cart"), 303)
         return render_template("checkout.html", cart=cart, error="")
 
     @pages.post("/checkout")
     def pay() -> ResponseReturnValue:
         forms.check()
-        cart = _cart(shop)
+        # The cart that the form showed, even if it is closed: a second click must not buy what was added since.
+        cart = find_cart(shop, read_cart_id())
         if not cart:
             return redirect(url_for("pages.cart"), 303)
         try:
             # The key depends on the cart and the card, so that pressing the button twice places one order.
             card = request.form.get("card", "")
             key = forms.sign(json.dumps(["checkout", cart["id"], cart["items"], card]))
-            order = shop.checkout(cart["id"], card, key)
+            order = pay_cart(shop, cart["id"], card, key, read_total())
         except Problem as problem:
-            if problem.status not in {402, 422}:
+            if problem.status not in {402, 422} and problem.kind != "cart-changed":
                 raise
             error = _describe_refusal(problem)
             _log.info("checkout refused", problem=problem.kind, reason=str(problem.extra.get("reason", "")))
             return render_template("checkout.html", cart=cart, error=error), problem.status
         _log.info("customer placed an order", order=order["id"])
-        return remember_cart(make_response(redirect(url_for("pages.order", order_id=order["id"]), 303)), "")
+        # The cookie stays: it leads to the items that another tab has added meanwhile.
+        return redirect(url_for("pages.order", order_id=order["id"]), 303)
 
     @pages.get("/orders/<id:order_id>")
     def order(order_id: str) -> ResponseReturnValue:
-        return render_template("order.html", order=shop.order(order_id))
+        found = shop.order(order_id)
+        return render_template("order.html", order=found), {"Refresh": "2"} if found["state"] == "pending" else {}
 
     return pages
 
@@ -132,15 +134,3 @@ def picture(name: str) -> str:
         "leaf": ("tea",),
     }
     return next((kind for kind, some in kinds.items() if any(word in words for word in some)), "tool")
-
-
-def _cart(shop: Shop) -> dict[str, Any] | None:
-    cart_id = read_cart_id()
-    if not cart_id:
-        return None
-    try:
-        return shop.cart(cart_id)
-    except Problem as problem:
-        if problem.status == 404:
-            return None
-        raise

@@ -53,9 +53,13 @@ class Shop:
         """Abandon a cart."""
         _json(self._http.request("DELETE", f"{self._cart}/carts/{quote(cart_id, safe='')}"))
 
-    def checkout(self, cart_id: object, card: object, key: str) -> dict[str, Any]:
-        """Place an order for a cart."""
-        request_body = {"cart_id": cart_id, "card": card}
+    def close_cart(self, cart_id: str, ordered: dict[str, int]) -> None:
+        """Close a cart, of which these quantities were ordered."""
+        _json(self._http.post(f"{self._cart}/carts/{quote(cart_id, safe='')}/close", json={"ordered": ordered}))
+
+    def checkout(self, cart_id: object, card: object, key: str, total: int | None = None) -> dict[str, Any]:
+        """Place an order for a cart; with `total`, only if the cart still costs that much."""
+        request_body = {"cart_id": cart_id, "card": card} | ({} if total is None else {"total": total})
         headers = {"idempotency-key": key}
         return _json(
             self._http.post(f"{self._orders}/orders", json=request_body, headers=headers, timeout_s=ORDER_TIMEOUT_S)
