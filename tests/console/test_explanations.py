@@ -5,6 +5,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from .backend import until
 from .world import REASON
 
 pytestmark = pytest.mark.browser
@@ -36,7 +37,9 @@ def test_from_the_incident_to_the_cause_in_one_click(desk):
     incident.get_by_role("link", name="orders: checkout-availability").wait_for()
     assert incident.locator(".states li").count() == 0
     incident.get_by_role("link", name="Logs of the trace").click()
-    expect(desk.page.locator("ol.logs li", has_text=CAUSE)).to_contain_text("POST /v1/payments 503")
+    expect(desk.page.locator("ol.logs li", has_text=CAUSE)).to_contain_text(
+        "POST /v1/payments 503 ProcessorUnreachable"
+    )
     desk.page.go_back()
     incident.locator("summary").click()
     incident.get_by_role("link", name="Few orders").wait_for()
@@ -54,3 +57,11 @@ def test_monitors_are_grouped_and_no_data_is_not_zero(desk):
     desk.page.get_by_label("Search").fill("Slow requests")
     expect(desk.page.locator(".states")).to_have_count(1)
     expect(desk.page.locator(".states li")).to_contain_text(re.compile(r"\d+ ms on average in 2 h; alerts above 2 s"))
+
+
+def test_a_log_row_names_the_exception_of_its_traceback(desk, world):
+    traceback = 'Traceback (most recent call last):\n  File "app.py", line 3\nValueError: no date\n[SQL: SELECT 1]'
+    world.backend.logs([{"service": "blog", "level": "warning", "message": "Exception on /", "exception": traceback}])
+    until(lambda: world.backend.ask("/api/local/v1/logs?service=blog")["logs"])
+    desk.visit("logs?service=blog")
+    expect(desk.page.locator(".log-reason")).to_have_text("ValueError: no date")

@@ -1,7 +1,7 @@
 // Runs the requests of a widget, with the values of the board's variables.
 import { type Question, type ValueRow, chooseInterval, labelOf, querySeries, queryUnit, queryValues } from "../data/series.ts";
 import type { Board, BoardFormula, BoardQuery, BoardRequest, Definition, Unit } from "../data/types.ts";
-import { NO_UNIT } from "../data/units.ts";
+import { CURRENCY_CODES, NO_UNIT } from "../data/units.ts";
 import type { Timeseries } from "../ui/groups.tsx";
 
 export type Variables = { name: string; prefix: string; value: string }[];
@@ -58,6 +58,7 @@ async function describe(formula: BoardFormula, question: Question, definition: D
   const given = formula.number_format?.unit;
   if (given?.unit_name) return { label, unit: { ...NO_UNIT, name: given.unit_name, per: given.per_unit_name ?? "" }, suffix: "" };
   const suffix = given?.label ?? definition.custom_unit;
+  if (suffix && CURRENCY_CODES.has(suffix)) return { label, unit: { ...NO_UNIT, name: suffix }, suffix: "" };
   if (suffix) return { label, unit: NO_UNIT, suffix };
   const whole = formula.formula.replace(/[A-Za-z_]\w*/g, (name) => question.queries.find((query) => query.name === name)?.query ?? name);
   return { label, unit: await queryUnit(whole, signal), suffix: "" };
@@ -81,8 +82,8 @@ export async function measureSeries(definition: Definition, selection: Selection
     const [columns, found] = await Promise.all([describeAll(question, definition, signal), querySeries(question, interval, signal)]);
     return found.map((series) => {
       const { label = "", unit = NO_UNIT, suffix = "" } = columns[series.formula] ?? {};
-      const words = [(several || series.tags.length === 0) && label, labelOf(series.tags), suffix && `(${suffix})`];
-      return { ...series, unit, label: words.filter(Boolean).join(" ") };
+      const words = [(several || series.tags.length === 0) && label, labelOf(series.tags)];
+      return { ...series, unit, suffix, label: words.filter(Boolean).join(" ") };
     });
   });
   return { series: (await Promise.all(answers)).flat(), interval, from: selection.from, to: selection.to };

@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { LOCAL, withQuery } from "../data/api.ts";
-import { percent } from "../data/format.ts";
+import { percent, plural } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { type Range, moments } from "../data/range.ts";
 import { link } from "../data/router.ts";
@@ -115,7 +115,8 @@ function SloWidget({ id }: { id: string }): JSX.Element {
     <div class="slo-widget">
       <p class="value">{percent(row.sli, 2)} <small>good in {row.timeframe}</small></p>
       <p>
-        <a href={link(["slos", row.id])}>target {percent(row.target, 3)}</a> <Badge state={row.alerting.length ? "ALERT" : row.state} />
+        <a href={link(["slos", row.id])}>target {percent(row.target, 3)}</a> <Badge state={row.state} />{" "}
+        {row.alerting.length > 0 && <Badge state="ALERT" text={plural(row.alerting.length, "alert")} />}
       </p>
       {row.budget_remaining !== null && (
         <p class="muted">

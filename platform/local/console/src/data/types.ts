@@ -133,6 +133,8 @@ export interface GroupState {
 }
 
 export interface MonitorRow extends GroupState {
+  /** The last evaluation. */
+  at: number | null;
   id: number;
   name: string;
   tags: string[];
@@ -226,7 +228,7 @@ export interface LogRow {
   span_id: string | null;
   attributes: Record<string, unknown>;
   /** The request during which it was written, by its span. */
-  request?: { method: string | null; route: string | null; status: number | null } | null;
+  request?: { method: string | null; route: string | null; status: number | null; error: string } | null;
 }
 
 export interface TracePage {

@@ -8,6 +8,7 @@ const table = <T>(entries: Record<string, T>): Map<string, T> => new Map(Object.
 const MILLISECONDS = table({ nanosecond: 1e-6, microsecond: 1e-3, millisecond: 1, second: 1000, minute: 60_000, hour: 3_600_000 });
 const BYTES = table({ byte: 1, kibibyte: 2 ** 10, mebibyte: 2 ** 20, gibibyte: 2 ** 30, tebibyte: 2 ** 40 });
 const CURRENCIES = table({ dollar: "USD", euro: "EUR", pound: "GBP", yen: "JPY" });
+export const CURRENCY_CODES = new Set(Intl.supportedValuesOf("currency"));
 const PER = table({ second: "s", minute: "min", hour: "h" });
 
 function formatBytes(value: number): string {
@@ -22,8 +23,8 @@ function withSymbol(value: number, unit: Unit, digits?: number): string | null {
   const bytes = BYTES.get(unit.name);
   if (bytes) return formatBytes(value * bytes);
   if (unit.name === "percent") return percent(value, digits ?? (Math.abs(value) < 1 ? 4 : 2));
-  const currency = CURRENCIES.get(unit.name) ?? unit.currency;
-  if (!/^[A-Z]{3}$/.test(currency)) return null;
+  const currency = CURRENCIES.get(unit.name) ?? (unit.currency || unit.name);
+  if (!CURRENCY_CODES.has(currency)) return null;
   const money = new Intl.NumberFormat("en-US", { style: "currency", currency });
   // `unit.currency` is only set for minor units.
   return money.format(unit.currency ? value / 10 ** (money.resolvedOptions().maximumFractionDigits ?? 2) : value);

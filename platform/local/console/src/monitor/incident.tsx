@@ -65,7 +65,7 @@ export function CauseView({ cause }: { cause: Cause }): JSX.Element {
           {slow ? `${ms(cause.duration_ms)} at` : "first error at"} <Time at={cause.at} />
         </span>
       </p>
-      {(cause.log || cause.error) && <blockquote>{cause.log ? <LogText log={cause.log} /> : cause.error}</blockquote>}
+      {(cause.log || cause.error) && <blockquote>{cause.log ? <LogText log={cause.log} spanError={cause.error} /> : cause.error}</blockquote>}
       <p>
         <a class="button" href={link(["traces", cause.trace_id], { span: cause.span_id })}>Open the trace</a>
         <a class="button" href={link(["logs"], { trace_id: cause.trace_id })}>Logs of the trace</a>

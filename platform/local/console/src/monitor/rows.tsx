@@ -6,6 +6,9 @@ import type { MonitorRow } from "../data/types.ts";
 import { Badge, Limited, Tags } from "../ui/parts.tsx";
 import { describeState } from "./sentence.ts";
 
+// Monitors with long windows are evaluated less often.
+const RECENT_MS = 30_000;
+
 export function MonitorRows({ rows }: { rows: MonitorRow[] }): JSX.Element {
   return (
     <Limited items={rows} limit={100}>
@@ -18,7 +21,10 @@ export function MonitorRows({ rows }: { rows: MonitorRow[] }): JSX.Element {
                 <a href={link(["monitors", String(row.id)])}>{row.name}</a>
                 <Tags tags={row.group} />
               </div>
-              <span>{describeState(row)}</span>
+              <span>
+                {describeState(row)}
+                {row.at !== null && Date.now() - row.at > RECENT_MS && <span class="muted"> (evaluated {ago(row.at)} ago)</span>}
+              </span>
               <span class="muted">{row.since !== null && `for ${ago(row.since)}`}</span>
             </li>
           ))}

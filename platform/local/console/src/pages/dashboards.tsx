@@ -10,6 +10,9 @@ import { Empty, Loaded, Panel, Time } from "../ui/parts.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 
+/** The lines that a push adds to a description. */
+const MARKER = /^Sightline source: |\bsightline:\S+:dashboard:/;
+
 export function DashboardsPage(): JSX.Element {
   const live = useLive<{ dashboards: BoardRow[] }>("dashboards", () => "/api/v1/dashboard?count=1000", 15_000);
   return (
@@ -30,7 +33,7 @@ export function DashboardsPage(): JSX.Element {
                     <span class="muted">
                       modified <Time at={Date.parse(row.modified_at)} />
                     </span>
-                    {row.description && <p class="muted">{row.description.split("\n")[0]}</p>}
+                    <p class="muted">{row.description?.split("\n").find((line) => !MARKER.test(line))}</p>
                   </li>
                 ))}
               </ul>

@@ -93,7 +93,7 @@ function Line({ row }: { row: LogRow }): JSX.Element {
         <Time at={row.at} ms />
         <span class={`level ${row.level}`}>{row.level}</span>
         <ServiceName name={row.service} />
-        <span class="message">
+        <span class="message" onClick={() => window.getSelection()?.toString() || (open.value = !open.value)}>
           <LogText log={row} />
         </span>
         {row.trace_id ? (

@@ -155,7 +155,7 @@ function Transitions({ page }: { page: Page }): JSX.Element {
             <th scope="col">From</th>
             <th scope="col">To</th>
             <th scope="col">Reason</th>
-            <th scope="col">Notified</th>
+            <th scope="col">Notification</th>
           </tr>
         </thead>
         <tbody>
@@ -171,7 +171,7 @@ function Transitions({ page }: { page: Page }): JSX.Element {
                 <Badge state={each.to} />
               </td>
               <td class="wrap">{describeTransition(each, page.measurement)}</td>
-              <td>{each.notified ? "yes" : <span class="muted">no</span>}</td>
+              <td>{each.notified ? <a href="#/events">in Events</a> : <span class="muted">none</span>}</td>
             </tr>
           ))}
         </tbody>

@@ -55,7 +55,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
             <dd>{row.not_evaluated ? <Badge state="NOT EVALUATED" /> : <Badge state={row.state} />}</dd>
           </div>
           <div>
-            <dt>Alerts</dt>
+            <dt>Firing alerts</dt>
             <dd>
               {alerting.length > 0 ? (
                 <Badge
@@ -93,7 +93,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
             <Panel title={dataEnd.value === null ? "Current burn rates" : `Burn rates at ${moment(dataEnd.value)}`}>
               {page.burn.length === 0 && <p class="muted">This SLO has no burn-rate monitor.</p>}
               <div class="burns">
-                {page.burn.map((burn) => (
+                {page.burn.toSorted((one, other) => other.threshold - one.threshold).map((burn) => (
                   <BurnSum key={burn.monitor_id} burn={burn} />
                 ))}
               </div>

@@ -66,7 +66,7 @@ function Rows({ rows }: { rows: SloRow[] }): JSX.Element {
               Error budget left
             </th>
             <td class="wide-only" />
-            <th scope="col">Alerts</th>
+            <th scope="col">Firing alerts</th>
           </tr>
         </thead>
         <tbody>

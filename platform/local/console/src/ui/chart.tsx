@@ -67,7 +67,8 @@ function Plot(props: ChartProps & { complete: number }): JSX.Element {
     plot.current?.setData(data(props));
   }, [props.seconds, props.lines]);
 
-  const index = at.value ?? props.seconds.findLastIndex((_, position) => hasValue(props, position));
+  // Values at moments, such as a monitor's, show the newest even if it is missing: an older one would pass for current.
+  const index = at.value ?? props.seconds.findLastIndex((_, position) => props.until === undefined || hasValue(props, position));
   return (
     <>
       <figcaption>

@@ -6,7 +6,7 @@ import type { Series } from "../data/series.ts";
 import type { Unit } from "../data/types.ts";
 import { NO_UNIT, amount, quantity } from "../data/units.ts";
 import { Chart, onGrid } from "./chart.tsx";
-import type { Mark } from "./plot.ts";
+import type { Line, Mark } from "./plot.ts";
 
 const MAX_LINES = 10;
 
@@ -20,8 +20,21 @@ export function chooseColours(groups: string[][]): string[] {
   return own.map((colour, at) => `--hue${colour >= 0 && own.indexOf(colour) === at ? colour : (left.shift() ?? 0)}`);
 }
 
+/** Lines as stacked bars: each is as high as itself and those after it, which are drawn over it. */
+function stack(lines: Line[]): Line[] {
+  return lines.map((line, position) => ({
+    ...line,
+    kind: "bars",
+    told: line.values,
+    values: line.values.map((value, at) => {
+      const below = lines.slice(position + 1).map((other) => other.values[at] ?? 0);
+      return value && below.filter((other) => other * value > 0).reduce((sum, other) => sum + other, value);
+    }),
+  }));
+}
+
 export interface Timeseries {
-  series: (Series & { label: string; unit: Unit })[];
+  series: (Series & { label: string; unit: Unit; suffix?: string })[];
   interval: number;
   from: number;
   to: number;
@@ -36,19 +49,20 @@ export function GroupChart(props: { label: string; data: Timeseries; height: num
   const grid = (points: Series["points"]) => onGrid(from / 1000, (to - 1) / 1000, interval, points);
   const sameUnit = new Set(shown.map((line) => JSON.stringify(line.unit))).size === 1;
   const unit = (sameUnit && shown[0]?.unit) || NO_UNIT;
+  const lines = shown.map((line, at): Line => ({
+    label: line.label,
+    values: grid(line.points).values,
+    colour: colours[at] ?? "--accent",
+    kind: "line",
+    show: (value) => (shown.length > 2 ? amount(value, line.unit) : `${quantity(value, line.unit)} ${line.suffix ?? ""}`.trim()),
+  }));
   return (
     <>
       <Chart
         label={props.label}
         seconds={grid([]).seconds}
         until={to}
-        lines={shown.map((line, at) => ({
-          label: line.label,
-          values: grid(line.points).values,
-          colour: colours[at] ?? "--accent",
-          kind: props.bars && shown.length === 1 ? "bars" : "line",
-          show: (value) => (shown.length > 2 ? amount(value, line.unit) : quantity(value, line.unit)),
-        }))}
+        lines={props.bars ? stack(lines) : lines}
         show={(value) => amount(value, unit)}
         height={props.height}
         marks={props.marks ?? []}

@@ -9,6 +9,7 @@ const ROUTE = ["route", "http.route", "path", "url.path", "http.url_details.path
 const STATUS = ["status", "status_code", "http.response.status_code", "http.status_code"];
 const KIND = ["reason", "failure_reason", "problem", "error.kind", "error.type", "exception.type"];
 const DETAIL = ["detail", "error.message", "exception.message", "error"];
+const TRACEBACK = ["exception", "exc_info", "exception.stacktrace", "error.stack"];
 
 /** The first of some attributes that has a simple value; a name with dots may also be nested. */
 function findAttribute(log: LogRow, names: string[]): string {
@@ -20,13 +21,22 @@ function findAttribute(log: LogRow, names: string[]): string {
   return "";
 }
 
-export function LogText({ log }: { log: LogRow }): JSX.Element {
+/** Why something failed: by the line's attributes, by the end of its traceback, or else by the error of its span. */
+function findReason(log: LogRow, spanError: string): string[] {
+  const exception = findAttribute(log, TRACEBACK).split("\n").findLast((line) => /^[\w.]+(: |$)/.test(line));
+  const own = [findAttribute(log, KIND), findAttribute(log, DETAIL) || (exception ?? "")].filter(Boolean);
+  const failed = ["error", "critical"].includes(log.level) || Number(findAttribute(log, STATUS)) >= 500;
+  const parts = own.length === 0 && failed ? spanError.split(/: (.*)/s) : own;
+  return parts.filter((part) => !log.message.includes(part));
+}
+
+export function LogText({ log, spanError }: { log: LogRow; spanError?: string }): JSX.Element {
   const request = [
     findAttribute(log, METHOD) || log.request?.method,
     findAttribute(log, ROUTE) || log.request?.route,
     findAttribute(log, STATUS) || log.request?.status,
   ].filter(Boolean);
-  const reason = [findAttribute(log, KIND), findAttribute(log, DETAIL)].filter((part) => !log.message.includes(part));
+  const reason = findReason(log, spanError ?? log.request?.error ?? "");
   return (
     <>
       {log.message}

@@ -77,7 +77,7 @@ export function options(
       },
     },
     axes: [
-      { ...axis, size: 26, values: (_plot, splits, _index, _space, step) => splits.map((each) => tick(each, step)) },
+      { ...axis, size: 26, space: 64, values: (_plot, splits, _index, _space, step) => splits.map((each) => tick(each, step)) },
       { ...axis, size: (_plot, labels) => 14 + 6.6 * Math.max(4, ...(labels ?? []).map((label) => label.length)), values: (_plot, splits) => splits.map((each) => latest.current.show(each)) },
     ],
     series: [

@@ -128,7 +128,7 @@ function Intake(): JSX.Element {
   return (
     <footer class="intake">
       <a href="#/intake">
-        <span class="name">Intake</span>
+        <span class="name">Since start</span>
         {sum && (
           <>
             <span title={exact(sum.received)}>{count(sum.received)} received</span>

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import orjson
 
 from sightline_local.reads.logs import COLUMNS, log_row
-from sightline_local.reads.where import ROUTE_TAG, hex_id
+from sightline_local.reads.where import ROUTE_TAG, SPAN_ERROR, hex_id
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -170,12 +170,11 @@ def _describe(store: Store, spans: set[_Span]) -> dict[_Span, dict[str, Any]]:
     )
     logs = {row[:2]: log_row(row[2:]) for row in records}
     described = {}
-    for high, text, *fields in store.rows(f"SELECT trace_hi, tags, {_SPAN} FROM spans WHERE trace_lo IN ({traces})"):  # noqa: S608 - only integers
+    rows = store.rows(f"SELECT trace_hi, {SPAN_ERROR}, {_SPAN} FROM spans WHERE trace_lo IN ({traces})")  # noqa: S608 - only integers
+    for high, error, *fields in rows:
         span = _Span(*fields)
         if span not in spans:
             continue
-        tags = orjson.loads(text or "{}")
-        parts = (tags.get("error.type"), tags.get("error.message") or tags.get("error.msg"))
         described[span] = {
             "service": span.service,
             "resource": span.resource,
@@ -183,7 +182,7 @@ def _describe(store: Store, spans: set[_Span]) -> dict[_Span, dict[str, Any]]:
             "duration_ms": span.duration_ns / 1e6,
             "trace_id": hex_id(high, span.trace),
             "span_id": f"{span.id:016x}",
-            "error": ": ".join(str(part) for part in parts if part),
+            "error": error,
             "log": logs.get((span.trace, span.service)),
         }
     return described

@@ -9,12 +9,14 @@ from typing import TYPE_CHECKING, Any
 import orjson
 
 from sightline_local.intake.ids import parse_trace_id
-from sightline_local.reads.where import Where, hex_id
+from sightline_local.reads.where import SPAN_ERROR, Where, hex_id
 
 if TYPE_CHECKING:
     from sightline_local.store import Store
 
 _BARS = 60
+# The access log is written just after the span has ended.
+_AFTER_REQUEST_NS = 20_000_000
 _LEVELS = {"error": ("error", "critical"), "warning": ("warning", "warn")}
 COLUMNS = "at_ns, service, level, message, trace_lo, trace_hi, span_id, attributes"
 
@@ -81,12 +83,15 @@ def _add_requests(store: Store, rows: list[tuple[Any, ...]]) -> list[dict[str, A
     """Return records with the `request` that their service was serving: most lines do not name it themselves."""
     traces = ", ".join({str(int(row[4])) for row in rows if row[4] is not None}) or "NULL"
     requests = defaultdict(list)
-    for trace, service, start, end, method, route, status in store.rows(
+    for trace, service, start, end, *values in store.rows(
         "SELECT trace_lo, service, start_ns, start_ns + duration_ns, "  # noqa: S608 - only integers
-        "coalesce(tags ->> '/http.request.method', tags ->> '/http.method'), route, status_code "
-        f"FROM spans WHERE trace_lo IN ({traces}) AND entry AND route IS NOT NULL"
+        "coalesce(tags ->> '/http.request.method', tags ->> '/http.method'), route, status_code, "
+        # The innermost span of the service usually has the exception; it is the last to start.
+        f"if(error, arg_max({SPAN_ERROR}, start_ns) FILTER (error) OVER (PARTITION BY trace_lo, service), '') "
+        f"FROM spans WHERE trace_lo IN ({traces}) AND (entry OR error) QUALIFY entry AND route IS NOT NULL"
     ):
-        requests[trace, service].append((start, end, {"method": method, "route": route, "status": status}))
+        request = dict(zip(("method", "route", "status", "error"), values, strict=True))
+        requests[trace, service].append((start, end + _AFTER_REQUEST_NS, request))
     records = []
     for row in rows:
         running = [request for start, end, request in requests[row[4], row[1]] if start <= row[0] <= end]

@@ -72,6 +72,7 @@ class Explanation:
         return {
             **{key: self.body[key] for key in ("id", "name", "type", "query", "tags", "message")},
             **self.describe_state(),
+            "at": self.state.at * 1000 if self.state else None,
             "slo_id": arithmetic.find_slo_id(self.body),
             "slo_name": self.slo["name"] if self.slo else None,
             "service": self._find_tag("service") or None,

@@ -84,7 +84,7 @@ class MonitorPages:
                 "monitor": worst.body,
                 **worst.describe_state(),
                 "evaluation": {
-                    "at": state.at * 1000 if state else None,
+                    "at": row["at"],
                     "reason": row["reason"],
                     "values": state.values if state else {},
                 },
