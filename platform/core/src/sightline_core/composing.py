@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 import yaml
 
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span, page
+from sightline_core.garbage import pause_collection
 from sightline_core.yaml_codes import BAD_KEY, BAD_VALUE, DUPLICATE_KEY, MAX_DEPTH, MAX_NODES, SYNTAX
 from sightline_core.yaml_help import explain_syntax_error, locate_syntax_error
 
@@ -25,6 +26,7 @@ Parts = tuple[Any, Span, "dict[Path, Span]", "dict[Path, Span]", "dict[Path, str
 """The fields of `Located`: value, position, and by path the positions of values and keys, and the style of scalars."""
 
 
+@pause_collection()
 def compose_all(text: str, file: str) -> tuple[list[Parts], list[Diagnostic]]:
     """Read all documents of a text; see `located.load_all`."""
     documents: list[Parts] = []
@@ -129,9 +131,9 @@ class _Builder:
         self.file = file
         self.lines = lines
         self.findings: list[Diagnostic] = []
-        self._resolver = yaml.constructor.SafeConstructor()
 
     def document(self, node: yaml.Node) -> Parts:
+        self._resolver = yaml.constructor.SafeConstructor()  # it keeps every node that it has seen
         self._values: dict[Path, Span] = {}
         self._keys: dict[Path, Span] = {}
         self._scalars: dict[Path, str | None] = {}

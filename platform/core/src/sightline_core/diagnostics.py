@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from enum import StrEnum
+from functools import lru_cache
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -105,3 +106,10 @@ def ordered(diagnostics: Iterable[Diagnostic]) -> list[Diagnostic]:
 def has_errors(diagnostics: Iterable[Diagnostic]) -> bool:
     """Whether any finding is an error."""
     return any(item.is_error for item in diagnostics)
+
+
+@lru_cache(maxsize=64)
+def split_lines(text: str) -> tuple[str, ...]:
+    """Return the lines of a file as spans count them. Cached, because each of its findings needs them."""
+    # Not splitlines(), which also splits at form feeds and other characters.
+    return tuple(text.replace("\r\n", "\n").split("\n"))

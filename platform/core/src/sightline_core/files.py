@@ -1,17 +1,18 @@
-"""Reads text files in any Unicode encoding."""
+"""Reads the files of users, in any Unicode encoding and up to one limit of size."""
 
 from __future__ import annotations
 
 import json
 import os
 import sys
+from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TextIO
 
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable
+    from collections.abc import Callable, Collection, Iterable, Iterator
     from typing import BinaryIO
 
 STDIN, STDIN_NAME = "-", "<stdin>"
@@ -19,6 +20,38 @@ YAML = frozenset({".yaml", ".yml"})
 YAML_AND_JSON = YAML | {".json"}
 LARGEST = 16 * 1024 * 1024
 """The maximum size in bytes."""
+_PIECE = 64 * 1024
+
+
+def read_bytes(path: Path) -> bytes:
+    """Return the content of a file, for callers with their own decoding and messages.
+
+    Raises:
+        OSError: it cannot be read.
+        SightlineError: it is larger than `LARGEST`.
+    """
+    with path.open("rb") as file:
+        return _read_limited(file, str(path))
+
+
+def stream_lines(file: TextIO) -> Iterator[str]:
+    """Yield the lines of recorded data, which may have any size: `LARGEST` is the limit of each line.
+
+    Raises:
+        SightlineError: a line is longer.
+    """
+    for number, line in enumerate(iter(partial(file.readline, LARGEST + 1), ""), 1):
+        if len(line) > LARGEST:
+            raise SightlineError(
+                "line too long", where=f"{file.name}:{number}", why=_describe_limit(), help="write one record per line"
+            )
+        yield line
+
+
+def check_size(size: int, name: str) -> None:
+    """Raise a `SightlineError` if a size in bytes is above `LARGEST`."""
+    if size > LARGEST:
+        raise SightlineError("file too large", where=name, why=_describe_limit(), help="split it")
 
 
 def read_text(path: Path, *, help: str = "") -> str:  # noqa: A002 - as in `SightlineError`
@@ -30,8 +63,7 @@ def read_text(path: Path, *, help: str = "") -> str:  # noqa: A002 - as in `Sigh
         SightlineError: it cannot be read, is larger than `LARGEST`, or is not a text file.
     """
     try:
-        with path.open("rb") as file:
-            return _text(file, str(path))
+        return _decode(read_bytes(path), str(path))
     except (OSError, RuntimeError) as error:  # RuntimeError: a link to itself in Python 3.11
         why = getattr(error, "strerror", None) or "the link refers to itself"
         raise SightlineError("cannot read a file", where=str(path), why=why, help=help) from error
@@ -55,7 +87,7 @@ def read_texts(
             # It is None if it was closed before the start.
             if sys.stdin is None:
                 raise SightlineError("cannot read standard input", where=STDIN_NAME, why="it is closed")
-            texts[STDIN_NAME] = _text(sys.stdin.buffer, STDIN_NAME)
+            texts[STDIN_NAME] = _decode(_read_limited(sys.stdin.buffer, STDIN_NAME), STDIN_NAME)
             continue
         path = Path(given)
         for file in _below(path, suffixes, chosen) if path.is_dir() else [path]:
@@ -82,10 +114,22 @@ def _below(directory: Path, suffixes: Collection[str], chosen: Callable[[str], b
     )
 
 
-def _text(file: BinaryIO, name: str) -> str:
-    content = file.read(LARGEST + 1)
-    if len(content) > LARGEST:
-        raise SightlineError("file too large", where=name, why=f"more than {LARGEST // 1024**2} MiB", help="split it")
+def _describe_limit() -> str:
+    return f"more than {LARGEST // 1024**2} MiB"
+
+
+def _read_limited(file: BinaryIO, name: str) -> bytes:
+    # In pieces, because one read would allocate the whole limit for each small file.
+    content = bytearray()
+    while True:
+        piece = file.read(_PIECE)
+        content += piece
+        check_size(len(content), name)
+        if len(piece) < _PIECE:
+            return bytes(content)
+
+
+def _decode(content: bytes, name: str) -> str:
     try:
         # By the byte order mark, or by the zeros in the first four bytes, as JSON and YAML specify.
         return content.decode(json.detect_encoding(content))

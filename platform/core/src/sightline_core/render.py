@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
+from functools import lru_cache
 from textwrap import wrap
 from typing import TYPE_CHECKING
 
 from sightline_core.counts import count_of
-from sightline_core.diagnostics import Diagnostic, Severity, Span, ordered
+from sightline_core.diagnostics import Diagnostic, Severity, Span, ordered, split_lines
 from sightline_core.outputs import log
 from sightline_core.outputs.log import visible
 
@@ -76,7 +77,8 @@ def _draw(item: Diagnostic, sources: Mapping[str, str], *, color: bool, width: i
 
 
 def _last_shown(span: Span, sources: Mapping[str, str]) -> int:
-    total = len(sources.get(span.file, "").splitlines())
+    lines = split_lines(sources.get(span.file, ""))
+    total = len(lines) if lines[-1] else len(lines) - 1
     return max(min(span.line + _CONTEXT, total), span.line)
 
 
@@ -84,8 +86,7 @@ def _excerpt(span: Span, label: str, mark: str, sources: Mapping[str, str], widt
     text = sources.get(span.file)
     if text is None:
         return [(None, label)] if label else []
-    # Not splitlines(), which also splits at form feeds and other characters.
-    source = text.replace("\r\n", "\n").split("\n")
+    source = split_lines(text)
     if span.line > len(source):
         return []
     numbers = range(max(span.line - _CONTEXT, 1), min(span.line + _CONTEXT, len(source)) + 1)
@@ -101,6 +102,7 @@ def _excerpt(span: Span, label: str, mark: str, sources: Mapping[str, str], widt
     return rows
 
 
+@lru_cache(maxsize=16)  # minified JSON has all findings in one long line
 def _shown(line: str) -> str:
     return visible(line.replace("\t", " ")).rstrip()
 

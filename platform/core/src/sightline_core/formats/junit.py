@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from sightline_core.indexes import SpanIndex, group_by
 from sightline_core.render import render as frames
 
 if TYPE_CHECKING:
@@ -27,8 +28,10 @@ _INVALID_IN_XML = re.compile("[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\U00010000-\U001
 def render(report: Report) -> str:
     """Return the XML document."""
     files = [*report.sources, *sorted({each.span.file for each in report.findings if each.span} - {*report.sources})]
-    suites = [_Suite(file, report) for file in files]
-    loose = [each for each in report.findings if each.span is None]
+    cases = group_by(report.cases, lambda case: case.span.file)
+    findings = group_by(report.findings, lambda finding: finding.span.file if finding.span else None)
+    suites = [_Suite(file, cases.get(file, []), findings.get(file, []), report) for file in files]
+    loose = findings.get(None)
     body = "".join(each.text for each in suites)
     tests, failures = sum(each.tests for each in suites), sum(each.failures for each in suites)
     if loose:
@@ -42,28 +45,16 @@ def render(report: Report) -> str:
 class _Suite:
     """The test suite of a file as text, with its numbers."""
 
-    def __init__(self, file: str, report: Report) -> None:
+    def __init__(self, file: str, cases: Sequence[Case], findings: Sequence[Diagnostic], report: Report) -> None:
         name = report.from_root(file)
-        cases = [each for each in report.cases if each.span.file == file]
-        given: dict[int, list[Diagnostic]] = {}
-        for finding in report.findings:
-            if finding.span is not None and finding.span.file == file:
-                given.setdefault(_owner(finding, cases), []).append(finding)
+        owners = SpanIndex(range(len(cases)), lambda index: cases[index].span)
+        given = group_by(findings, lambda finding: min(owners.find_enclosing(finding.span), default=-1))
         named = [(index, case.name) for index, case in enumerate(cases)]
         parts = [_case(name, title, given.get(index, []), report) for index, title in [(-1, FORM), *named]]
         self.tests, self.failures = len(parts), sum(failed for _, failed in parts)
         counts = f'tests="{self.tests}" failures="{self.failures}" errors="0"'
         inner = "".join(text for text, _ in parts)
         self.text = f"  <testsuite name={_attribute(name)} {counts}>\n{inner}  </testsuite>\n"
-
-
-def _owner(finding: Diagnostic, cases: Sequence[Case]) -> int:
-    place = finding.span
-    for index, case in enumerate(cases):
-        start, end = (case.span.line, case.span.column), (case.span.end_line, case.span.end_column)
-        if place is not None and start <= (place.line, place.column) <= end:
-            return index
-    return -1
 
 
 def _case(suite: str, name: str, findings: Sequence[Diagnostic], report: Report) -> tuple[str, bool]:

@@ -5,9 +5,10 @@ https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html
 
 from __future__ import annotations
 
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Severity, split_lines
 from sightline_core.envelope import dumps
 from sightline_core.formats.report import words
 from sightline_core.installation import version
@@ -28,6 +29,7 @@ def render(report: Report) -> str:
     rules: dict[str, int] = {}
     for each in report.findings:
         rules.setdefault(each.code, len(rules))
+    fingerprints = _fingerprints(report)
     run: dict[str, Any] = {
         "tool": {
             "driver": {
@@ -37,7 +39,7 @@ def render(report: Report) -> str:
             }
         },
         "columnKind": "unicodeCodePoints",
-        "results": [_result(each, rules[each.code], report) for each in report.findings],
+        "results": [_result(each, rules[each.code], fingerprints.get(each), report) for each in report.findings],
     }
     return dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]})
 
@@ -52,7 +54,7 @@ def _rule(code: str, report: Report) -> dict[str, Any]:
     }
 
 
-def _result(finding: Diagnostic, rule: int, report: Report) -> dict[str, Any]:
+def _result(finding: Diagnostic, rule: int, fingerprint: str | None, report: Report) -> dict[str, Any]:
     result: dict[str, Any] = {
         "ruleId": finding.code,
         "ruleIndex": rule,
@@ -61,7 +63,7 @@ def _result(finding: Diagnostic, rule: int, report: Report) -> dict[str, Any]:
     }
     if finding.span is not None:
         result["locations"] = [{"physicalLocation": _location(finding.span, report)}]
-        result["partialFingerprints"] = {"sightlineLine/v1": _fingerprint(finding, finding.span, report)}
+        result["partialFingerprints"] = {"sightlineLine/v1": fingerprint}
     if finding.related:
         result["relatedLocations"] = [
             {"id": number, "physicalLocation": _location(each.span, report), "message": _message(each.label)}
@@ -85,22 +87,27 @@ def _location(span: Span, report: Report) -> dict[str, Any]:
     return {"artifactLocation": {"uri": report.uri(span.file)}, "region": region}
 
 
-def _fingerprint(finding: Diagnostic, span: Span, report: Report) -> str:
-    """Return a fingerprint from the text of the line, which stays the same if lines are inserted above."""
-    lines = report.sources.get(span.file, "").split("\n")
-    line = lines[span.line - 1].strip() if span.line <= len(lines) else ""
-    same = [
-        each
-        for each in report.findings
-        if each.code == finding.code
-        and each.span is not None
-        and each.span.file == span.file
-        and span.line <= len(lines)
-        and each.span.line <= len(lines)
-        and lines[each.span.line - 1].strip() == line
-    ]
-    number = same.index(finding) if finding in same else 0
-    text = f"{finding.code}\0{report.from_root(span.file)}\0{line}\0{number}"
+def _fingerprints(report: Report) -> dict[Diagnostic, str]:
+    """Identify each finding by its code, its file, the text of its line, and its number among those with the same.
+
+    Line numbers are left out, so that a finding stays the same when lines are added above it.
+    """
     import hashlib
 
-    return hashlib.sha256(text.encode(errors="surrogatepass")).hexdigest()[:32]
+    @cache
+    def read_line(file: str, number: int) -> str | None:
+        lines = split_lines(report.sources.get(file, ""))
+        return lines[number - 1].strip() if number <= len(lines) else None
+
+    alike: dict[tuple[str, str, str | None], list[Diagnostic]] = {}
+    for finding in report.findings:
+        if span := finding.span:
+            alike.setdefault((finding.code, span.file, read_line(span.file, span.line)), []).append(finding)
+    fingerprints: dict[Diagnostic, str] = {}
+    for (code, file, line), findings in alike.items():
+        shared = hashlib.sha256(f"{code}\0{report.from_root(file)}\0{line or ''}\0".encode(errors="surrogatepass"))
+        for number, finding in enumerate(findings):
+            digest = shared.copy()
+            digest.update(b"%d" % (0 if line is None else number))
+            fingerprints.setdefault(finding, digest.hexdigest()[:32])
+    return fingerprints

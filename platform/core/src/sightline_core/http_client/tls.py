@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.files import check_size
 
 if TYPE_CHECKING:
     import ssl
@@ -39,6 +40,8 @@ class Tls:
         import ssl
 
         try:
+            if self.ca_file:
+                check_size(self.ca_file.stat().st_size, str(self.ca_file))
             context = ssl.create_default_context(
                 cafile=str(self.ca_file) if self.ca_file else None, cadata=self.ca_text or None
             )

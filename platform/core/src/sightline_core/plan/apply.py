@@ -120,7 +120,8 @@ def apply_levels(
                     outcomes.append(outcome)
                     observe(outcome)
         except BaseException:
-            for outcome in [each for each in finished if each not in outcomes]:
+            observed = set(map(id, outcomes))
+            for outcome in [each for each in finished if id(each) not in observed]:
                 observe(outcome)
             raise
         if failures:
