@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import product
 from typing import TYPE_CHECKING, Any
 
 import yaml
@@ -9,8 +10,8 @@ import yaml
 from sightline_kube.flows.declared import VERSION, Declared, read_declared
 from sightline_kube.flows.ports import NONE, Ports, parse
 from sightline_kube.flows.prove import Proof, prove
-from sightline_kube.flows.reach import reaches
-from sightline_kube.flows.world import World, read_world
+from sightline_kube.flows.reach import Graph, Reach
+from sightline_kube.flows.world import Pod, World, read_world
 from tests.kube.objects import bundle, text
 
 if TYPE_CHECKING:
@@ -37,6 +38,12 @@ def outside(*objects: dict[str, Any], **cidrs: str) -> World:
     )
     assert findings == []
     return world(*objects, declared=declared)
+
+
+def reaches(made: World) -> list[Reach]:
+    """Return all pairs with at least one pod, whether traffic is allowed or not."""
+    graph = Graph(made)
+    return [graph.reach(*pair) for pair in product(made.endpoints, repeat=2) if Pod in map(type, pair)]
 
 
 def between(made: World, source: str, target: str) -> Ports:

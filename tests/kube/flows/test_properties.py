@@ -9,10 +9,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_kube.flows.policies import DIRECTIONS, Policy, read_policy
-from sightline_kube.flows.reach import reaches
 from tests.kube.objects import bundle, pod, policy
 
-from .asking import outside
+from .asking import outside, reaches
 
 if TYPE_CHECKING:
     from sightline_kube.flows.policies import Rule

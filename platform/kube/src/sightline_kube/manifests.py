@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import TermIndex
 from sightline_kube.shapes import Path, dig, items, mapping, words
 
 if TYPE_CHECKING:
@@ -122,7 +124,7 @@ class Manifest:
         return f"{self.kind}/{self.name}"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Bundle:
     """Objects that are applied together, in order."""
 
@@ -130,10 +132,20 @@ class Bundle:
 
     def of(self, *kinds: str) -> Iterator[Manifest]:
         """Yield the objects of some kinds."""
-        return (each for each in self.manifests if each.kind in kinds)
+        return self._index.find_any(kinds)
 
     def find(self, kind: str, namespace: str, name: str) -> Manifest | None:
         """Return one object by its kind, effective namespace and name."""
-        return next(
-            (each for each in self.of(kind) if (each.effective_namespace, each.name) == (namespace, name)), None
-        )
+        return next(self._index.find_any([(kind, namespace, name)]), None)
+
+    def in_namespace(self, kind: str, namespace: str) -> Iterator[Manifest]:
+        """Yield the objects of a kind with this effective namespace."""
+        return self._index.find_any([(kind, namespace)])
+
+    @cached_property
+    def _index(self) -> TermIndex[Manifest]:
+        def list_terms(manifest: Manifest) -> tuple[str | tuple[str, ...], ...]:
+            _, kind, namespace, name = manifest.key
+            return kind, (kind, namespace), (kind, namespace, name)
+
+        return TermIndex(self.manifests, list_terms)

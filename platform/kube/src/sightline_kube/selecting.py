@@ -5,12 +5,15 @@ https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
-from sightline_kube.shapes import items, mapping
+from sightline_core.indexes import TermIndex
+from sightline_kube.shapes import items, mapping, words
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Iterator, Mapping
+
+    from sightline_kube.manifests import Manifest
 
 OPERATORS = frozenset({"In", "NotIn", "Exists", "DoesNotExist"})
 
@@ -42,3 +45,61 @@ def _holds(expression: Any, labels: Mapping[str, str]) -> bool:
     if operator == "Exists":
         return key in labels
     return operator == "DoesNotExist" and key not in labels
+
+
+class Labelled(Protocol):
+    """A pod, or a template of pods."""
+
+    @property
+    def namespace(self) -> str:
+        """Its namespace."""
+
+    @property
+    def labels(self) -> Mapping[str, str]:
+        """Its labels."""
+
+
+PodT = TypeVar("PodT", bound=Labelled)
+
+
+class PodIndex(Generic[PodT]):
+    """Finds the pods of a selector without trying all. `namespaces` has the labels of each namespace."""
+
+    def __init__(self, pods: Iterable[PodT], namespaces: Mapping[str, Mapping[str, str]] | None = None) -> None:
+        self._namespaces = namespaces or {}
+        self._index = TermIndex(pods, self._list_terms)
+
+    def select(self, namespace: str, selector: Any = None) -> Iterator[PodT]:
+        """Yield the pods of a namespace that a selector `matches`, in order."""
+        candidates = self._index.find_candidates([[namespace], *_conditions("pod", selector)])
+        return (pod for pod in candidates if pod.namespace == namespace and matches(selector, pod.labels))
+
+    def select_across(self, namespace_selector: Any, selector: Any) -> Iterator[PodT]:
+        """Yield the selected pods of all selected namespaces."""
+        conditions = [*_conditions("namespace", namespace_selector), *_conditions("pod", selector)]
+        for pod in self._index.find_candidates(conditions):
+            if matches(namespace_selector, self._namespaces.get(pod.namespace, {})) and matches(selector, pod.labels):
+                yield pod
+
+    def select_behind(self, service: Manifest) -> Iterator[PodT]:
+        """Yield the pods of a Service; one without a selector has none."""
+        if labels := service.mapping("spec", "selector"):
+            yield from self.select(service.effective_namespace, {"matchLabels": labels})
+
+    def _list_terms(self, pod: PodT) -> Iterator[str | tuple[str, ...]]:
+        yield pod.namespace
+        for owner, labels in (("pod", pod.labels), ("namespace", self._namespaces.get(pod.namespace, {}))):
+            for key, value in labels.items():
+                yield from ((owner, key), (owner, key, value))
+
+
+def _conditions(owner: str, selector: Any) -> Iterator[list[tuple[str, ...]]]:
+    """Yield lists of terms; whatever the selector matches has one of each list."""
+    for key, value in words(mapping(selector).get("matchLabels")).items():
+        yield [(owner, key, value)]
+    for expression in map(mapping, items(mapping(selector).get("matchExpressions"))):
+        key = str(expression.get("key"))
+        if expression.get("operator") == "In":
+            yield [(owner, key, str(value)) for value in items(expression.get("values"))]
+        elif expression.get("operator") == "Exists":
+            yield [(owner, key)]

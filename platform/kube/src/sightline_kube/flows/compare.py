@@ -6,19 +6,21 @@ side blocks it.
 
 from __future__ import annotations
 
+from itertools import product
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span, page
+from sightline_core.indexes import TermIndex, group_by
 from sightline_kube.flows.ports import NONE, Ports
-from sightline_kube.flows.reach import reaches
+from sightline_kube.flows.reach import EGRESS, INGRESS, Graph
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
 
     from sightline_kube.flows.declared import Declared, DeclaredFlow
     from sightline_kube.flows.reach import Reach, Side
-    from sightline_kube.flows.world import Endpoint, World
+    from sightline_kube.flows.world import Endpoint
 
 MISSING = Code(
     "FLOW001",
@@ -42,36 +44,47 @@ LATENT = Code(
 )
 
 
-def compare(world: World, declared: Declared, file: str) -> Iterator[Diagnostic]:
-    """Yield a finding for each declared flow that is blocked, and for each allowed flow that is not declared.
-
-    Args:
-        world: the endpoints and policies.
-        declared: the declared flows.
-        file: the file of the declaration, for findings that have no other place.
-    """
-    for reach in reaches(world):
-        if not relevant(reach):
-            continue
-        wanted = _declared(declared, reach)
-        ports = Ports.of(each for flow in wanted for each in flow.ports.ranges)
-        missing, extra = ports - reach.ports, reach.ports - ports
-        for flow in wanted:
-            if lost := flow.ports & missing:
-                yield _missing(reach, flow, lost)
-        if extra:
-            yield _superfluous(reach, extra, file)
-        yield from _latent(reach, ports | extra)
+def find_reaches(graph: Graph, declared: Declared) -> list[Reach]:
+    """Return the checked pairs that are declared, have a rule, or are unrestricted. All others are rightly blocked."""
+    pairs = {pair for _, pair in graph.links}
+    named = TermIndex(graph.world.endpoints, lambda endpoint: endpoint.names)
+    for source, target in declared.flows_by_pair:
+        pairs.update(product(named.find_any([source]), named.find_any([target])))
+    # In groups, because most unrestricted endpoints are unknown ones, whose pairs are not checked.
+    groups = (
+        group_by(graph.unrestricted[direction], lambda endpoint: (endpoint.subject, endpoint.stranger)).values()
+        for direction in (EGRESS, INGRESS)
+    )
+    for sources, targets in product(*groups):
+        if is_checked(sources[0], targets[0]):
+            pairs.update(product(sources, targets))
+    order = {endpoint: position for position, endpoint in enumerate(graph.world.endpoints)}
+    in_order = sorted(pairs, key=lambda pair: (order[pair[0]], order[pair[1]]))
+    return [graph.reach(*pair) for pair in in_order if is_checked(*pair)]
 
 
-def relevant(reach: Reach) -> bool:
+def is_checked(source: Endpoint, target: Endpoint) -> bool:
     """Whether a pair is checked: one end is in a subject namespace, and at least one end is known."""
-    source, target = reach.source, reach.target
     return (source.subject or target.subject) and not (source.stranger and target.stranger)
 
 
-def _declared(declared: Declared, reach: Reach) -> list[DeclaredFlow]:
-    return [each for each in declared.flows if each.source in reach.source.names and each.target in reach.target.names]
+def compare(reach: Reach, declared: Declared, file: str) -> Iterator[Diagnostic]:
+    """Yield a finding for each declared flow that is blocked, and for each allowed flow that is not declared.
+
+    Args:
+        reach: the allowed traffic of a pair.
+        declared: the declared flows.
+        file: the file of the declaration, for findings that have no other place.
+    """
+    names = product(sorted(reach.source.names), sorted(reach.target.names))
+    wanted = [flow for pair in names for flow in declared.flows_by_pair.get(pair, ())]
+    ports, allowed = Ports.of(each for flow in wanted for each in flow.ports.ranges), reach.ports
+    for flow in wanted:
+        if lost := flow.ports - allowed:
+            yield _missing(reach, flow, lost)
+    if extra := allowed - ports:
+        yield _superfluous(reach, extra, file)
+    yield from _latent(reach, ports | extra)
 
 
 def _missing(reach: Reach, flow: DeclaredFlow, lost: Ports) -> Diagnostic:
@@ -142,11 +155,11 @@ def _sides(reach: Reach) -> tuple[tuple[str, Endpoint, Side], tuple[str, Endpoin
     return ("egress", reach.source, reach.egress), ("ingress", reach.target, reach.ingress)
 
 
-def table(world: World) -> list[dict[str, str]]:
+def table(reaches: Iterable[Reach]) -> list[dict[str, str]]:
     """Return the allowed flows between checked pairs, by source and target."""
     rows: dict[tuple[str, str], Ports] = {}
-    for reach in reaches(world):
-        if reach.ports and relevant(reach):
+    for reach in reaches:
+        if reach.ports:
             key = (reach.source.title, reach.target.title)
             rows[key] = rows.get(key, NONE) | reach.ports
     return [{"from": source, "to": target, "ports": str(ports)} for (source, target), ports in sorted(rows.items())]

@@ -17,17 +17,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from functools import reduce
+from functools import cached_property
 from itertools import product
-from operator import or_
 from typing import TYPE_CHECKING, Annotated, TypeVar
 
 from sightline_core.codes import Code
+from sightline_core.indexes import group_by
 from sightline_core.spec import Codes, Each, Named, Parsed, ParseError, Range, Spec, read_spec_text, spec_class
-from sightline_core.suggest import suggestion
+from sightline_core.suggest import KnownNames, suggestion
 from sightline_kube.flows.networks import Network, network
-from sightline_kube.flows.ports import NONE, Ports, parse
-from sightline_kube.flows.services import behind, translated
+from sightline_kube.flows.ports import Ports, parse
+from sightline_kube.flows.services import translated
+from sightline_kube.pods import PodTemplate, templates
+from sightline_kube.selecting import PodIndex
 from sightline_kube.shapes import words
 
 if TYPE_CHECKING:
@@ -122,7 +124,7 @@ class DeclaredFlow:
     span: Span
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Declared:
     """A parsed declaration."""
 
@@ -131,13 +133,18 @@ class Declared:
     subjects: tuple[str, ...] = ()
     pod_networks: tuple[Network, ...] = ()
 
+    @cached_property
+    def flows_by_pair(self) -> Mapping[tuple[str, str], list[DeclaredFlow]]:
+        """The flows by the names of source and target."""
+        return group_by(self.flows, lambda flow: (flow.source, flow.target))
+
 
 def read_declared(text: str, file: str, bundle: Bundle) -> tuple[Declared, list[Diagnostic]]:
     """Parse a declaration; `bundle` must contain the Services that it refers to."""
     spec, findings = read_spec_text(DeclarationSpec, text, file, CODES, version=VERSION)
     if spec is None:
         return Declared(), findings
-    reader = _Reader(spec, bundle)
+    reader = _Reader(spec, bundle, PodIndex(templates(bundle)), KnownNames(spec.value.peers))
     peers = {name: reader.peer(name, peer) for name, peer in spec.value.peers.items()}
     flows = [flow for written in spec.value.flows for flow in reader.flows(written, peers)]
     known = tuple(peer for peer in peers.values() if peer is not None)
@@ -150,6 +157,8 @@ class _Reader:
 
     spec: Spec[DeclarationSpec]
     bundle: Bundle
+    pods: PodIndex[PodTemplate]
+    names: KnownNames
 
     def peer(self, name: str, peer: PeerSpec) -> DeclaredPeer | None:
         """Return a peer; None after reporting an error."""
@@ -176,9 +185,9 @@ class _Reader:
         for side, names in sides.items():
             for name in names:
                 if name not in peers:
-                    fix = suggestion(name, peers, "declare it under `peers`")
+                    fix = suggestion(name, self.names, "declare it under `peers`")
                     self.spec.report(BAD_DECLARATION, f"unknown peer `{name}`", self.spec.span(flow, side), help=fix)
-        ports = reduce(or_, _several(flow.ports), NONE)
+        ports = Ports.of(part for entry in _several(flow.ports) for part in entry.ranges)
         for source, target in product(*sides.values()):
             if peers.get(source) and (there := peers.get(target)):
                 yield DeclaredFlow(source, target, self._at_pods(flow, there.service, ports), self.spec.span(flow))
@@ -187,7 +196,7 @@ class _Reader:
         """Translate the ports of a Service to those of its pods; without a Service, return them unchanged."""
         if service is None:
             return ports
-        there, unknown = translated(service, behind(service, self.bundle), ports)
+        there, unknown = translated(service, list(self.pods.select_behind(service)), ports)
         if unknown:
             message, span = f"{service} has no port {unknown}", self.spec.span(flow, "ports")
             self.spec.report(BAD_DECLARATION, message, span, help="use the Service's own ports")

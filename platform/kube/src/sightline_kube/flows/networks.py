@@ -31,7 +31,20 @@ def inside(inner: Network, outer: Network) -> bool:
 
 def size(networks: Collection[Network]) -> int:
     """Return the number of addresses in some networks together."""
-    unique = set(networks)
-    return sum(
-        each.num_addresses for each in unique if not any(inside(each, other) for other in unique if other != each)
-    )
+    return sum(network.num_addresses for network, parent in find_parents(networks).items() if parent is None)
+
+
+def to_range(network: Network) -> tuple[tuple[int, int], tuple[int, int]]:
+    """Return the first and the last address, in a form in which IPv4 and IPv6 can be compared."""
+    return (network.version, int(network.network_address)), (network.version, int(network.broadcast_address))
+
+
+def find_parents(networks: Collection[Network]) -> dict[Network, Network | None]:
+    """Return for each network the smallest other one that contains it; sorted by address, parents first."""
+    parents: dict[Network, Network | None] = {}
+    parent = None
+    for child in sorted(set(networks), key=lambda child: (to_range(child)[0], child.prefixlen)):
+        while parent is not None and not inside(child, parent):
+            parent = parents[parent]
+        parents[child], parent = parent, child
+    return parents

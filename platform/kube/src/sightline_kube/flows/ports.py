@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from dataclasses import dataclass
+from operator import itemgetter
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -45,28 +47,19 @@ class Ports:
 
     def __and__(self, other: Ports) -> Ports:
         """Return the intersection."""
-        return Ports.of(
-            (protocol, max(first, low), min(last, high))
-            for protocol, first, last in self.ranges
-            for same, low, high in other.ranges
-            if protocol == same and max(first, low) <= min(last, high)
-        )
+        return self - (self - other)
 
     def __sub__(self, other: Ports) -> Ports:
         """Return the difference."""
-        kept = list(self.ranges)
-        for protocol, low, high in other.ranges:
-            kept = [
-                (same, *piece)
-                for same, first, last in kept
-                for piece in (
-                    [(first, last)]
-                    if same != protocol or high < first or last < low
-                    else [(first, low - 1), (high + 1, last)]
-                )
-                if piece[0] <= piece[1]
-            ]
-        return Ports.of(kept)
+        kept = []
+        for protocol, first, last in self.ranges:
+            start = first
+            begin = bisect_left(other.ranges, (protocol, first), key=itemgetter(0, 2))
+            for _, low, high in other.ranges[begin : bisect_left(other.ranges, (protocol, last + 1))]:
+                kept.append((protocol, start, low - 1))
+                start = high + 1
+            kept.append((protocol, start, last))
+        return Ports(tuple((protocol, first, last) for protocol, first, last in kept if first <= last))
 
     def __str__(self) -> str:
         """Return the set as written in a declaration, such as `8200/TCP, 1024-2048/UDP`."""

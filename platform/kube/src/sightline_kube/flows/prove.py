@@ -6,9 +6,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import has_errors
-from sightline_kube.flows.compare import compare, table
+from sightline_kube.flows.compare import compare, find_reaches, table
 from sightline_kube.flows.declared import read_declared
-from sightline_kube.flows.mutate import diagnostics, mutants, unnoticed
+from sightline_kube.flows.mutate import Baseline, diagnostics, mutants
+from sightline_kube.flows.reach import Graph
 from sightline_kube.flows.world import read_world
 from sightline_kube.reading import read_bundle
 
@@ -46,8 +47,10 @@ def prove(texts: Mapping[str, str], declaration: str, file: str, *, mutate: bool
     if has_errors(findings):
         # Invalid parts were left out, so the comparison would report misleading differences.
         return Proof(findings, (), len(world.policies))
-    findings += compare(world, declared, file)
-    changed = [each for policy in world.policies for each in mutants(policy)] if mutate else []
-    survivors = [*unnoticed(world, declared, file)] if mutate else []
+    graph = Graph(world)
+    reaches = find_reaches(graph, declared)
+    findings += [finding for reach in reaches for finding in compare(reach, declared, file)]
+    changed = [mutant for policy in world.policies for mutant in mutants(policy)] if mutate else []
+    survivors = list(filter(Baseline(graph, reaches, declared).is_unaffected_by, changed)) if mutate else []
     findings += diagnostics(survivors)
-    return Proof(findings, table(world), len(world.policies), len(changed), len(survivors))
+    return Proof(findings, table(reaches), len(world.policies), len(changed), len(survivors))

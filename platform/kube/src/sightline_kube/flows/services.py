@@ -5,24 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_kube.flows.ports import NONE, Ports
-from sightline_kube.pods import templates
-from sightline_kube.selecting import equals
 from sightline_kube.shapes import dig
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_kube.manifests import Bundle, Manifest
+    from sightline_kube.manifests import Manifest
     from sightline_kube.pods import PodTemplate
-
-
-def behind(service: Manifest, bundle: Bundle) -> list[PodTemplate]:
-    """Return the pod templates that a Service selects."""
-    return [
-        each
-        for each in templates(bundle)
-        if each.namespace == service.effective_namespace and equals(service.get("spec", "selector"), each.labels)
-    ]
 
 
 def translated(service: Manifest, pods: Sequence[PodTemplate], wanted: Ports) -> tuple[Ports, Ports]:

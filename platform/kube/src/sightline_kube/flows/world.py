@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import ipaddress
+from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_kube.flows.networks import Network, inside, size
+from sightline_core.indexes import group_by
+from sightline_kube.flows.networks import Network, find_parents, size
 from sightline_kube.flows.policies import Policy, read_policy
 from sightline_kube.pods import templates
+from sightline_kube.selecting import PodIndex
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -23,7 +26,7 @@ ELSEWHERE = "the rest of the network"
 EVERYTHING: tuple[Network, ...] = (ipaddress.ip_network("0.0.0.0/0"), ipaddress.ip_network("::/0"))
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, eq=False)
 class Pod:
     """Pods with the same labels. `names` are the declared peers that match them; `stranger`: any other pod."""
 
@@ -38,7 +41,7 @@ class Pod:
     """It uses the network of its node, so policies do not apply to it, and it has the node's address."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, eq=False)
 class Addresses:
     """A part of the address space that all peers and rules treat the same."""
 
@@ -72,7 +75,7 @@ def read_world(bundle: Bundle, declared: Declared) -> tuple[World, list[Diagnost
         policies.append(policy)
         findings += found
     subjects = set(declared.subjects) or {each.namespace for each in policies}
-    pods = [_pod(each, declared.peers, subjects) for each in templates(bundle)]
+    pods = [_pod(template, names, subjects) for template, names in _match_peers(bundle, declared.peers)]
     known = {name for each in pods for name in each.names}
     for peer in declared.peers:
         if not peer.networks and peer.name not in known:
@@ -86,12 +89,17 @@ def read_world(bundle: Bundle, declared: Declared) -> tuple[World, list[Diagnost
     return World(endpoints, tuple(policies), _namespaces(bundle, declared, pods), declared.pod_networks), findings
 
 
-def _pod(template: PodTemplate, peers: Sequence[DeclaredPeer], subjects: set[str]) -> Pod:
-    names = frozenset(
-        each.name
-        for each in peers
-        if not each.networks and each.namespace == template.namespace and each.labels.items() <= template.labels.items()
-    )
+def _match_peers(bundle: Bundle, peers: Sequence[DeclaredPeer]) -> list[tuple[PodTemplate, frozenset[str]]]:
+    """Return each pod template with the names of the peers that match it."""
+    index = PodIndex(templates(bundle))
+    names: dict[int, set[str]] = defaultdict(set)
+    for peer in peers:
+        for template in () if peer.networks else index.select(peer.namespace, {"matchLabels": dict(peer.labels)}):
+            names[id(template.owner)].add(peer.name)
+    return [(template, frozenset(names[id(template.owner)])) for template in templates(bundle)]
+
+
+def _pod(template: PodTemplate, names: frozenset[str], subjects: set[str]) -> Pod:
     title = ", ".join(sorted(names)) or f"{template.owner} of {template.namespace}"
     return Pod(
         title,
@@ -114,14 +122,14 @@ def _strangers(pods: Sequence[Pod], peers: Sequence[DeclaredPeer], subjects: set
         Pod(f"any other pod of {name}", name, {}, subject=name in subjects, stranger=True)
         for name in sorted({*subjects, *(each.namespace for each in pods)})
     ]
-    taken = [(each.namespace, each.labels) for each in pods]
+    taken = {(pod.namespace, frozenset(pod.labels.items())) for pod in pods}
     for peer in peers:
         if peer.labels:
             title = f"a pod with the labels of {peer.name} in any other namespace"
             strangers.append(Pod(title, "", peer.labels, peer.ports, stranger=True))
         for key in peer.labels if len(peer.labels) > 1 else ():
             fewer = {each: value for each, value in peer.labels.items() if each != key}
-            if (peer.namespace, fewer) not in taken:
+            if (peer.namespace, frozenset(fewer.items())) not in taken:
                 title = f"a pod like {peer.name} without its label {key}"
                 strangers.append(Pod(title, peer.namespace, fewer, subject=peer.namespace in subjects, stranger=True))
     return strangers
@@ -149,13 +157,13 @@ def _addresses(peers: Sequence[DeclaredPeer], policies: Sequence[Policy]) -> lis
         for rule in (*policy.ingress, *policy.egress):
             for peer in rule.peers:
                 cuts |= {peer.block, *peer.excepted} if peer.block else set()
+    parents = find_parents(cuts)
+    children = group_by(parents, parents.get)
     parts = []
-    for network in sorted(cuts, key=lambda each: (each.version, each.network_address, each.prefixlen)):
-        within = [each for each in cuts if each != network and inside(each, network)]
-        if size(within) == network.num_addresses:
+    for network, parent in parents.items():
+        name = named.setdefault(network, "" if parent is None else named[parent])
+        if size(children.get(network, ())) == network.num_addresses:
             continue
-        owner = max((each for each in named if inside(network, each)), key=lambda each: each.prefixlen, default=None)
-        name = named[owner] if owner else ""
         title = f"{name} ({network})" if name else f"{ELSEWHERE} ({network})"
         parts.append(Addresses(title, network, frozenset({name} - {""}), stranger=not name))
     return parts

@@ -8,7 +8,7 @@ from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_kube.flows.policies import directions
 from sightline_kube.pods import templates
-from sightline_kube.selecting import matches
+from sightline_kube.selecting import PodIndex
 from sightline_kube.shapes import items, mapping
 
 if TYPE_CHECKING:
@@ -102,15 +102,20 @@ def check_secret_in_clear(bundle: Bundle) -> Iterator[Finding]:
 )
 def check_denied_by_default(bundle: Bundle) -> Iterator[Finding]:
     """Report workloads whose ingress or egress no policy restricts."""
-    policies = list(bundle.of("NetworkPolicy"))
+    pods = PodIndex(templates(bundle))
+    # Many policies have the same selector, such as the empty one.
+    selections = {
+        (policy.effective_namespace, direction, repr(selector := policy.get("spec", "podSelector"))): selector
+        for policy in bundle.of("NetworkPolicy")
+        for direction in directions(policy)
+    }
+    restricted = {
+        (id(pod.owner), direction)
+        for (namespace, direction, _), selector in selections.items()
+        for pod in pods.select(namespace, selector)
+    }
     for pod in templates(bundle):
-        held = {
-            direction
-            for policy in policies
-            if policy.effective_namespace == pod.namespace and matches(policy.get("spec", "podSelector"), pod.labels)
-            for direction in directions(policy)
-        }
-        missing = [each for each in ("Ingress", "Egress") if each not in held]
+        missing = [direction for direction in ("Ingress", "Egress") if (id(pod.owner), direction) not in restricted]
         if missing:
             yield Finding(
                 f"no NetworkPolicy restricts the {' and '.join(missing).lower()} of {pod.owner}",

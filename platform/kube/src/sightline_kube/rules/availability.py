@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_kube.pods import templates
-from sightline_kube.selecting import matches
+from sightline_kube.pods import PodTemplate, templates
+from sightline_kube.selecting import PodIndex
 from sightline_kube.shapes import items
 
 if TYPE_CHECKING:
@@ -25,8 +25,9 @@ if TYPE_CHECKING:
 )
 def check_budget_allows(bundle: Bundle) -> Iterator[Finding]:
     """Report budgets that never allow an eviction."""
+    pods = PodIndex(templates(bundle))
     for budget in bundle.of("PodDisruptionBudget"):
-        count = replicas(bundle, budget)
+        count = replicas(pods, budget)
         least, most = budget.get("spec", "minAvailable"), budget.get("spec", "maxUnavailable")
         # Kubernetes rounds both percentages up: 1 % of 3 pods is one pod.
         if most is not None and _part(most, count or 1) == 0:
@@ -35,16 +36,11 @@ def check_budget_allows(bundle: Bundle) -> Iterator[Finding]:
             yield _finding(budget, "minAvailable", f"requires all {count} pods and allows no disruption")
 
 
-def replicas(bundle: Bundle, budget: Manifest) -> int:
+def replicas(pods: PodIndex[PodTemplate], budget: Manifest) -> int:
     """Return the number of pods that a budget selects; 0 if it is unknown."""
     total = 0
-    for pod in templates(bundle):
-        same = pod.namespace == budget.effective_namespace
-        if (
-            same
-            and pod.owner.kind in {"Deployment", "StatefulSet"}
-            and matches(budget.get("spec", "selector"), pod.labels)
-        ):
+    for pod in pods.select(budget.effective_namespace, budget.get("spec", "selector")):
+        if pod.owner.kind in {"Deployment", "StatefulSet"}:
             found = pod.owner.get("spec", "replicas")
             total += found if isinstance(found, int) else 1
     return total

@@ -9,13 +9,13 @@ from sightline_core.rules import Finding, rule
 from sightline_core.suggest import suggestion
 from sightline_kube.pods import templates
 from sightline_kube.podsecurity.profiles import is_windows
-from sightline_kube.selecting import equals
+from sightline_kube.selecting import PodIndex
 from sightline_kube.shapes import dig, items
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_kube.manifests import Bundle
+    from sightline_kube.manifests import Bundle, Manifest
 
 
 @rule(
@@ -85,20 +85,20 @@ def check_resources_set(bundle: Bundle) -> Iterator[Finding]:
 )
 def check_probe_set(bundle: Bundle) -> Iterator[Finding]:
     """Report pods of a Service whose containers with ports have no readiness probe."""
-    services = list(bundle.of("Service"))
+    pods = PodIndex(templates(bundle))
+    services: dict[int, Manifest] = {}
+    for service in bundle.of("Service"):
+        for pod in pods.select_behind(service):
+            services.setdefault(id(pod.owner), service)
     for pod in templates(bundle):
-        behind = [
-            each
-            for each in services
-            if each.effective_namespace == pod.namespace and equals(each.get("spec", "selector"), pod.labels)
-        ]
+        behind = services.get(id(pod.owner))
         serving = [each for each in pod.containers(running=True) if items(each.get("ports"))]
         if behind and serving and not any(each.get("readinessProbe") for each in serving):
             first = serving[0]
             yield Finding(
                 f"no container of {pod.owner} has a readinessProbe",
                 first.at("readinessProbe"),
-                f"{behind[0]} routes traffic to it",
+                f"{behind} routes traffic to it",
                 "add a `readinessProbe`",
                 subject=pod.owner,
             )

@@ -5,23 +5,23 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Related
+from sightline_core.indexes import group_by
 from sightline_core.rules import Finding, rule
-from sightline_core.suggest import did_you_mean, suggestion
+from sightline_core.suggest import KnownNames, did_you_mean, suggestion
 from sightline_kube.pods import templates
-from sightline_kube.selecting import equals, matches
+from sightline_kube.selecting import PodIndex, equals, matches
 from sightline_kube.shapes import Path, dig, mapping
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from typing import Any
+    from collections.abc import Iterator, Mapping
 
     from sightline_kube.manifests import Bundle
 
 
-SELECTORS: Mapping[str, tuple[Path, Callable[[Any, Mapping[str, str]], bool]]] = {
-    "Service": (("spec", "selector"), equals),
-    "PodDisruptionBudget": (("spec", "selector"), matches),
-    "NetworkPolicy": (("spec", "podSelector"), matches),
+SELECTORS: Mapping[str, Path] = {
+    "Service": ("spec", "selector"),
+    "PodDisruptionBudget": ("spec", "selector"),
+    "NetworkPolicy": ("spec", "podSelector"),
 }
 
 
@@ -34,15 +34,18 @@ SELECTORS: Mapping[str, tuple[Path, Callable[[Any, Mapping[str, str]], bool]]] =
 )
 def check_selects_nothing(bundle: Bundle) -> Iterator[Finding]:
     """Report selectors that match no pod, if the manifests have pods in the namespace."""
-    pods = list(templates(bundle))
+    pods = PodIndex(templates(bundle))
+    labels = {
+        namespace: KnownNames(f"{key}: {value}" for pod in group for key, value in pod.labels.items())
+        for namespace, group in group_by(templates(bundle), lambda pod: pod.namespace).items()
+    }
     for manifest in bundle.of(*SELECTORS):
-        path, takes = SELECTORS[manifest.kind]
-        selector = manifest.get(*path)
-        near = [each for each in pods if each.namespace == manifest.effective_namespace]
-        if not near or not mapping(selector) or any(takes(selector, each.labels) for each in near):
+        path, namespace, is_service = SELECTORS[manifest.kind], manifest.effective_namespace, manifest.kind == "Service"
+        selector, there = manifest.mapping(*path), labels.get(namespace)
+        selected = pods.select_behind(manifest) if is_service else pods.select(namespace, selector)
+        if there is None or not selector or any(selected):
             continue
-        wanted = mapping(selector.get("matchLabels", selector if takes is equals else {}))
-        there = {f"{key}: {value}" for each in near for key, value in each.labels.items()}
+        wanted = mapping(selector.get("matchLabels", selector if is_service else {}))
         odd = next((f"{key}: {value}" for key, value in wanted.items() if f"{key}: {value}" not in there), "")
         close = did_you_mean(odd, there) if odd else None
         yield Finding(
@@ -93,13 +96,9 @@ def check_own_selector(bundle: Bundle) -> Iterator[Finding]:
 )
 def check_service_port(bundle: Bundle) -> Iterator[Finding]:
     """Report named target ports that no pod of the Service declares. Numbers need no declaration."""
-    pods = list(templates(bundle))
+    pods = PodIndex(templates(bundle))
     for service in bundle.of("Service"):
-        behind = [
-            each
-            for each in pods
-            if each.namespace == service.effective_namespace and equals(service.get("spec", "selector"), each.labels)
-        ]
+        behind = list(pods.select_behind(service))
         names = {name for each in behind for name, _, _ in each.ports() if name}
         for index, port in enumerate(service.items("spec", "ports")):
             target = dig(port, ("targetPort",))

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import os
+from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import unquote
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import did_you_mean
+from sightline_core.files import read_bytes
+from sightline_core.suggest import KnownNames, did_you_mean
 from sightline_kube.runbooks.markdown import read_page
 
 if TYPE_CHECKING:
@@ -52,7 +54,7 @@ class Folder:
                 return None
             if path.suffix != ".md" or not path.is_file():
                 return frozenset()
-            text = path.read_text("utf-8", "replace")
+            text = read_bytes(path).decode("utf-8", "replace")
         except OSError:  # an invalid name, or no permission
             return None
         return frozenset(each.anchor for each in read_page(text, str(path)).headings)
@@ -70,9 +72,14 @@ def check(read: Page, shelf: Shelf) -> Iterator[Diagnostic]:
         if there is None:
             yield _finding(f"file {name} not found", link.span, "use an existing file")
         elif anchor and anchor not in there:
-            near = did_you_mean(anchor, there)
+            near = did_you_mean(anchor, _index_anchors(there))
             hint = f"did you mean `#{near}`?" if near else "use a heading of that page"
             yield _finding(f"{name or 'this page'} has no heading #{anchor}", link.span, hint)
+
+
+@lru_cache(maxsize=64)
+def _index_anchors(anchors: frozenset[str]) -> KnownNames:
+    return KnownNames(anchors)
 
 
 def _finding(message: str, span: Span, help_text: str) -> Diagnostic:
