@@ -31,8 +31,8 @@ if TYPE_CHECKING:
 
 def run_apply(path: Path, console: Console, *, yes: bool, as_json: bool) -> int:
     """Apply a saved plan, unless it was edited or is stale; exit codes as `run_push`."""
-    session = connect(console, project="", cache=False)
     text = read_text(path, help="use a file written by `sightline datadog plan --out`")
+    session = connect(console, project="", cache=False)
     saved = planfile.from_text(text, str(path), session.target.host)
     if not isinstance(saved, planfile.Saved):
         return _print_findings(None, [saved], console, as_json=as_json)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
@@ -72,10 +73,11 @@ def read(paths: Sequence[Path], *, guess: bool = False) -> tuple[list[Document],
     """
     documents: list[Document] = []
     findings: list[Diagnostic] = []
-    sources: dict[str, str] = {}
-    for path in _files(paths):
-        text = sources[str(path)] = read_text(path)
-        found, wrong = read_documents(text, str(path), path.name, guess=guess)
+    files = _files(paths)
+    # All are read before any is parsed, so that one that is too large is refused at once.
+    sources = {str(path): read_text(path) for path in files}
+    for path in files:
+        found, wrong = read_documents(sources[str(path)], str(path), path.name, guess=guess)
         documents += found
         findings += wrong
     return documents, findings, sources
@@ -86,4 +88,6 @@ def _files(paths: Sequence[Path]) -> list[Path]:
 
 
 def _inside(directory: Path) -> list[Path]:
-    return sorted(each for each in directory.iterdir() if each.name.endswith(ENDINGS) and each.is_file())
+    with os.scandir(directory) as entries:
+        names = sorted(entry.name for entry in entries if entry.name.endswith(ENDINGS))
+    return [path for name in names if (path := directory / name).is_file()]

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -47,7 +48,24 @@ ID_FIELDS = ("public_id", "id")
 """The fields in which Datadog returns the ID of an object: that of synthetics tests, and that of all other kinds."""
 
 
-@dataclass(frozen=True, slots=True)
+class Contents(NamedTuple):
+    """All strings and all mappings of a body with their paths, in order."""
+
+    texts: list[tuple[Path, str]]
+    mappings: list[tuple[Path, dict[str, Any]]]
+
+
+def _collect(value: dict[str, Any] | list[Any], path: Path, contents: Contents) -> None:
+    if isinstance(value, dict):
+        contents.mappings.append((path, value))
+    for key, inner in value.items() if isinstance(value, dict) else enumerate(value):
+        if isinstance(inner, str):
+            contents.texts.append(((*path, key), inner))
+        elif isinstance(inner, (dict, list)):
+            _collect(inner, (*path, key), contents)
+
+
+@dataclass(frozen=True)
 class Document:
     """One declared object.
 
@@ -78,6 +96,13 @@ class Document:
     def name(self) -> str:
         """The name in messages, such as `slo payments-success`."""
         return f"{self.kind} {self.key}"
+
+    @cached_property
+    def contents(self) -> Contents:
+        """The strings and mappings of the body. Many rules search them, so it is walked once."""
+        contents = Contents([], [])
+        _collect(dict(self.body), (), contents)
+        return contents
 
     def key_place(self, path: Path) -> Span | None:
         """Return the place of a field's key, or of the whole document if that is unknown."""

@@ -1,4 +1,4 @@
-"""Reads the parts of a document that several rules need: queries, options, widgets and texts."""
+"""Reads the parts of a document that several rules need: queries, options and widgets."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.query import parse_metric_query, read_monitor_query, tree
+from sightline_datadog.query import read_monitor_query, tree
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -18,19 +18,11 @@ if TYPE_CHECKING:
 Among = dict[tuple[Kind, str], Document]
 """The documents that are checked together, by kind and key."""
 
-_CACHE_SIZE = 8192
 
-
-@lru_cache(_CACHE_SIZE)
+@lru_cache(maxsize=16)
 def read_query(monitor_type: str, text: str) -> tuple[AnyMonitorQuery | None, tuple[Problem, ...]]:
     """Parse a monitor's query. Cached, because several rules read the same one."""
     return read_monitor_query(monitor_type, text)
-
-
-@lru_cache(_CACHE_SIZE)
-def read_metric_query(text: str) -> tuple[tree.Expression | None, tuple[Problem, ...]]:
-    """Parse a metric query. Cached, because many dashboards have the same queries."""
-    return parse_metric_query(text)
 
 
 def monitor_query(document: Document) -> AnyMonitorQuery | None:
@@ -75,15 +67,3 @@ def _with_inner(widget: Any, path: Path) -> Iterator[tuple[Path, dict[str, Any]]
     inner = definition.get("widgets")
     for index, each in enumerate(inner if isinstance(inner, list) else []):
         yield from _with_inner(each, (*path, "definition", "widgets", index))
-
-
-def texts(value: Any, path: Path = ()) -> Iterator[tuple[Path, str]]:
-    """Yield every string of a body with its path."""
-    if isinstance(value, str):
-        yield path, value
-    elif isinstance(value, dict):
-        for key, each in value.items():
-            yield from texts(each, (*path, key))
-    elif isinstance(value, list):
-        for index, each in enumerate(value):
-            yield from texts(each, (*path, index))

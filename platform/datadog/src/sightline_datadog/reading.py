@@ -12,7 +12,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.located import load_all
 from sightline_core.suggest import did_you_mean
 from sightline_core.yaml_codes import MAX_DEPTH
-from sightline_datadog.documents import ID_FIELDS, Document, Kind
+from sightline_datadog.documents import CREATE_ORDER, ID_FIELDS, Document, Kind
 from sightline_datadog.ownership import KEY
 from sightline_datadog.places import JsonPlaces, Within
 
@@ -104,7 +104,7 @@ def _refuse_depth(body: Any) -> None:
         inside: list[Any] = []
         for each in level:
             values = each.values() if isinstance(each, dict) else each
-            inside += [value for value in values if isinstance(value, dict | list)]
+            inside += [value for value in values if isinstance(value, (dict, list))]
         level = inside
 
 
@@ -120,7 +120,7 @@ def _read_address(body: dict[str, Any], name: str) -> tuple[Kind, str] | None:
         stem = next((name.removesuffix(end) for end in ENDINGS if name.endswith(end)), name)
         kind, _, quoted = stem.partition(".")
         key = unquote(quoted)
-    return (Kind(kind), key) if kind in set(Kind) and _KEY.fullmatch(key) else None
+    return (Kind(kind), key) if kind in CREATE_ORDER and _KEY.fullmatch(key) else None
 
 
 _TYPICAL_FIELDS = (

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import suggestion
+from sightline_core.suggest import KnownNames, suggestion
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import texts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
-    from sightline_core.diagnostics import Span
+    from sightline_core.located import Path
+
 
 Address = tuple[Kind, str]
 
@@ -87,29 +87,28 @@ def check_references(
                 )
             )
         known.setdefault((document.kind, document.key), document)
+    keys = {kind: KnownNames(key for other, key in known if other is kind) for kind in Kind}
     for document in everything:
-        for kind, key in dict.fromkeys(references(document.body)):
+        for (kind, key), (path, at) in _locate_references(document).items():
             if (kind, key) not in known and not elsewhere((kind, key)):
                 findings.append(
                     Diagnostic(
                         UNKNOWN_REFERENCE,
                         Severity.ERROR,
                         f"{document.name} references the {kind} `{key}`, which does not exist",
-                        _place(document, f"${{{kind}:{key}}}"),
-                        help=suggestion(
-                            key,
-                            [each for other, each in known if other is kind],
-                            f"push the {kind} together with it, or earlier",
-                        ),
+                        document.place(path, at),
+                        help=suggestion(key, keys[kind], f"push the {kind} together with it, or earlier"),
                         url=page(UNKNOWN_REFERENCE),
                     )
                 )
     return findings
 
 
-def _place(document: Document, reference: str) -> Span | None:
-    """Return the place of a reference in its document."""
-    for path, text in texts(document.body):
-        if (start := text.find(reference)) >= 0:
-            return document.place(path, (start, start + len(reference)))
-    return document.span
+def _locate_references(document: Document) -> dict[Address, tuple[Path, tuple[int, int]]]:
+    """Return the field and the characters of the first reference to each document."""
+    places: dict[Address, tuple[Path, tuple[int, int]]] = {}
+    for path, text in document.contents.texts:
+        if "${" in text:
+            for match in _REFERENCE.finditer(text):
+                places.setdefault((Kind(match[1]), match[2]), (path, match.span()))
+    return places

@@ -79,24 +79,22 @@ def check(documents: Sequence[Document]) -> list[Diagnostic]:
         if not any(each.wrong is Wrong.TYPE for each in issues):
             well_typed.append((document, issues))
     among = {document.address: document for document, _ in well_typed}
-    for rule in rules():
-        for document, issues in well_typed:
-            findings += _findings(rule, document, among, [each.path for each in issues if not each.soft])
+    # One document after the other, because the rules share a cache of parsed queries.
+    for document, issues in well_typed:
+        findings += _apply_rules(document, among, {issue.path for issue in issues if not issue.soft})
     return findings
 
 
-def _findings(
-    rule: Rule[[Document, Among], Fault], document: Document, among: Among, invalid: Sequence[Path]
-) -> Iterator[Diagnostic]:
-    for fault in rule.check(document, among):
-        if fault.path and any(_overlap(fault.path, path) for path in invalid if path):
-            continue
-        place = document.place(fault.path, fault.at)
-        message, url = f"{document.name}: {fault.message}", page(rule.code)
-        yield Diagnostic(rule.code, fault.severity, message, place, help=fault.help, url=url)
+def _apply_rules(document: Document, among: Among, invalid: set[Path]) -> Iterator[Diagnostic]:
+    """Yield the findings of all rules, except those in an invalid field or in one that contains it."""
+    enclosing = {prefix for path in invalid for prefix in _prefixes(path)}
+    for rule in rules():
+        for fault in rule.check(document, among):
+            if fault.path not in enclosing and invalid.isdisjoint(_prefixes(fault.path)):
+                place = document.place(fault.path, fault.at)
+                message, url = f"{document.name}: {fault.message}", page(rule.code)
+                yield Diagnostic(rule.code, fault.severity, message, place, help=fault.help, url=url)
 
 
-def _overlap(one: Path, other: Path) -> bool:
-    """Whether one of two fields is the other, or contains it."""
-    shared = min(len(one), len(other))
-    return one[:shared] == other[:shared]
+def _prefixes(path: Path) -> Iterator[Path]:
+    return (path[:end] for end in range(1, len(path) + 1))

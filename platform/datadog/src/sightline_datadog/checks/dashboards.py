@@ -4,23 +4,21 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
-from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
-from sightline_core.suggest import suggestion
+from sightline_core.suggest import KnownNames, suggestion
 from sightline_datadog.checks import Fault
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import read_metric_query, texts, widgets
-from sightline_datadog.query import parse_formula, tree
+from sightline_datadog.inspection import widgets
+from sightline_datadog.query import parse_formula, parse_metric_query, tree
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.located import Path
     from sightline_datadog.inspection import Among
-    from sightline_datadog.query import Problem
 
 
 @rule(
@@ -33,26 +31,22 @@ def check_widget_queries(document: Document, _among: Among) -> Iterator[Fault]:
     """Check both forms of queries: `q`, and `query` with the data source `metrics`."""
     if document.kind not in {Kind.DASHBOARD, Kind.POWERPACK}:
         return
-    for path, widget in widgets(document):
-        definition = {key: value for key, value in (widget.get("definition") or {}).items() if key != "widgets"}
-        for where, text in _queries(definition, (*path, "definition")):
-            for problem in read_metric_query(text)[1]:
+    definitions = {(*path, "definition") for path, _ in widgets(document)}
+    for path, text in _find_queries(document):
+        problems = parse_metric_query(text)[1]
+        if problems and any(path[:end] in definitions and path[end] != "widgets" for end in range(len(path))):
+            for problem in problems:
                 message = f"invalid metric query at character {problem.start + 1}: {problem.message}"
-                yield Fault(message, problem.help or problem.label, where, (problem.start, problem.end))
+                yield Fault(message, problem.help or problem.label, path, (problem.start, problem.end))
 
 
-def _queries(value: Any, path: Path) -> Iterator[tuple[Path, str]]:
-    if isinstance(value, list):
-        for index, each in enumerate(value):
-            yield from _queries(each, (*path, index))
-    elif isinstance(value, dict):
+def _find_queries(document: Document) -> Iterator[tuple[Path, str]]:
+    for path, mapping in document.contents.mappings:
         # The `q` of event overlays is a search, and other data sources have their own query languages.
-        if isinstance(text := value.get("q"), str) and "events" not in path and text.strip():
+        if isinstance(text := mapping.get("q"), str) and "events" not in path and text.strip():
             yield (*path, "q"), text
-        if value.get("data_source") == "metrics" and isinstance(text := value.get("query"), str):
+        if mapping.get("data_source") == "metrics" and isinstance(text := mapping.get("query"), str):
             yield (*path, "query"), text
-        for key, each in value.items():
-            yield from _queries(each, (*path, key))
 
 
 COLUMNS = 12
@@ -134,19 +128,19 @@ def check_template_variables(document: Document, _among: Among) -> Iterator[Faul
         if each.get("default") is not None and each.get("defaults") is not None:
             message = f"the template variable `{name}` has both `default` and `defaults`"
             yield Fault(message, "keep `defaults`", ("template_variables", index, "default"))
+    known = KnownNames(declared)
     for index, preset in enumerate(document.body.get("template_variable_presets") or []):
         for inner, each in enumerate(preset.get("template_variables") or []):
             place: Path = ("template_variable_presets", index, "template_variables", inner, "name")
-            yield from _undeclared(str(each.get("name")), declared, place, None)
-    for where, text in texts(document.body.get("widgets") or [], ("widgets",)):
-        if where[-1] in _SEARCHED:
+            yield from _undeclared(str(each.get("name")), known, place, None)
+    for where, text in document.contents.texts:
+        if where[-1] in _SEARCHED and where[0] == "widgets":
             for found in _USED.finditer(text):
-                yield from _undeclared(found[1], declared, where, found.span())
+                yield from _undeclared(found[1], known, where, found.span())
 
 
-def _undeclared(name: str, declared: dict[str, int], path: Path, at: tuple[int, int] | None) -> Iterator[Fault]:
-    bare = next((name.removesuffix(each) for each in _PARTS if name.endswith(each)), name)
-    if name not in declared and bare not in declared:
+def _undeclared(name: str, declared: KnownNames, path: Path, at: tuple[int, int] | None) -> Iterator[Fault]:
+    if name not in declared and not any(name.removesuffix(part) in declared for part in _PARTS):
         help_text = suggestion(name, declared, "declare it under `template_variables`")
         yield Fault(f"unknown template variable `{name}`", help_text, path, at, severity=Severity.WARNING)
 
@@ -165,22 +159,17 @@ def check_formulas(document: Document, _among: Among) -> Iterator[Fault]:
     if document.kind in {Kind.DASHBOARD, Kind.POWERPACK, Kind.SLO}:
         # Datadog accepts invalid formulas in dashboards, but not in SLOs.
         severity = Severity.ERROR if document.kind is Kind.SLO else Severity.WARNING
-        yield from (replace(each, severity=severity) for each in _find_formulas(document.body, ()))
+        yield from (replace(each, severity=severity) for each in _find_formulas(document))
 
 
-def _find_formulas(value: Any, path: Path) -> Iterator[Fault]:
-    if isinstance(value, list):
-        for index, each in enumerate(value):
-            yield from _find_formulas(each, (*path, index))
-    elif isinstance(value, dict):
-        queries = value.get("queries")
-        if isinstance(queries, list) and all(isinstance(each, dict) and each.get("name") for each in queries):
-            yield from _check_formulas(value, {str(each["name"]) for each in queries}, path)
-        for key, each in value.items():
-            yield from _find_formulas(each, (*path, key))
+def _find_formulas(document: Document) -> Iterator[Fault]:
+    for path, mapping in document.contents.mappings:
+        queries = mapping.get("queries")
+        if isinstance(queries, list) and all(isinstance(query, dict) and query.get("name") for query in queries):
+            yield from _check_formulas(mapping, KnownNames(str(query["name"]) for query in queries), path)
 
 
-def _check_formulas(holder: Mapping[str, Any], names: set[str], path: Path) -> Iterator[Fault]:
+def _check_formulas(holder: Mapping[str, Any], names: KnownNames, path: Path) -> Iterator[Fault]:
     found = [((*path, "formulas", index), each) for index, each in enumerate(holder.get("formulas") or [])]
     found += [((*path, key), holder[key]) for key in _SINGLE if holder.get(key)]
     for where, each in found:
@@ -188,22 +177,15 @@ def _check_formulas(holder: Mapping[str, Any], names: set[str], path: Path) -> I
             yield from _check_formula(text, names, (*where, "formula"))
 
 
-def _check_formula(text: str, names: set[str], path: Path) -> Iterator[Fault]:
-    expression, problems = _read(text)
+def _check_formula(text: str, names: KnownNames, path: Path) -> Iterator[Fault]:
+    expression, problems = parse_formula(text)
     for problem in problems:
         message = f"invalid formula at character {problem.start + 1}: {problem.message}"
         yield Fault(message, problem.help or problem.label, path, (problem.start, problem.end))
     for variable in _variables(expression):
         if variable.name not in names:
             message = f"unknown query `{variable.name}` in the formula"
-            yield Fault(
-                message, suggestion(variable.name, names, f"available: {', '.join(sorted(names))}"), path, variable.at
-            )
-
-
-@lru_cache(8192)
-def _read(text: str) -> tuple[tree.Expression | None, tuple[Problem, ...]]:
-    return parse_formula(text)
+            yield Fault(message, suggestion(variable.name, names, f"available: {names.listing}"), path, variable.at)
 
 
 def _variables(expression: object) -> Iterator[tree.Variable]:

@@ -10,7 +10,6 @@ from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import texts
 from sightline_datadog.references import references
 
 if TYPE_CHECKING:
@@ -87,10 +86,9 @@ def check_notification_rule_body(document: Document, _among: Among) -> Iterator[
         yield Fault(message, "use one, not both")
     if not body.get("filter"):
         yield Fault("missing field `filter`", "add `filter`, such as {tags: ['team:payments']}")
-    for field in ("recipients", "conditional_recipients"):
-        for path, text in texts(body.get(field), (field,)):
-            if text.startswith("@"):
-                yield Fault(f"the recipient `{text}` must not begin with `@`", f"write `{text[1:]}`", path)
+    for path, text in document.contents.texts:
+        if path[0] in {"recipients", "conditional_recipients"} and text.startswith("@"):
+            yield Fault(f"the recipient `{text}` must not begin with `@`", f"write `{text[1:]}`", path)
 
 
 TYPES = ("monitor", "faulty_deployment_detection")
@@ -144,7 +142,7 @@ _QUERIES = {"slo alert": Kind.SLO, "composite": Kind.MONITOR}
 )
 def check_reference_kind(document: Document, _among: Among) -> Iterator[Fault]:
     """Compare the kind of each reference with the field that it is in."""
-    for path, text in texts(document.body):
+    for path, text in document.contents.texts:
         if "${" not in text:
             continue
         field = next((str(step) for step in reversed(path) if isinstance(step, str)), "")

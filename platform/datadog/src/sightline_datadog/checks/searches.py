@@ -9,7 +9,6 @@ from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import texts
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -32,7 +31,7 @@ def check_escaped_searches(document: Document, _among: Among) -> Iterator[Fault]
     """Look for escaped comparisons in all queries of a monitor or a dashboard."""
     if document.kind not in {Kind.MONITOR, Kind.DASHBOARD, Kind.POWERPACK}:
         return
-    for path, text in texts(document.body):
+    for path, text in document.contents.texts:
         if path[-1] in _QUERIES and (found := _ESCAPED.search(text)):
             written = "<" if found[1] == "lt" else ">"
             message = f"`&{found[1]};` in a search is not read as `{written}`"

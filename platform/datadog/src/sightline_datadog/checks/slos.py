@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import read_metric_query
-from sightline_datadog.query import tree
+from sightline_datadog.query import parse_metric_query, tree
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -57,7 +56,7 @@ def check_slo_body(document: Document, _among: Among) -> Iterator[Fault]:
 
 def _check_queries(document: Document) -> Iterator[Fault]:
     for name, text, where in _queries(document):
-        expression, problems = read_metric_query(text)
+        expression, problems = parse_metric_query(text)
         if isinstance(expression, tree.Listing):
             yield Fault(f"the query `{name}` has several queries", "join them with `+`", where)
         for problem in problems:

@@ -15,6 +15,7 @@ from sightline_core.console import Console
 from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats.option import format_option, resolve_format
+from sightline_core.garbage import pause_collection
 from sightline_datadog.commands._documents import paths_argument
 
 if TYPE_CHECKING:
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
 @paths_argument
 @format_option
 @click.option("--json", "as_json", is_flag=True, help="Same as --format json.")
+@pause_collection()
 def command(paths: tuple[Path, ...], form: str, *, as_json: bool) -> int:
     """Print the findings."""
     from sightline_core.diagnostics import Span, has_errors, ordered

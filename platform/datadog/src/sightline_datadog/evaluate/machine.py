@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from sightline_core.indexes import group_by
 from sightline_datadog.evaluate.machine_group import Muting, Step, is_unchanged, update_group
 from sightline_datadog.evaluate.states import (
     Evaluation,
@@ -114,10 +115,10 @@ def _notifications(
         return found
     by = rules.notify_by
     told: list[Notification] = []
-    for scope in dict.fromkeys(_scope(each.group, by) for each in found):
-        members = [each for each in found if _scope(each.group, by) == scope]
-        was = worst(each.state for group, each in before.items() if _scope(group, by) == scope)
-        now = worst(each.state for group, each in after.items() if each is not None and _scope(group, by) == scope)
+    old, new = (group_by(states, lambda group: _scope(group, by)) for states in (before, after))
+    for scope, members in group_by(found, lambda notification: _scope(notification.group, by)).items():
+        was = worst(before[group].state for group in old.get(scope, ()))
+        now = worst(current.state for group in new.get(scope, ()) if (current := after[group]) is not None)
         loudest = max(members, key=lambda each: (each.after is now, not each.muted))
         if loudest.occasion is not Occasion.TRANSITION:
             told.append(replace(loudest, group=scope))

@@ -6,6 +6,7 @@ import re
 import unicodedata
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import UniqueNames
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.importing.known import drop_read_only
 from sightline_datadog.importing.links import insert_references
@@ -16,10 +17,9 @@ from sightline_datadog.schema.roots import root
 from sightline_datadog.sync.endpoints import ENDPOINTS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
+    from collections.abc import Callable, Sequence
 
     from sightline_datadog.importing.imported_object import ImportedObject
-    from sightline_datadog.references import Address
 
 _OURS = ("sightline_key:", "sightline_project:")
 _KENNEL_MARK = re.compile(r"\n*-- Managed by [^\n]*, do not modify manually\s*$")
@@ -39,13 +39,10 @@ def compose(found: Sequence[ImportedObject], warn: Callable[[str], None] = lambd
             warn(f"monitor `{each.body.get('name')}` not imported: its synthetics test creates it")
             continue
         unique.setdefault((each.kind, each.id or f"#{number}"), each)
-    used: set[Address] = set()
-    keyed: list[tuple[ImportedObject, str]] = []
+    keys = {kind: UniqueNames() for kind in Kind}
     # Objects with an ownership mark come first, so that no other object gets their key.
-    for each in sorted(unique.values(), key=lambda one: read_mark(one.kind, one.body) is None):
-        key = _unused_key(each.kind, _key(each), used)
-        used.add((each.kind, key))
-        keyed.append((each, key))
+    in_order = sorted(unique.values(), key=lambda one: read_mark(one.kind, one.body) is None)
+    keyed = [(imported, keys[imported.kind].claim(_key(imported))) for imported in in_order]
     addresses = {name: (each.kind, key) for each, key in keyed for name in (each.id, *each.names) if name}
     documents, dropped = [], dict[Kind, dict[str, None]]()
     for each, key in keyed:
@@ -98,10 +95,3 @@ def _key(each: ImportedObject) -> str:
     if each.kind in NATURAL or not ENDPOINTS[each.kind].named:
         return each.key or slug(each.id) or each.kind
     return each.key or slug(without_mark(ENDPOINTS[each.kind].titled(each.body))) or slug(each.id) or each.kind
-
-
-def _unused_key(kind: Kind, key: str, used: Collection[Address]) -> str:
-    number, name = 2, key
-    while (kind, name) in used:
-        name, number = f"{key}-{number}", number + 1
-    return name

@@ -14,7 +14,6 @@ if TYPE_CHECKING:
 MAX_DEPTH = 60
 """More than any real dashboard nests. The limit prevents a stack overflow."""
 
-_SPACE = re.compile(r"\s*")
 MAX_OPERATORS = 250
 """More than any real dashboard uses. Each operator adds a level to the tree, so this also prevents a stack overflow."""
 
@@ -34,8 +33,8 @@ class Scanner:
 
     def skip(self) -> int:
         """Skip white space and return the position."""
-        match = _SPACE.match(self.text, self.position)
-        self.position = match.end() if match else self.position
+        while self.text[self.position : self.position + 1].isspace():
+            self.position += 1
         return self.position
 
     def at_end(self) -> bool:
@@ -48,7 +47,7 @@ class Scanner:
 
     def take(self, literal: str) -> bool:
         """Take `literal` if it comes next."""
-        if not self.peek(literal):
+        if not self.text.startswith(literal, self.skip()):
             return False
         self.position += len(literal)
         return True

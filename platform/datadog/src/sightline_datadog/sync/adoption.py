@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_datadog.documents import NATURAL, Document, Kind
-from sightline_datadog.references import resolve
+from sightline_datadog.references import references, resolve
 from sightline_datadog.sync.inventory import title
 from sightline_datadog.sync.kinds import compare
 
@@ -55,6 +55,7 @@ class Adoption:
         self._inventory, self._adopt = inventory, adopt
         self._by_origin: dict[tuple[Kind, str], list[Document]] = defaultdict(list)
         self._by_title: dict[tuple[Kind, str], list[Document]] = defaultdict(list)
+        self._pairs: dict[tuple[str | None, ...], dict[str, list[Document]]] = {}
         for each in documents:
             if each.kind in NATURAL:
                 continue
@@ -111,7 +112,17 @@ class Adoption:
     ) -> Found:
         if len(candidates) == len(rivals) == 1 and not document.id:
             return candidates[0], None
-        pairs = {each.id: [rival for rival in rivals if _asks_same(rival, each, ids)] for each in candidates}
+        # All rivals get the same pairs, unless an object that they reference was found in between.
+        key = (
+            document.kind,
+            title(document),
+            *(ids.get(target) for rival in rivals for target in references(rival.body)),
+        )
+        if key not in self._pairs:
+            self._pairs[key] = {
+                found.id: [rival for rival in rivals if _asks_same(rival, found, ids)] for found in candidates
+            }
+        pairs = self._pairs[key]
         mine = [each for each in candidates if document in pairs[each.id]]
         if len(mine) == 1 and len(pairs[mine[0].id]) == 1:
             return mine[0], None

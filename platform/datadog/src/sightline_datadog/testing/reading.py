@@ -10,7 +10,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.files import read_text
 from sightline_core.located import load_all
 from sightline_core.spec import ParseError, Spec, read_spec
-from sightline_core.suggest import suggestion
+from sightline_core.suggest import KnownNames, suggestion
 from sightline_datadog import directory, reading
 from sightline_datadog.checks import find_issues
 from sightline_datadog.documents import Document, Kind
@@ -68,7 +68,7 @@ def read(path: Path) -> tuple[TestFile, list[Diagnostic], dict[str, str]]:
     reader = _Reader(spec)
     documents = [*reader.read_documents(path.parent, sources), *reader.inline()]
     findings += _misshapen(documents)
-    known = [each.key for each in documents if each.kind is Kind.MONITOR]
+    known = KnownNames(each.key for each in documents if each.kind is Kind.MONITOR)
     cases = tuple(reader.case(each, known) for each in spec.value.tests)
     return TestFile(str(path), tuple(documents), cases), findings, sources
 
@@ -122,7 +122,7 @@ class _Reader:
                 place = Within(self.spec.document, (key, name))
                 yield Document(kind, name, dict(body), place.span_of(()), place)
 
-    def case(self, case: CaseSpec, known: Sequence[str]) -> Case:
+    def case(self, case: CaseSpec, known: KnownNames) -> Case:
         """Convert one test."""
         downtimes = [
             PlannedDowntime(each.monitor, each.scope, *each.during, first_recovery=each.first_recovery)
@@ -153,10 +153,10 @@ class _Reader:
             case _:
                 assert_never(series)
 
-    def _knows(self, part: object, name: str, known: Sequence[str]) -> bool:
+    def _knows(self, part: object, name: str, known: KnownNames) -> bool:
         if name in known:
             return True
-        fix = suggestion(name, known, f"known monitors: {', '.join(sorted(known)) or 'none'}")
+        fix = suggestion(name, known, f"known monitors: {known.listing or 'none'}")
         span = self.spec.span(part, "monitor")
         self.spec.report(codes.UNKNOWN_MONITOR, f"unknown monitor `{name}`", span, help=fix)
         return False

@@ -10,13 +10,14 @@ from sightline_core.counts import count_of
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, ordered, page
 from sightline_core.formats.report import Case as Judged
 from sightline_core.formats.report import Report as Formatted
+from sightline_core.indexes import group_by
 from sightline_core.suggest import did_you_mean
 from sightline_datadog.documents import Kind
 from sightline_datadog.testing import codes, timeline
 from sightline_datadog.testing.judging import Problem, problems
 from sightline_datadog.testing.model import CheckSeries, EventSeries
 from sightline_datadog.testing.reading import read
-from sightline_datadog.testing.simulate import Outcome, run_case
+from sightline_datadog.testing.simulate import Outcome, run_cases
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -59,8 +60,9 @@ class Report:
         """Return a line for each test, and the timelines of monitors that failed; with `timeline`, of all monitors."""
         for each in self.results:
             yield f"{'FAIL' if each.problems else 'ok  '} {each.outcome.case.name}"
-            for key, run in each.outcome.runs.items():
-                unmet = [problem for problem in each.problems if problem.monitor == key]
+            by_monitor = group_by(each.problems, lambda problem: problem.monitor)
+            for key, run in each.outcome.runs.items() if timeline or by_monitor else ():
+                unmet = by_monitor.get(key, [])
                 if timeline or unmet:
                     yield from _indented(run, each, unmet)
         if self.never_fired:
@@ -96,13 +98,13 @@ def run_files(paths: Sequence[Path], pattern: str = "*") -> Report:
     findings: list[Diagnostic] = []
     sources: dict[str, str] = {}
     never: list[tuple[str, str]] = []
-    for path in paths:
-        file, found, texts = read(path)
+    # All are read before any is run, so that one that is too large is refused early.
+    for file, found, texts in [read(path) for path in paths]:
         findings += found
         sources |= texts
         if has_errors(found):
             continue
-        chosen = [run_case(case, file.documents) for case in file.cases if fnmatchcase(case.name, pattern)]
+        chosen = list(run_cases((case for case in file.cases if fnmatchcase(case.name, pattern)), file.documents))
         mine = [Result(outcome, tuple(problems(outcome))) for outcome in chosen]
         results += mine
         findings += _findings(file, mine)
@@ -112,7 +114,7 @@ def run_files(paths: Sequence[Path], pattern: str = "*") -> Report:
 
 
 def _never_fired(file: TestFile, outcomes: Sequence[Outcome]) -> list[str]:
-    fired = {run.key for outcome in outcomes for run in outcome.runs.values() if run.fired}
+    fired = {run.key for outcome in outcomes for run in outcome.new_runs if run.fired}
     return [each.key for each in file.documents if each.kind is Kind.MONITOR and each.key not in fired]
 
 
@@ -130,8 +132,8 @@ def _findings(file: TestFile, results: Sequence[Result]) -> Iterator[Diagnostic]
             )
         for fixture in result.outcome.unused:
             yield _unused_series(fixture, result.outcome)
-        for key, run in result.outcome.runs.items():
-            yield from _message_faults(bodies[key], run)
+        for run in result.outcome.new_runs:
+            yield from _message_faults(bodies[run.key], run)
 
 
 def _unused_series(fixture: Fixture, outcome: Outcome) -> Diagnostic:

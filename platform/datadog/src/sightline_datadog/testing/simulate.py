@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.documents import Kind
+from sightline_core.suggest import KnownNames
 from sightline_datadog.evaluate.cadence import evaluation_times
 from sightline_datadog.evaluate.composite import monitors_of
 from sightline_datadog.evaluate.corrections import matches_slo
@@ -23,9 +23,10 @@ from sightline_datadog.evaluate.states import State, worst
 from sightline_datadog.query import alerts, read_monitor_query
 from sightline_datadog.testing.model import CheckSeries, EventSeries, MetricSeries
 from sightline_datadog.testing.sources import Checks, Events, metrics
+from sightline_datadog.testing.subjects import Subjects
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from sightline_datadog.documents import Document
     from sightline_datadog.evaluate.interface import Group
@@ -88,27 +89,41 @@ class Outcome:
     case: Case
     runs: Mapping[str, MonitorRun]
     unused: tuple[Fixture, ...]
-    asked: frozenset[str]
+    asked: KnownNames
+    new_runs: tuple[MonitorRun, ...]
+    """The runs that are not shared with an earlier test."""
 
 
-def run_case(case: Case, documents: Sequence[Document]) -> Outcome:
-    """Run one test with all monitors of its file."""
-    simulation = _Simulation(case, documents)
-    for key in simulation.monitors:
-        simulation.run(key, ())
-    runs = {key: simulation.runs[key] for key in simulation.monitors}
-    return Outcome(case, runs, simulation.unused_fixtures(), frozenset(simulation.metrics.asked))
+def run_cases(cases: Iterable[Case], documents: Sequence[Document]) -> Iterator[Outcome]:
+    """Run each test with all monitors of its file.
+
+    Most metric monitors have no data in most tests. Tests of the same period share these runs.
+    """
+    subjects = Subjects(documents)
+    idle_runs: dict[tuple[int, int], dict[str, MonitorRun]] = {}
+    for case in cases:
+        simulation = _Simulation(case, subjects)
+        runs, idle = simulation.runs, idle_runs.setdefault((case.begins, case.lasts_s), {})
+        affected = subjects.find_affected(case, simulation.metrics)
+        runs.update(idle)
+        for key in affected:
+            runs.pop(key, None)
+        pending = [key for key in subjects.monitors if key not in runs]
+        for key in pending:
+            simulation.run(key, ())
+        idle.update((key, runs[key]) for key in pending if key in subjects.queries and key not in affected)
+        simulation.metrics.asked |= subjects.metrics
+        in_order, asked = {key: runs[key] for key in subjects.monitors}, KnownNames(simulation.metrics.asked)
+        yield Outcome(case, in_order, simulation.unused_fixtures(), asked, tuple(runs[key] for key in pending))
 
 
 class _Simulation:
     """The state of a test run. Monitors that depend on others, such as composites, run after them."""
 
-    def __init__(self, case: Case, documents: Sequence[Document]) -> None:
+    def __init__(self, case: Case, subjects: Subjects) -> None:
         self.case = case
-        self.monitors = {each.key: each.body for each in documents if each.kind is Kind.MONITOR}
-        self.slos = {each.key: each.body for each in documents if each.kind is Kind.SLO}
-        self.corrections = [each.body for each in documents if each.kind is Kind.SLO_CORRECTION]
-        self.ids = {str(body["id"]): key for key, body in (self.monitors | self.slos).items() if "id" in body}
+        self.monitors, self.slos = subjects.monitors, subjects.slos
+        self.corrections, self.ids = subjects.corrections, subjects.ids
         self.runs: dict[str, MonitorRun] = {}
         self.metrics, self.checks, self.events = metrics(case), Checks(case), Events(case)
         self.now = case.begins
