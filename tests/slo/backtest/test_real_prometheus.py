@@ -11,7 +11,6 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_slo.backtesting.sources.prometheus import Prometheus
-from sightline_slo.model import Backend
 from tests.slo.alarming import APART, slo
 from tests.slo.status.prometheus import serving
 
@@ -54,7 +53,7 @@ def test_its_counters_are_the_events_of_each_minute(tmp_path: Path, capsys: pyte
     start = int(time.time()) // 60 * 60 - 60 * (MINUTES + 60)
     (tmp_path / "spec.yaml").write_text(SPEC)
     with serving(tmp_path, counted(start, counts)) as address:
-        found = Prometheus(address, start, start + 60 * MINUTES).history(slo(prometheus=APART), Backend.PROMETHEUS)
+        found = Prometheus(address, start, start + 60 * MINUTES).history(slo(prometheus=APART))
         command = ["slo", "backtest", str(tmp_path / "spec.yaml"), "--history", f"prometheus={address}", "--days", "1"]
         assert run([*command, "--json"]) == 0
     assert found is not None

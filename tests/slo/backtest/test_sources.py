@@ -21,7 +21,6 @@ from sightline_slo.backtesting.sources.datadog import SPAN_S, Datadog
 from sightline_slo.backtesting.sources.parquet_file import ParquetFile
 from sightline_slo.backtesting.sources.prometheus import Prometheus
 from sightline_slo.backtesting.tables import parse_number
-from sightline_slo.model import Backend
 from tests.core.http_server import refusing
 from tests.slo.alarming import APART, NOON, slo
 
@@ -35,7 +34,7 @@ if TYPE_CHECKING:
 
 
 def read(source: Source, **chosen: Any) -> History:
-    found = source.history(slo(**chosen), Backend.PROMETHEUS)
+    found = source.history(slo(**chosen))
     assert found is not None
     return found
 
@@ -105,7 +104,7 @@ def test_a_file_of_other_slos_knows_nothing_of_this_one(tmp_path: Path) -> None:
     """None, which the command says."""
     file = tmp_path / "history.csv"
     file.write_text(f"time,slo,bad,total\n{NOON},other,1,10\n")
-    assert opened(file).history(slo(), Backend.DATADOG) is None
+    assert opened(file).history(slo()) is None
 
 
 @pytest.mark.parametrize(
@@ -129,7 +128,7 @@ def test_what_is_no_history_says_why(name: str, text: str, said: str, tmp_path: 
     file = tmp_path / name
     file.write_text(text)
     with pytest.raises(SightlineError) as caught:
-        opened(file).history(slo(), Backend.DATADOG)
+        opened(file).history(slo())
     assert said in caught.value.message
     assert str(file) in caught.value.where
 
@@ -167,25 +166,18 @@ def test_a_parquet_file_is_scanned_once_for_many(tmp_path: Path, monkeypatch: py
         connection.execute(f"COPY (SELECT * FROM {table}) TO '{file}' (FORMAT parquet)")  # noqa: S608 - our own words
     source = ParquetFile(file)
     wanted = {name: replace(slo(), name=name) for name in ("c", "gone", "wrong", "a", "b")}
+    monkeypatch.setattr("sightline_slo.backtesting.sources.parquet_file.BATCH_ROWS", 5)
     source.prepare(list(wanted.values()))
-    scans: list[int] = []
-    scan = ParquetFile._histories
-
-    def counted(self: ParquetFile, keys: Sequence[str]) -> Iterator[tuple[str, History | ValueError]]:
-        scans.append(len(keys))
-        return scan(self, keys)
-
-    monkeypatch.setattr(ParquetFile, "_histories", counted)
+    file.unlink()
     for name, number in (("c", 3), ("a", 0), ("b", 1)):
-        found = source.history(wanted[name], Backend.DATADOG)
+        found = source.history(wanted[name])
         assert found is not None
         assert (found.bad.tolist(), found.total.tolist()) == ([[1, 2, 0, 3][number]] * 3, [10 + number] * 3)
-    assert source.history(wanted["gone"], Backend.DATADOG) is None
+    assert source.history(wanted["gone"]) is None
     with pytest.raises(SightlineError, match="invalid history") as caught:
-        source.history(wanted["wrong"], Backend.DATADOG)
+        source.history(wanted["wrong"])
     assert caught.value.where.endswith("pay-wrong")
-    assert scans == [5]
-    assert source.history(replace(slo(), name="b"), Backend.DATADOG) is not None
+    assert source.history(replace(slo(), name="b")) is not None
 
 
 def test_a_saved_answer_of_query_range_is_a_history(tmp_path: Path) -> None:
@@ -287,14 +279,14 @@ def test_datadogs_history_is_kept_and_its_rate_limit_too(tmp_path: Path) -> None
     waits: list[float] = []
     transport = Scripted([50, 2, 50, 0])
     source = Datadog(transport, "datadog", start, start + 2 * SPAN_S, tmp_path, waits.append)
-    found = source.history(slo(), Backend.DATADOG)
+    found = source.history(slo())
     assert found is not None
     assert (found.bad.sum(), found.total.sum()) == (2 * SPAN_S / 60, 2 * SPAN_S / 6)
     assert len(transport.spans) == 4
     assert waits == [7.0, 7.0]
     assert all(text.endswith(".rollup(sum, 60)") for text, _, _ in transport.spans)
     again = Datadog(Scripted([]), "datadog", start, start + 2 * SPAN_S, tmp_path)
-    same = again.history(slo(), Backend.DATADOG)
+    same = again.history(slo())
     assert again.requests == 0
     assert same is not None
     assert (same.bad == found.bad).all()
@@ -304,8 +296,8 @@ def test_what_is_not_over_yet_is_asked_again(tmp_path: Path) -> None:
     """Late points may still come: nothing of the last hour is kept."""
     end = int(time.time()) // 60 * 60
     source = Datadog(Scripted([]), "datadog", end - 600, end, tmp_path)
-    source.history(slo(), Backend.DATADOG)
-    source.history(slo(), Backend.DATADOG)
+    source.history(slo())
+    source.history(slo())
     assert source.requests == 4
     assert list(tmp_path.iterdir()) == []
 
@@ -313,11 +305,11 @@ def test_what_is_not_over_yet_is_asked_again(tmp_path: Path) -> None:
 def test_a_cache_that_was_cut_short_is_asked_anew(tmp_path: Path) -> None:
     """And repaired."""
     start = NOON - 400 * 86400
-    Datadog(Scripted([]), "datadog", start, start + 600, tmp_path).history(slo(), Backend.DATADOG)
+    Datadog(Scripted([]), "datadog", start, start + 600, tmp_path).history(slo())
     for each in tmp_path.iterdir():
         each.write_text("[[1")
     source = Datadog(Scripted([]), "datadog", start, start + 600, tmp_path)
-    assert source.history(slo(), Backend.DATADOG) is not None
+    assert source.history(slo()) is not None
     assert source.requests == 2
 
 
@@ -338,9 +330,23 @@ def test_the_local_backend_is_a_source(backend: Local, monkeypatch: pytest.Monke
     monkeypatch.setenv("DD_HOST", backend.address)
     source = open_source("local", now - 1800, now)
     until = time.monotonic() + 20
-    while (found := source.history(slo(), Backend.DATADOG)) is None or found.total.sum() < 400:
+    while (found := source.history(slo())) is None or found.total.sum() < 400:
         assert time.monotonic() < until, found
         time.sleep(0.2)
     assert found.total[10:20].tolist() == [40.0] * 10
     assert found.bad[10:20].tolist() == [2.0] * 10
     assert found.total.sum() == 400
+
+
+def test_a_csv_file_is_read_in_batches_through_a_temporary_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """It may be larger than other files. Rows may be in any order, and fractions and large counts stay exact."""
+    monkeypatch.setattr("sightline_core.files.LARGEST", 60)
+    monkeypatch.setattr("sightline_slo.backtesting.sources.csv_file.BATCH_ROWS", 3)
+    monkeypatch.setattr("sightline_slo.backtesting.sources.spool._MEMORY_BYTES", 8)
+    rows = [(120, 1, 300), (0, 2, 10), (60, 0.1, 2**40), (0, 3, 70_000)]
+    lines = [f"pay-success,{NOON + second},{bad},{total}\nother,{NOON},1,1\n" for second, bad, total in rows]
+    (tmp_path / "h.csv").write_text("slo,time,bad,total\n" + "".join(lines))
+    made = read(opened(tmp_path / "h.csv"))
+    assert (made.start, made.bad.tolist(), made.total.tolist()) == (NOON, [5, 0.1, 1], [70_010, 2**40, 300])

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
+from itertools import chain
 from typing import TYPE_CHECKING
 
 import numpy as np
 
+from sightline_core.indexes import RangeIndex
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.evaluate.history import exclude_maintenance
@@ -37,10 +40,6 @@ class Episode:
     end: int | None
     windows: tuple[str, ...]
     budget_spent: float
-
-    def overlaps(self, incident: Incident, grace_s: int) -> bool:
-        """Return whether it belongs to an incident; it may start up to `grace_s` seconds after the incident's end."""
-        return self.start <= incident.end + grace_s and (self.end is None or self.end >= incident.start)
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,9 +142,11 @@ def replay(
 def _compare(result: Replay, incidents: Sequence[Incident], grace_s: int) -> Replay:
     """Add the detections, precision and recall; incidents outside of the history are ignored."""
     inside = [incident for incident in incidents if incident.end >= result.start and incident.start < result.end]
-    detections = tuple(_detection(result, incident, grace_s) for incident in inside)
+    episodes = RangeIndex(result.episodes, lambda episode: (episode.start, episode.end or math.inf))
+    during = [episodes.find_overlapping(incident.start, incident.end + grace_s) for incident in inside]
+    detections = tuple(map(_detection, inside, during))
     pages = result.of(Severity.PAGE)
-    true_pages = [page for page in pages if any(page.overlaps(incident, grace_s) for incident in inside)]
+    true_pages = set(pages).intersection(chain.from_iterable(during))
     return replace(
         result,
         detections=detections,
@@ -154,9 +155,9 @@ def _compare(result: Replay, incidents: Sequence[Incident], grace_s: int) -> Rep
     )
 
 
-def _detection(result: Replay, incident: Incident, grace_s: int) -> Detection:
-    pages = [page for page in result.of(Severity.PAGE) if page.overlaps(incident, grace_s)]
-    tickets = [ticket for ticket in result.of(Severity.TICKET) if ticket.overlaps(incident, grace_s)]
+def _detection(incident: Incident, episodes: Sequence[Episode]) -> Detection:
+    pages = [episode for episode in episodes if episode.severity is Severity.PAGE]
+    tickets = [episode for episode in episodes if episode.severity is Severity.TICKET]
     ends = [page.end for page in pages]
     return Detection(
         incident,

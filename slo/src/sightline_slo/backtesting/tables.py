@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.files import check_size, stream_lines
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
@@ -36,15 +37,16 @@ class Table:
     separator: str
 
 
-def read_table(path: Path, required: Collection[str]) -> Table:
+def read_table(path: Path, required: Collection[str], *, stream: bool = False) -> Table:
     """Read a CSV file in UTF-8 or UTF-16, separated by commas, semicolons, tabs or `|`.
 
     The header is the first line that names the `required` columns. If there is none, it is the first line with text.
+    With `stream`, the limit of size is that of a line, not of the file.
 
     Raises:
         SightlineError: the file cannot be read; also while its rows are read.
     """
-    lines = _lines(path)
+    lines = _lines(path, stream=stream)
     top = list(itertools.islice(lines, _HEADER_WITHIN))
     choices = [(number, each, _split(line, each)) for number, line in enumerate(top, 1) for each in _SEPARATORS]
     with_text = [choice for choice in choices if any(choice[2])]
@@ -105,12 +107,14 @@ def parse_time(text: str) -> float:
     raise ValueError(f"invalid time `{text}`: use Unix seconds or 2026-01-31T12:00:00Z")
 
 
-def _lines(path: Path) -> Iterator[str]:
+def _lines(path: Path, *, stream: bool) -> Iterator[str]:
     try:
+        if not stream:
+            check_size(path.stat().st_size, str(path))
         with path.open("rb") as file:
             encoding = json.detect_encoding(file.read(4))
         with path.open(encoding=encoding, newline="") as file:
-            yield from file
+            yield from stream_lines(file)
     except UnicodeDecodeError as error:
         why = f"byte {error.object[error.start]:#04x} is not {error.encoding.upper()}"
         raise SightlineError("cannot read the file", where=str(path), why=why, help="save it as UTF-8") from error
@@ -119,7 +123,7 @@ def _lines(path: Path) -> Iterator[str]:
 
 
 def _split(line: str, separator: str) -> list[str]:
-    names = next(csv.reader([line], delimiter=separator), [])
+    names = next(csv.reader([line[: csv.field_size_limit()]], delimiter=separator), [])
     return [name.strip().lower() for name in names]
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, cast
 
+from sightline_core.diagnostics import split_lines
 from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import Differ
 from sightline_datadog.documents import Kind
@@ -124,7 +125,7 @@ def _queries(sli: Sli) -> dict[str, Any]:
 def _text(slo: Slo, sources: Mapping[str, str]) -> str:
     """Return the text of an SLO in its file."""
     span = slo.places.slo
-    return "\n".join(sources.get(span.file, "").splitlines()[span.line - 1 : span.end_line])
+    return "\n".join(split_lines(sources.get(span.file, ""))[span.line - 1 : span.end_line]).removesuffix("\n")
 
 
 def _alerts(slo: Slo) -> Iterator[tuple[str, dict[str, Any]]]:

@@ -122,8 +122,8 @@ def _replay_all(
     if isinstance(source, BatchSource):
         source.prepare([slo for slo, _ in selected])
     for slo, backends in selected:
+        history = source.history(slo)
         for backend in backends:
-            history = source.history(slo, backend)
             if history is None:
                 console.warn(f"no history for {slo.key} ({backend}): {missing}")
             else:

@@ -11,11 +11,12 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.formats.option import format_option, resolve_format
+from sightline_core.indexes import group_by
 from sightline_slo.commands._options import exit_code, read_and_compile, specs_options, summarize
 from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
-    from sightline_slo.compile import Compiled
+    from sightline_slo.backends.support import Mapping
 
 
 @click.command("validate", help=__doc__)
@@ -40,8 +41,9 @@ def command(
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):
         result = read_and_compile(**chosen_specs, backends=tuple(map(Backend, backends)), rewrites=not no_rewrites)
+    mappings = group_by(result.mappings, lambda mapping: mapping.key)
     data: list[dict[str, object]] = [
-        {"key": slo.key, "objective": slo.objective, "period": slo.period, **_support(result, slo.key)}
+        {"key": slo.key, "objective": slo.objective, "period": slo.period, **_support(mappings.get(slo.key, []))}
         for slo in result.slos
     ]
     # Only JUnit lists every SLO, and finding their places in the files takes longer than all checks.
@@ -50,7 +52,7 @@ def command(
     return emit(report, name, console, exit_code(result))
 
 
-def _support(result: Compiled, key: str) -> dict[str, object]:
+def _support(mappings: list[Mapping]) -> dict[str, object]:
     """Return how well each chosen backend supports an SLO."""
-    support = {str(each.backend): str(each.kind) for each in result.mappings if each.key == key}
+    support = {str(each.backend): str(each.kind) for each in mappings}
     return {"backends": support} if support else {}

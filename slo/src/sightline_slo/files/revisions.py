@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.files import YAML
+from sightline_core.files import YAML, check_size
 from sightline_slo.files.specs import make_selector
 
 if TYPE_CHECKING:
@@ -35,12 +35,15 @@ def at_revision(
         prefix = _git(folder, "rev-parse", "--show-prefix").strip()
         wanted = prefix if path.is_dir() else f"{prefix}{path.name}"
         root = _git(folder, "rev-parse", "--show-toplevel").strip()
-        # Run in the root directory, so that `git show` accepts the names.
-        listed = _git(Path(root), "ls-tree", "-r", "-z", "--name-only", commit, "--", wanted or ".")
-        for name in filter(None, listed.split("\0")):
+        # Run in the root directory, so that the names are relative to it.
+        listed = _git(Path(root), "ls-tree", "-r", "-z", "--long", commit, "--", wanted or ".")
+        for entry in filter(None, listed.split("\0")):
+            details, _, name = entry.partition("\t")
+            _, _, object_id, size = details.split()  # the size is `-` for a submodule
             inside = Path(name).relative_to(prefix) if prefix else Path(name)
             if not path.is_dir() or (_is_spec(inside) and is_selected(str(path / inside))):
-                content = _run(Path(root), "show", f"{commit}:{name}")
+                check_size(int(size) if size.isdigit() else 0, f"{revision}:{name}")
+                content = _run(Path(root), "cat-file", "blob", object_id)
                 # What was no text at that revision must not stop a change that mends it.
                 texts[f"{revision}:{name}"] = content.decode(json.detect_encoding(content), "replace")
     return texts

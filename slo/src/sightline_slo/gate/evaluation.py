@@ -6,12 +6,13 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import suggestion
+from sightline_core.indexes import TermIndex
+from sightline_core.suggest import KnownNames, suggestion
 from sightline_slo.gate.policy import EXPIRED, FREEZE, USELESS, Exemption, Match, Policy, Rule
 
 if TYPE_CHECKING:
     import datetime as dt
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from sightline_slo.status.model import SloStatus
 
@@ -58,36 +59,52 @@ class Verdict:
 
 def judge(policy: Policy, statuses: Sequence[SloStatus], today: dt.date) -> list[Verdict]:
     """Return a verdict for each rule and each SLO that it applies to, in the order of the policy."""
+    index = _StatusIndex(statuses)
+    exemptions: dict[str, list[Exemption]] = {}
+    for exemption in policy.exemptions:
+        for status in index.select(exemption.match):
+            exemptions.setdefault(status.key, []).append(exemption)
     verdicts = []
     for rule in policy.rules:
-        for status in statuses:
-            reason = rule.reason(status) if rule.match.matches(status) else None
-            if reason is not None:
-                exemptions = (exemption for exemption in policy.exemptions if exemption.covers(rule, status, today))
-                verdicts.append(Verdict(rule, status, reason, next(exemptions, None)))
+        for status in index.select(rule.match):
+            if (reason := rule.reason(status)) is not None:
+                covering = (
+                    exemption for exemption in exemptions.get(status.key, ()) if exemption.covers(rule, status, today)
+                )
+                verdicts.append(Verdict(rule, status, reason, next(covering, None)))
     return verdicts
 
 
 def find_unused_exceptions(policy: Policy, statuses: Sequence[SloStatus], today: dt.date) -> list[Diagnostic]:
     """Return a warning for each exception that has expired or matches no SLO."""
+    index = _StatusIndex(statuses)
     findings = []
     for exemption in policy.exemptions:
         if today > exemption.until:
             message, code, fix = f"exception expired on {exemption.until}", EXPIRED, "remove it"
-        elif not any(exemption.match.matches(status) for status in statuses):
-            message, code, fix = "exception does not match any SLO", USELESS, _suggest(exemption.match, statuses)
+        elif not any(index.select(exemption.match)):
+            message, code, fix = "exception does not match any SLO", USELESS, index.suggest(exemption.match)
         else:
             continue
         findings.append(Diagnostic(code, Severity.WARNING, message, exemption.span, help=fix, url=page(code)))
     return findings
 
 
-def _suggest(match: Match, statuses: Sequence[SloStatus]) -> str:
-    """Return the help for an exception that matches no SLO: a similar key or service, if there is one."""
-    for name, known in (
-        (match.slo, {status.key for status in statuses}),
-        (match.service, {status.service for status in statuses}),
-    ):
-        if name is not None and name not in known:
-            return suggestion(name, sorted(known), "remove it")
-    return "fix its `match`, or remove it"
+class _StatusIndex:
+    """Finds SLOs by key, service and tags."""
+
+    def __init__(self, statuses: Sequence[SloStatus]) -> None:
+        self._index = TermIndex(statuses, lambda status: (status.key, status.service, *status.tags))
+        self._keys = KnownNames(status.key for status in statuses)
+        self._services = KnownNames(status.service for status in statuses)
+
+    def select(self, match: Match) -> Iterator[SloStatus]:
+        terms = (match.slo, match.service, *(f"{key}:{value}" for key, value in match.tags.items()))
+        return filter(match.matches, self._index.find_candidates([term] for term in terms if term is not None))
+
+    def suggest(self, match: Match) -> str:
+        """Return the help for an exception that matches no SLO: a similar key or service, if there is one."""
+        for name, known in ((match.slo, self._keys), (match.service, self._services)):
+            if name is not None and name not in known:
+                return suggestion(name, known, "remove it")
+        return "fix its `match`, or remove it"

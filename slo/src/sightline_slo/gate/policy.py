@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated, ClassVar, Literal
 from sightline_core.codes import Code
 from sightline_core.diagnostics import has_errors
 from sightline_core.spec import Codes, Parsed, ParseError, Pattern, Range, read_spec_text, spec_class
-from sightline_core.suggest import suggestion
+from sightline_core.suggest import KnownNames, suggestion
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
@@ -212,7 +212,7 @@ def read(text: str, file: str) -> tuple[Policy | None, list[Diagnostic]]:
             spec.report(NO_CONDITION, "the condition is never true", spec.span(rule, "when"), help=fix)
         limits = (when.budget_remaining_below, when.burn_rate_above, when.alerting)
         rules.append(Rule(rule.name, rule.action, rule.match, *limits, no_data=when.no_data))
-    names = [rule.name for rule in rules]
+    names = KnownNames(rule.name for rule in rules)
     exemptions = []
     for exception in spec.value.exceptions:
         if exception.rule is not None and exception.rule not in names:

@@ -10,6 +10,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import TermIndex, UniqueNames, group_by
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import without_mark
 from sightline_datadog.query import parse_metric_query, tree
@@ -20,7 +21,7 @@ from sightline_slo.importing.datadog_corrections import maintenance
 from sightline_slo.importing.native import Imported, non_empty, slug
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_datadog.sync.remote import RemoteObject
 
@@ -49,43 +50,41 @@ def read(remote: Sequence[RemoteObject], project: str | None, service: str) -> l
         project: only SLOs of this project; None for all.
         service: the service of SLOs without a tag `service`.
     """
-    monitors = [each for each in remote if each.kind is Kind.MONITOR]
-    corrections = [each for each in remote if each.kind is Kind.SLO_CORRECTION]
-    slos = [each for each in remote if each.kind is Kind.SLO]
+    by_kind = group_by(remote, lambda found: found.kind)
+    queries = {monitor.id: str(monitor.body.get("query") or "") for monitor in by_kind.get(Kind.MONITOR, [])}
+    monitors = TermIndex(by_kind.get(Kind.MONITOR, []), lambda monitor: _list_slos(monitor, queries))
+    corrections = group_by(by_kind.get(Kind.SLO_CORRECTION, []), lambda correction: correction.body.get("slo_id"))
+    slos = by_kind.get(Kind.SLO, [])
     if project is not None:
         slos = [slo for slo in slos if slo.mark is not None and slo.mark.project == project]
-    used_keys: set[str] = set()
+    used_keys = UniqueNames()
     imported = []
     for slo in sorted(slos, key=lambda each: (each.title, each.id)):
         named = _choose_name(slo, service, used_keys)
-        used_keys.add(named.key)
-        own = [monitor for monitor in monitors if _belongs_to(monitor, slo, monitors)]
-        imported.append(_convert(slo, named, own, corrections))
+        own = monitors.find_any([("id", slo.id), *([("tag", f"slo:{slo.mark.key}")] if slo.mark else [])])
+        imported.append(_convert(slo, named, list(own), corrections.get(slo.id, [])))
     return imported
 
 
-def _choose_name(slo: RemoteObject, service: str, used_keys: set[str]) -> _SloName:
+def _choose_name(slo: RemoteObject, service: str, used_keys: UniqueNames) -> _SloName:
     tags = [str(tag) for tag in slo.body.get("tags") or ()]
     owner = slug(next((tag.partition(":")[2] for tag in tags if tag.startswith("service:")), service))
     if slo.mark is not None and slo.mark.key.startswith(f"{owner}-"):
-        return _SloName(owner, slo.mark.key.removeprefix(f"{owner}-"))
-    name = base = slug(slo.title.removeprefix(f"{owner}: "))
-    number = 2
-    while f"{owner}-{name}" in used_keys:
-        name, number = f"{base}-{number}", number + 1
-    return _SloName(owner, name)
+        key = slo.mark.key
+        used_keys.claim(key)
+    else:
+        key = used_keys.claim(f"{owner}-{slug(slo.title.removeprefix(f'{owner}: '))}")
+    return _SloName(owner, key.removeprefix(f"{owner}-"))
 
 
-def _belongs_to(monitor: RemoteObject, slo: RemoteObject, monitors: Sequence[RemoteObject]) -> bool:
-    """Return whether a monitor alerts on an SLO, is a composite of such monitors, or was pushed for its `guard`."""
-    query = str(monitor.body.get("query") or "")
-    if f'"{slo.id}"' in query:
-        return True
-    parts = re.findall(r"\b\d+\b", query) if monitor.body.get("type") == "composite" else []
-    if any(f'"{slo.id}"' in str(each.body.get("query")) for each in monitors if each.id in parts):
-        return True
-    is_pushed = "sightline:" in str(monitor.body.get("message"))
-    return slo.mark is not None and is_pushed and f"slo:{slo.mark.key}" in (monitor.body.get("tags") or ())
+def _list_slos(monitor: RemoteObject, queries: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield what may name a monitor's SLO: IDs in its query or those of its parts, and tags if it was pushed."""
+    parts = re.findall(r"\b\d+\b", queries[monitor.id]) if monitor.body.get("type") == "composite" else []
+    for monitor_id in (monitor.id, *parts):
+        yield from (("id", quoted) for quoted in queries.get(monitor_id, "").split('"')[1:-1])
+    # The monitors of a `guard` count events, so their queries do not have the SLO.
+    if "sightline:" in str(monitor.body.get("message")):
+        yield from (("tag", str(tag)) for tag in monitor.body.get("tags") or ())
 
 
 def _convert(

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cached_property
 from importlib import import_module
 from typing import TYPE_CHECKING, Protocol, cast
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import did_you_mean
+from sightline_core.suggest import KnownNames, did_you_mean
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
     from sightline_slo.windows import Catalogue
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Context:
     """The options for reading a document, and the other documents that it may refer to.
 
@@ -35,6 +36,21 @@ class Context:
     default_period_s: int
     documents: tuple[Located, ...] = ()
     plugins: tuple[str, ...] = ()
+
+    @cached_property
+    def objects(self) -> Mapping[str, Mapping[str, Located]]:
+        """The documents by `<apiVersion>/<kind>` and name; of duplicates, the first."""
+        objects: dict[str, dict[str, Located]] = {}
+        for document in self.documents:
+            value, meta = document.value, document.value.get("metadata")
+            named = objects.setdefault(f"{value['apiVersion']}/{value.get('kind')}", {})
+            named.setdefault(str(meta.get("name")) if isinstance(meta, dict) else "", document)
+        return objects
+
+    @cached_property
+    def names(self) -> Mapping[str, KnownNames]:
+        """The names of `objects`, for suggestions."""
+        return {kind: KnownNames(named) for kind, named in self.objects.items()}
 
 
 class Reader(Protocol):

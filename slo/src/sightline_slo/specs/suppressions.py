@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.indexes import SpanIndex
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 
-    from sightline_core.diagnostics import Span
     from sightline_slo.model import Slo, Suppression
 
 UNUSED = Code(
@@ -31,7 +31,7 @@ EXPIRED = Code(
 def apply(
     slos: Sequence[Slo], found: Iterable[Diagnostic], today: dt.date, possible_codes: Callable[[Slo], Container[str]]
 ) -> Iterator[Diagnostic]:
-    """Yield the findings that are not suppressed, and the warnings describe_slo suppressions.
+    """Yield the findings that are not suppressed, and the warnings about suppressions.
 
     `possible_codes` returns the codes that an SLO can have with other backends or output formats. Suppressions of these
     are not reported as unused.
@@ -42,11 +42,10 @@ def apply(
         return
     used: set[int] = set()
     errors: set[int] = set()
+    by_place = SpanIndex(range(len(suppressions)), lambda index: suppressions[index][0].places.slo)
     for finding in found:
         matching = [
-            index
-            for index, (slo, suppression) in enumerate(suppressions)
-            if suppression.code == finding.code and _is_inside(finding.span, slo.places.slo)
+            index for index in by_place.find_enclosing(finding.span) if suppressions[index][1].code == finding.code
         ]
         if finding.is_error:
             errors |= set(matching)
@@ -77,10 +76,3 @@ def _is_active(suppression: Suppression, today: dt.date) -> bool:
         return suppression.until is None or today <= dt.date.fromisoformat(suppression.until)
     except ValueError:  # the 31st of February
         return False
-
-
-def _is_inside(span: Span | None, whole: Span) -> bool:
-    if span is None or span.file != whole.file:
-        return False
-    start, end = (whole.line, whole.column), (whole.end_line, whole.end_column)
-    return start <= (span.line, span.column) <= end

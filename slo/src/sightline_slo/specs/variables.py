@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import suggestion
+from sightline_core.suggest import KnownNames, suggestion
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
@@ -43,6 +43,7 @@ def fill(
     value = document.value
     defaults = value.get("vars") if isinstance(value, dict) else None
     known = {**(defaults if isinstance(defaults, dict) else {}), **variables}
+    names = KnownNames(known)
     changed: list[Path] = []
 
     def filled(value: Any, path: Path) -> Any:
@@ -54,7 +55,7 @@ def fill(
             return value
         for found in _VARIABLE.finditer(value):
             if found[1] not in known:
-                fix = suggestion(found[1], known, f"set it under `vars:`, or with --var {found[1]}=…")
+                fix = suggestion(found[1], names, f"set it under `vars:`, or with --var {found[1]}=…")
                 span, code = document.inside(path, *found.span()), codes.UNKNOWN_VARIABLE
                 message = f"undefined variable `{found[1]}`"
                 findings.append(Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code)))

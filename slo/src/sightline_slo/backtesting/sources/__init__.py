@@ -13,13 +13,13 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Backend, Slo
+    from sightline_slo.model import Slo
 
 
 class Source(Protocol):
     """A source of histories. It returns one SLO at a time, so that thousands of them need little memory."""
 
-    def history(self, slo: Slo, backend: Backend) -> History | None:
+    def history(self, slo: Slo) -> History | None:
         """Return the history of an SLO; None if the source has no data for it.
 
         Raises:

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
+from itertools import chain, islice
 from typing import TYPE_CHECKING
 
 import numpy as np
 
 from sightline_core.errors import SightlineError
+from sightline_slo.backtesting.sources.spool import BATCH_ROWS, Spool
 from sightline_slo.backtesting.tables import parse_number, parse_time, read_table
-from sightline_slo.evaluate.history import from_columns
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -16,7 +18,7 @@ if TYPE_CHECKING:
 
     from sightline_slo.backtesting.tables import Table
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Backend, Slo
+    from sightline_slo.model import Slo
 
 
 HELP = "columns: time, total, bad (or good) and, for several SLOs, slo"
@@ -28,36 +30,33 @@ class CsvFile:
 
     def __init__(self, path: Path) -> None:
         self._path = path
-        rows: dict[str, list[tuple[float, float, float]]] = {}
-        for key, row in self._rows(read_table(path, ("time", "total"))):
-            rows.setdefault(key, []).append(row)
-        if not rows:
+        self._spool = Spool(path)
+        keys: dict[str, int] = {}
+        rows = self._rows(read_table(path, ("time", "total"), stream=True), keys)
+        while len(batch := np.fromiter(chain.from_iterable(islice(rows, BATCH_ROWS)), np.float64)):
+            owners, *columns = batch.reshape(-1, 4).T
+            self._spool.add(list(keys), owners.astype(np.int32), columns)
+        if not keys:
             raise SightlineError("the history is empty", where=str(path))
-        self._tables = {key: np.array(each, dtype=np.float64) for key, each in rows.items()}
 
-    def history(self, slo: Slo, backend: Backend) -> History | None:
+    def history(self, slo: Slo) -> History | None:
         """Return the history of an SLO; None if the file has no rows for it."""
-        del backend
-        table = self._tables.get(slo.key, self._tables.get(_ANY))
-        if table is None:
-            return None
-        try:
-            return from_columns(table[:, 0], table[:, 1], table[:, 2])
-        except ValueError as error:
-            raise SightlineError("invalid history", where=f"{self._path}, {slo.key}", why=str(error)) from error
+        return self._spool.read_history(slo.key)
 
-    def _rows(self, table: Table) -> Iterator[tuple[str, tuple[float, float, float]]]:
+    def _rows(self, table: Table, keys: dict[str, int]) -> Iterator[tuple[int, float, float, float]]:
+        """Yield the position of the SLO in `keys`, to which it is added, and time, bad and total."""
+        read_time = lru_cache(maxsize=2**17)(parse_time)  # all SLOs have the same times
         at = find_columns(str(self._path), table.names)
         time, events, bad, slo, separator = at["time"], at["total"], at.get("bad"), at.get("slo"), table.separator
         for line, row in table.rows:
             try:
-                second, total = parse_time(row[time]), parse_number(row[events], separator)
+                second, total = read_time(row[time]), parse_number(row[events], separator)
                 failed = parse_number(row[at["good"] if bad is None else bad], separator)
                 key = row[slo].strip() if slo is not None else _ANY
             except (ValueError, IndexError) as error:
                 why = "it has fewer cells than the header" if isinstance(error, IndexError) else str(error)
                 raise SightlineError("invalid line", where=f"{self._path}:{line}", why=why, help=HELP) from error
-            yield key, (second, total - failed if bad is None else failed, total)
+            yield keys.setdefault(key, len(keys)), second, total - failed if bad is None else failed, total
 
 
 def find_columns(where: str, names: Sequence[str]) -> dict[str, int]:

@@ -50,9 +50,8 @@ class Datadog:
     sleep: Callable[[float], None] = time.sleep
     requests: int = field(default=0, init=False)
 
-    def history(self, slo: Slo, backend: Backend) -> History | None:
+    def history(self, slo: Slo) -> History | None:
         """Return the bad events and all events of each minute; None if the SLI does not count events."""
-        del backend
         sli = slo.sli.get(Backend.DATADOG)
         if not isinstance(sli, Events):
             return None

@@ -30,9 +30,8 @@ class Prometheus:
     start: int
     end: int
 
-    def history(self, slo: Slo, backend: Backend) -> History | None:
+    def history(self, slo: Slo) -> History | None:
         """Return the bad events and all events of each minute; None if the SLI does not count events."""
-        del backend
         sli = slo.sli.get(Backend.PROMETHEUS)
         if not isinstance(sli, Events):
             return None

@@ -11,13 +11,14 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_core.indexes import TermIndex
 from sightline_slo.evaluate.history import STEP_S, from_rows
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Backend, Slo
+    from sightline_slo.model import Slo
 
 
 class QueryRangeFile:
@@ -27,17 +28,17 @@ class QueryRangeFile:
         self._path = path
         try:
             body: Any = json.loads(read_text(path))
-            self._series = [(dict(each["metric"]), list(each["values"])) for each in body["data"]["result"]]
+            series = [(dict(each["metric"]), list(each["values"])) for each in body["data"]["result"]]
+            self._series = TermIndex(series, lambda entry: [entry[0].get("slo")])
         except (ValueError, KeyError, TypeError) as error:
             why = f"{type(error).__name__}: {error}"
             raise SightlineError("not a response of query_range", where=str(path), why=why) from error
 
-    def history(self, slo: Slo, backend: Backend) -> History | None:
+    def history(self, slo: Slo) -> History | None:
         """Return the history of an SLO; None without a series for `total`."""
-        del backend
         counts: dict[str, dict[float, float]] = {}
-        for labels, values in self._series:
-            if labels.get("slo", slo.key) == slo.key and labels.get("count") in {"bad", "good", "total"}:
+        for labels, values in self._series.find_any([slo.key, None]):
+            if labels.get("count") in {"bad", "good", "total"}:
                 into = counts.setdefault(labels["count"], {})
                 for second, value in values:
                     into[float(second)] = into.get(float(second), 0.0) + float(value)

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_core.files import read_bytes
+
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
@@ -155,7 +157,7 @@ def _expanded(name: str) -> list[str]:
     if not name:
         raise UsageError("expected @ file to expand arguments from")
     try:
-        lines = Path(name).read_text(encoding="utf-8").splitlines()
+        lines = read_bytes(Path(name)).decode().splitlines()
     except (OSError, UnicodeDecodeError) as error:
         raise UsageError(f'failed to open arguments file "{name}": {error}') from error
     return [line for line in lines if line.strip() and not line.startswith("#")]

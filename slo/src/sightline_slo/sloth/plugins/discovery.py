@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.files import read_bytes
 from sightline_slo.sloth.model import SlothError
 from sightline_slo.sloth.plugins import counterparts
 
@@ -105,7 +106,7 @@ def _read(
 
 def _list_go_plugin(file: Path, found: PluginIndex) -> None:
     try:
-        text = file.read_text(encoding="utf-8")
+        text = read_bytes(file).decode()
     except (OSError, UnicodeDecodeError):
         return
     for pattern, constant in ((_GO_SLI, "SLI_PLUGIN_ID"), (_GO_SLO, "PLUGIN_ID")):

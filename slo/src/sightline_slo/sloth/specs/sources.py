@@ -6,6 +6,7 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from sightline_core.files import read_bytes
 from sightline_slo.promql.ratios import find_ratios, never_zero
 from sightline_slo.promql.templates import find_template_error
 from sightline_slo.promql.tree import find_whole_buckets
@@ -25,9 +26,10 @@ def read_content(path: str) -> bytes:
 
     Raises:
         SlothError: the file cannot be read.
+        SightlineError: it is too large.
     """
     try:
-        return Path(path).read_bytes()
+        return read_bytes(Path(path))
     except OSError as error:
         raise SlothError(f"could not open SLOs spec file: open {path}: {(error.strerror or '').lower()}") from error
 

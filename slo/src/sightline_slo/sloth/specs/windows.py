@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.files import read_bytes
 from sightline_slo.sloth.go import formatting
 from sightline_slo.sloth.model import Pair, SlothError, Windows
 from sightline_slo.sloth.specs.composing import parse_yaml_with_text
@@ -47,7 +48,7 @@ def read_catalogue(directory: Path) -> dict[int, Windows]:
         raise SlothError(f"could not discover period windows: stat {directory}: no such file or directory")
     for file in sorted(path for path in directory.rglob("*") if path.suffix in {".yaml", ".yml"} and not path.is_dir()):
         try:
-            windows = _read(file.read_text(encoding="utf-8"))
+            windows = _read(read_bytes(file).decode())
         except (SlothError, formatting.DurationError, OSError, UnicodeDecodeError) as error:
             raise SlothError(f'could not load "{file.relative_to(directory)}" alert windows: {error}') from error
         if found.setdefault(windows.period_ms, windows) != windows:

@@ -40,7 +40,7 @@ def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spe
 
 
 def _read_slo(spec: Written[SloObject], context: Context, objective: ObjectiveSpec, suffix: str) -> Slo | None:
-    slo, meta, objects = spec.value.spec, spec.value.metadata, Objects(context.documents)
+    slo, meta, objects = spec.value.spec, spec.value.metadata, Objects(context)
     name = meta.name.removeprefix(f"{slo.service}-") + suffix
     before = len(spec.findings)
     for text, span in ((slo.service, spec.span(slo, "service")), (name, spec.span(meta, "name"))):
