@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core import files
+from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, read_text, read_texts
 
@@ -79,3 +80,27 @@ def test_broken_links_are_errors(tmp_path: Path) -> None:
     (tmp_path / "a.yaml").symlink_to(tmp_path / "a.yaml")
     with pytest.raises(SightlineError, match="cannot read"):
         read_texts([f"{tmp_path}/a.yaml"])
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "kube check big.yaml",
+        "datadog check big.yaml",
+        "datadog apply big.yaml",
+        "slo sloth validate -i big.yaml",
+        "slo sloth @big.yaml",
+        "load ledger big.yaml",
+    ],
+)
+def test_commands_refuse_what_is_too_large(
+    command: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    """All use the same limit, and name the file."""
+    monkeypatch.setattr(files, "LARGEST", 1024**2)
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "big.yaml").write_bytes(b"#" * (files.LARGEST + 1))
+    assert run(command.split()) == 2
+    error = capsys.readouterr().err
+    assert "--> big.yaml" in error
+    assert "more than 1 MiB" in error

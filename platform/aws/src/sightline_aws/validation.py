@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Container, Iterator, Mapping
 
     from sightline_aws.needs import AwsNeeds, Grant
     from sightline_core.located import Path
@@ -37,9 +36,10 @@ def find_problems(needs: AwsNeeds) -> Iterator[Problem]:
         "roles": [each.name for each in needs.roles],
         "endpoints": [each.service for each in needs.endpoints],
     }
+    firsts: dict[str, dict[str, int]] = {kind: {} for kind in kinds}
     for kind, names in kinds.items():
         for index, name in enumerate(names):
-            if Counter(names[: index + 1])[name] > 1:
+            if firsts[kind].setdefault(name, index) != index:
                 yield Problem((kind, index), f"duplicate {name} under {kind}", "remove one of the two")
             if kind != "endpoints" and not _NAME.fullmatch(name):
                 yield Problem((kind, index, "name"), f"invalid name `{name}`", "use lower-case letters, digits and -")
@@ -48,18 +48,18 @@ def find_problems(needs: AwsNeeds) -> Iterator[Problem]:
             where = ("keys", index, "deletion_window_days")
             yield Problem(where, f"unsupported deletion window of {key.deletion_window_days} days", "use 7 to 30 days")
     for index, bucket in enumerate(needs.buckets):
-        if bucket.key not in kinds["keys"]:
+        if bucket.key not in firsts["keys"]:
             yield Problem(("buckets", index, "key"), f"unknown key {bucket.key}", "declare it under `keys`")
         if 0 < bucket.expire_days <= bucket.lock_days:
             text = f"versions expire after {bucket.expire_days} days, but are locked for {bucket.lock_days}"
             yield Problem(("buckets", index, "expire_days"), text, "set the expiration after the end of the lock")
-    yield from _roles(needs, kinds)
+    yield from _roles(needs, firsts)
 
 
-def _roles(needs: AwsNeeds, kinds: dict[str, list[str]]) -> Iterator[Problem]:
-    accounts = [(each.namespace, each.service_account) for each in needs.roles]
+def _roles(needs: AwsNeeds, kinds: Mapping[str, Container[str]]) -> Iterator[Problem]:
+    accounts: dict[tuple[str, str], int] = {}
     for index, role in enumerate(needs.roles):
-        if accounts.index(accounts[index]) != index:
+        if accounts.setdefault((role.namespace, role.service_account), index) != index:
             where = ("roles", index, "service_account")
             yield Problem(
                 where,
@@ -72,7 +72,7 @@ def _roles(needs: AwsNeeds, kinds: dict[str, list[str]]) -> Iterator[Problem]:
             yield from _grant(grant, ("roles", index, "grants", place), kinds)
 
 
-def _grant(grant: Grant, path: Path, kinds: dict[str, list[str]]) -> Iterator[Problem]:
+def _grant(grant: Grant, path: Path, kinds: Mapping[str, Container[str]]) -> Iterator[Problem]:
     kind, _, rest = grant.on.partition("/")
     name = rest.partition("/")[0]
     if kind not in SERVICES or name not in kinds[f"{kind}s"]:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.atomic import write_bytes
 from sightline_core.errors import SightlineError
+from sightline_core.files import read_bytes
 from sightline_core.installation import require_extra
 
 if TYPE_CHECKING:
@@ -165,7 +166,7 @@ def _keyid(key: Public) -> str:
 
 def _read(path: Path) -> bytes:
     try:
-        return path.read_bytes()
+        return read_bytes(path)
     except OSError as error:
         raise SightlineError("cannot read the key", where=str(path), why=str(error.strerror)) from error
 

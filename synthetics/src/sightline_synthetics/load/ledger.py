@@ -13,6 +13,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
 from sightline_core import atomic
+from sightline_core.files import stream_lines
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -129,8 +130,8 @@ def read_totals(path: Path) -> Totals:
     Raises:
         OSError: it cannot be read.
     """
-    with path.open(encoding="utf-8", errors="replace") as lines:
-        return add_up(lines)
+    with path.open(encoding="utf-8", errors="replace") as file:
+        return add_up(stream_lines(file))
 
 
 _COUNTED = {

@@ -18,7 +18,7 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.files import read_text
+from sightline_core.files import read_bytes, read_text
 from sightline_vault.client.options import client_options
 from sightline_vault.commands._model import read_model
 from sightline_vault.commands._options import json_option
@@ -117,7 +117,7 @@ def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
     jwt = None
     if flags["jwt"]:
         # Not checked: an invalid token is one of the reasons for a denied login.
-        content = flags["jwt"].read_bytes()
+        content = read_bytes(flags["jwt"])
         text = content.decode(json.detect_encoding(content), "replace").strip()
         jwt, token = Secret(text), claims.read(text)
     elif flags["service_account"]:

@@ -10,7 +10,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs import shell
 from sightline_core.plan import changes
 from sightline_core.plan.changes import Action, Plan
-from sightline_core.suggest import suggestion
+from sightline_core.suggest import KnownNames, suggestion
 from sightline_vault.configuration.diff import differences
 from sightline_vault.configuration.providers import providers
 from sightline_vault.configuration.providers.auth_config import KIND as AUTH_CONFIG
@@ -149,7 +149,7 @@ def _is_downgrade(field: FieldChange) -> bool:
 
 
 def _find_unknown(unmanaged: list[Change], destroy: Collection[str]) -> Iterator[Diagnostic]:
-    known = [change.key for change in unmanaged]
+    known = KnownNames(change.key for change in unmanaged)
     for key in destroy:
         if key not in known:
             hint = suggestion(key, known, "no unmanaged object has this name")

@@ -32,12 +32,13 @@ def from_text(text: str) -> dict[str, list[str]] | None:
         return _from_json(json.loads(text))
     rest = _COMMENT.sub(lambda found: found[1] or " ", text)
     paths: dict[str, list[str]] = {}
-    while rest.strip():
-        found = _RULE.match(rest)
+    position, end = 0, len(rest.rstrip())
+    while position < end:
+        found = _RULE.match(rest, position)
         if not found or found[1] in paths:
             return None
         paths[_plain(found[1])] = sorted({_plain(each) for each in re.findall(_STRING, found[2])})
-        rest = rest[found.end() :]
+        position = found.end()
     return paths
 
 

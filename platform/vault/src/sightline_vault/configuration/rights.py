@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import TermIndex
 from sightline_vault.auth.paths import matches
 from sightline_vault.configuration.providers import providers
 
@@ -58,5 +59,11 @@ def rights(state: DesiredState, *, write: bool) -> dict[str, list[str]]:
         if path.startswith(_GUARDED):
             capabilities.add("sudo")
     # If several paths match a request, Vault only uses the most specific one, so that one must have all capabilities.
-    whole = {path: set().union(*(found[each] for each in found if matches(each, path))) for path in found}
+    paths = TermIndex(found, lambda path: enumerate(path.split("/")))
+    whole: dict[str, set[str]] = {path: set() for path in found}
+    for pattern, capabilities in found.items():
+        literal = [[(at, segment)] for at, segment in enumerate(pattern.split("/")) if not segment.endswith((ANY, "*"))]
+        for path in paths.find_candidates(literal):
+            if matches(pattern, path):
+                whole[path] |= capabilities
     return {path: sorted(capabilities) for path, capabilities in sorted(whole.items())}

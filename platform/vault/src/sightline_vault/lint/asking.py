@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import TermIndex
 from sightline_kube.flows.policies import directions
 from sightline_kube.pods import templates
 from sightline_kube.selecting import matches
-from sightline_kube.shapes import Path, dig, items
+from sightline_kube.shapes import Path, dig, items, words
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping
 
     from sightline_core.diagnostics import Span
     from sightline_kube.manifests import Bundle, Manifest
     from sightline_kube.pods import Container
+    from sightline_vault.lint.servers import Server
 
 _RUN: tuple[Path, ...] = (
     ("command",),
@@ -48,10 +50,8 @@ def policies_for(bundle: Bundle, namespace: str, labels: Mapping[str, str], dire
     """Return the network policies that apply to a direction (`Ingress` or `Egress`) of pods with these labels."""
     return [
         each
-        for each in bundle.of("NetworkPolicy")
-        if each.effective_namespace == namespace
-        and matches(each.get("spec", "podSelector"), labels)
-        and direction in directions(each)
+        for each in bundle.in_namespace("NetworkPolicy", namespace)
+        if matches(each.get("spec", "podSelector"), labels) and direction in directions(each)
     ]
 
 
@@ -67,13 +67,20 @@ def allows_port(rule: Any, port: int) -> bool:
     return False
 
 
-def bindings(bundle: Bundle, namespace: str, account: str) -> Iterator[Manifest]:
-    """Yield the role bindings of a service account."""
-    for each in bundle.of("RoleBinding", "ClusterRoleBinding"):
-        for subject in items(each.get("subjects")):
-            same = dig(subject, ("namespace",)) in (namespace, None)
-            if dig(subject, ("kind",)) == "ServiceAccount" and dig(subject, ("name",)) == account and same:
-                yield each
+def find_bindings(bundle: Bundle, servers: Iterable[Server]) -> Iterator[tuple[Server, Manifest]]:
+    """Yield each server with each role binding of its service account."""
+    bindings = TermIndex(bundle.of("RoleBinding", "ClusterRoleBinding"), _list_accounts)
+    for server in servers:
+        account = server.pod.service_account
+        yield from (
+            (server, binding) for binding in bindings.find_any([(server.pod.namespace, account), (None, account)])
+        )
+
+
+def _list_accounts(binding: Manifest) -> Iterator[tuple[str | None, str | None]]:
+    for subject in map(words, binding.items("subjects")):
+        if subject.get("kind") == "ServiceAccount":
+            yield subject.get("namespace"), subject.get("name")
 
 
 def role_of(bundle: Bundle, binding: Manifest) -> Manifest | None:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import PurePath
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.diagnostics import Span
+from sightline_core.diagnostics import Span, split_lines
 from sightline_core.located import Located, load_all
 from sightline_kube.manifests import Manifest
 from sightline_kube.shapes import Path, dig, items, mapping
@@ -146,7 +146,7 @@ def read_part(manifest: Manifest, text: str, place: Callable[[int], Span]) -> Pa
 def combine(parts: list[Part]) -> list[Configuration]:
     """Combine files to configurations: one for each file with a storage, and the other files are part of all."""
     whole = [each for each in parts if {"storage", "backend"} & each.value.keys()]
-    rest = tuple(each for each in parts if each not in whole)
+    rest = tuple(part for part in parts if not {"storage", "backend"} & part.value.keys())
     if not whole:
         return [Configuration(rest)] if rest else []
     return [Configuration((each, *rest)) for each in whole]
@@ -186,7 +186,7 @@ def locate_lines(text: str, span: Span, source: str) -> Callable[[int], Span]:
     `text` is the value at `span` in the file, whose content is `source`. Only in a block scalar is there a position for
     each line; otherwise it is `span`.
     """
-    written, lines = source.split("\n"), text.split("\n")
+    written, lines = split_lines(source), text.split("\n")
 
     def place(line: int) -> Span:
         at = span.line + line

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import SpanIndex
 from sightline_vault.lint.points import POINTS, is_available
 
 if TYPE_CHECKING:
@@ -81,12 +82,5 @@ def score(estate: Estate, findings: Sequence[Diagnostic]) -> Score:
 
 
 def _filter_servers(estate: Estate, findings: Iterable[Diagnostic]) -> Iterator[Diagnostic]:
-    spans = [each.manifest.at() for each in estate.servers]
-    for each in findings:
-        place = each.span
-        if place and any(
-            span.file == place.file
-            and (span.line, span.column) <= (place.line, place.column) <= (span.end_line, span.end_column)
-            for span in spans
-        ):
-            yield each
+    servers = SpanIndex(estate.servers, lambda server: server.manifest.at())
+    return (finding for finding in findings if servers.find_enclosing(finding.span))

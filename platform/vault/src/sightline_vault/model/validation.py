@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections import Counter
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
@@ -88,14 +87,15 @@ def _find_duplicates(spec: VaultClusterSpec) -> Iterator[Problem]:
 
 
 def _duplicates(kind: str, names: list[str]) -> Iterator[Problem]:
+    firsts: dict[str, int] = {}
     for index, name in enumerate(names):
-        if Counter(names[: index + 1])[name] > 1:
+        if firsts.setdefault(name, index) != index:
             yield Problem((kind, index), f"duplicate {name} under {kind}", "remove or rename one of them")
 
 
 def _references(spec: VaultClusterSpec) -> Iterator[Problem]:
-    clusters = [each.name for each in spec.clusters]
-    policies = [each.name for each in spec.policies]
+    clusters = {cluster.name for cluster in spec.clusters}
+    policies = {policy.name for policy in spec.policies}
     mounts = {each.path: each.type for each in spec.mounts}
     for index, role in enumerate(spec.roles):
         if role.cluster not in clusters:

@@ -112,13 +112,12 @@ def _lock(folder: Path) -> Iterator[None]:
 
 def _delete_unfinished(folder: Path, names: Iterable[str]) -> None:
     """Delete temporary files that `atomic` left when an earlier run was killed."""
-    for name in names:
-        place = folder / name
-        unfinished = re.compile(rf"\.{re.escape(place.name)}\.\w{{8}}\.tmp")
-        if place.parent.is_dir():
-            for each in place.parent.iterdir():
-                if unfinished.fullmatch(each.name):
-                    each.unlink(missing_ok=True)
+    files = {folder / name for name in names}
+    for parent in {file.parent for file in files}:
+        for path in parent.iterdir() if parent.is_dir() else ():
+            unfinished = re.fullmatch(r"\.(.+)\.\w{8}\.tmp", path.name)
+            if unfinished and parent / unfinished[1] in files:
+                path.unlink(missing_ok=True)
 
 
 def _delete_empty(folder: Path, emptied: Path) -> None:

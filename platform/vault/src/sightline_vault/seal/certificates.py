@@ -10,6 +10,8 @@ from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes, serialization
 
+from sightline_core.files import read_bytes
+
 if TYPE_CHECKING:
     import datetime as dt
     from pathlib import Path
@@ -36,7 +38,7 @@ def read_pair(certificate: Path, key: Path) -> tuple[bytes, bytes]:
     if key.parent == folder and (folder / "..data").is_symlink():
         version = folder / (folder / "..data").readlink()
         certificate, key = version / certificate.name, version / key.name
-    return certificate.read_bytes(), key.read_bytes()
+    return read_bytes(certificate), read_bytes(key)
 
 
 def check_certificate(certificate: bytes, key: bytes, now: dt.datetime) -> CertificateStatus:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core import atomic
 from sightline_core.errors import SightlineError
+from sightline_core.files import read_bytes
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -74,7 +75,7 @@ def read(path: Path) -> Record | None:
 def _read_text(path: Path) -> str:
     if path.exists() and not path.is_file():
         raise ValueError("not a regular file, but the recovery keys must be kept")
-    return path.read_text(encoding="utf-8")
+    return read_bytes(path).decode()
 
 
 def _parse(document: Any) -> Record:

@@ -15,6 +15,7 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.files import read_bytes
 from sightline_vault.commands._model import model_of
 from sightline_vault.commands._options import json_option, spec_argument
 from sightline_vault.commands.snapshots import _options as options
@@ -84,7 +85,7 @@ def _open(name: str, store: object) -> tuple[Iterator[bytes], bytes]:
     if path.is_file():
         beside = path.with_name(f"{path.name}{SUFFIX}")
         try:
-            return read_pieces(path), beside.read_bytes()
+            return read_pieces(path), read_bytes(beside)
         except OSError as error:
             raise SightlineError(
                 "cannot read the manifest",

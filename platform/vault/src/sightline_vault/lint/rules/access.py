@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.rules import Finding, rule
 from sightline_kube.shapes import dig, items
-from sightline_vault.lint.asking import bindings, commands, containers, role_of, variables
+from sightline_vault.lint.asking import commands, containers, find_bindings, role_of, variables
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -76,17 +76,16 @@ https://developer.hashicorp.com/vault/docs/configuration/service-registration/ku
 )
 def check_rights(estate: Estate) -> Iterator[Finding]:
     """Compare the roles of the service account with the required permissions."""
-    for server in estate.servers:
-        for binding in bindings(estate.bundle, server.pod.namespace, server.pod.service_account):
-            role = role_of(estate.bundle, binding)
-            for index, entry in enumerate(items(role.get("rules")) if role else ()):
-                resources, verbs = ([str(one) for one in items(dig(entry, (key,)))] for key in ("resources", "verbs"))
-                more = [each for each in resources if each not in _NEEDED]
-                more += [verb for each in resources for verb in verbs if each in _NEEDED and verb not in _NEEDED[each]]
-                if role and more:
-                    text = f"the account of {server.manifest} may {', '.join(verbs)} {', '.join(resources)}"
-                    help_text = "only allow it to get, update and patch its own pods"
-                    yield Finding(text, role.at("rules", index), help=help_text, subject=role)
+    for server, binding in find_bindings(estate.bundle, estate.servers):
+        role = role_of(estate.bundle, binding)
+        for index, entry in enumerate(items(role.get("rules")) if role else ()):
+            resources, verbs = ([str(one) for one in items(dig(entry, (key,)))] for key in ("resources", "verbs"))
+            more = [each for each in resources if each not in _NEEDED]
+            more += [verb for each in resources for verb in verbs if each in _NEEDED and verb not in _NEEDED[each]]
+            if role and more:
+                text = f"the account of {server.manifest} may {', '.join(verbs)} {', '.join(resources)}"
+                help_text = "only allow it to get, update and patch its own pods"
+                yield Finding(text, role.at("rules", index), help=help_text, subject=role)
 
 
 _BROAD_ROLES = {"system:auth-delegator", "cluster-admin", "admin", "edit"}
@@ -106,13 +105,12 @@ def check_delegator(estate: Estate) -> Iterator[Finding]:
         for model in estate.models
         for cluster in model.spec.clusters
     )
-    for server in estate.servers:
-        for each in bindings(estate.bundle, server.pod.namespace, server.pod.service_account):
-            name = str(each.get("roleRef", "name"))
-            if name in _BROAD_ROLES and not (local and name == "system:auth-delegator"):
-                text = f"{each} binds the servers of {server.manifest} to {name}"
-                help_text = "only bind it if pods of this cluster log in, and then to `system:auth-delegator`"
-                yield Finding(text, each.at("roleRef"), help=help_text, subject=each)
+    for server, each in find_bindings(estate.bundle, estate.servers):
+        name = str(each.get("roleRef", "name"))
+        if name in _BROAD_ROLES and not (local and name == "system:auth-delegator"):
+            text = f"{each} binds the servers of {server.manifest} to {name}"
+            help_text = "only bind it if pods of this cluster log in, and then to `system:auth-delegator`"
+            yield Finding(text, each.at("roleRef"), help=help_text, subject=each)
 
 
 _POWER = {"create", "update", "patch", "delete", "sudo"}

@@ -50,9 +50,8 @@ def check_budget(estate: Estate) -> Iterator[Finding]:
         help_text = f"set `maxUnavailable` to {spare} at most"
         found = [
             each
-            for each in estate.bundle.of("PodDisruptionBudget")
-            if each.effective_namespace == server.pod.namespace
-            and matches(each.get("spec", "selector"), server.pod.labels)
+            for each in estate.bundle.in_namespace("PodDisruptionBudget", server.pod.namespace)
+            if matches(each.get("spec", "selector"), server.pod.labels)
         ]
         if not found:
             text = f"no PodDisruptionBudget for {server.manifest}"

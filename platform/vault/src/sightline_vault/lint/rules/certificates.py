@@ -83,8 +83,8 @@ def check_certificate_names(estate: Estate) -> Iterator[Finding]:
         secrets = {str(dig(volume, ("secret", "secretName"))) for _, volume, _ in server.mounts()}
         held = [
             each
-            for each in estate.bundle.of("Certificate")
-            if each.effective_namespace == server.pod.namespace and str(each.get("spec", "secretName")) in secrets
+            for each in estate.bundle.in_namespace("Certificate", server.pod.namespace)
+            if str(each.get("spec", "secretName")) in secrets
         ]
         names = {str(name) for each in held for name in each.items("spec", "dnsNames")}
         wanted = {

@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.flows.networks import network
-from sightline_kube.pods import templates
-from sightline_kube.selecting import matches
+from sightline_kube.pods import PodTemplate, templates
+from sightline_kube.selecting import PodIndex, matches
 from sightline_kube.shapes import dig, items
 from sightline_vault.lint.asking import allows_port, policies_for
 from sightline_vault.model.naming import API_PORT, CLUSTER_PORT
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
     from typing import Any
 
     from sightline_vault.lint.estate import Estate, Selected
@@ -27,27 +27,23 @@ if TYPE_CHECKING:
 )
 def check_cluster_port(estate: Estate) -> Iterator[Finding]:
     """Check that all rules for the port only allow pods with the servers' labels."""
+    pods = PodIndex(templates(estate.bundle))
     for each in estate.selected():
-        others = [
-            pod.labels
-            for pod in templates(estate.bundle)
-            if pod.namespace == each.namespace and dict(pod.labels) != dict(each.labels)
-        ]
         for policy in policies_for(estate.bundle, each.namespace, each.labels, "Ingress"):
             for index, entry in enumerate(policy.items("spec", "ingress")):
-                if allows_port(entry, CLUSTER_PORT) and not _allows_only_servers(entry, each, others):
+                if allows_port(entry, CLUSTER_PORT) and not _allows_only_servers(entry, each, pods):
                     text = f"{policy} allows {CLUSTER_PORT} from others than the servers"
                     help_text = "allow the port only from the servers' labels, in a separate rule"
                     yield Finding(text, policy.at("spec", "ingress", index), help=help_text, subject=policy)
 
 
-def _allows_only_servers(entry: Any, servers: Selected, others: list[Mapping[str, str]]) -> bool:
+def _allows_only_servers(entry: Any, servers: Selected, pods: PodIndex[PodTemplate]) -> bool:
     peers = items(dig(entry, ("from",)))
     return bool(peers) and all(
         dig(peer, ("podSelector",))
         and dig(peer, ("namespaceSelector",)) is None
         and matches(dig(peer, ("podSelector",)), servers.labels)
-        and not any(matches(dig(peer, ("podSelector",)), each) for each in others)
+        and all(pod.labels == servers.labels for pod in pods.select(servers.namespace, dig(peer, ("podSelector",))))
         for peer in peers
     )
 
@@ -120,10 +116,8 @@ def check_egress(estate: Estate) -> Iterator[Finding]:
 def check_policy_types(estate: Estate) -> Iterator[Finding]:
     """Check that each policy for the servers has `policyTypes`."""
     for each in estate.selected():
-        for policy in estate.bundle.of("NetworkPolicy"):
-            applies = policy.effective_namespace == each.namespace and matches(
-                policy.get("spec", "podSelector"), each.labels
-            )
+        for policy in estate.bundle.in_namespace("NetworkPolicy", each.namespace):
+            applies = matches(policy.get("spec", "podSelector"), each.labels)
             if applies and not policy.items("spec", "policyTypes"):
                 text, span = f"{policy} has no `policyTypes`", policy.key_at("spec")
                 yield Finding(text, span, help="set `policyTypes: [Ingress, Egress]`", subject=policy)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
+from sightline_core.indexes import group_by
 from sightline_core.rules import Finding, rule
 from sightline_kube.selecting import equals
 
@@ -24,11 +25,11 @@ if TYPE_CHECKING:
 )
 def check_not_ready(estate: Estate) -> Iterator[Finding]:
     """Find Services with `publishNotReadyAddresses`. Only the headless Service needs it, so that servers can join."""
+    servers = group_by(estate.servers, lambda server: server.pod.namespace)
     for service in estate.bundle.of("Service"):
         selects_servers = any(
-            each.pod.namespace == service.effective_namespace
-            and (equals(service.get("spec", "selector"), each.pod.labels) or _selects_by_state(service, each))
-            for each in estate.servers
+            equals(service.get("spec", "selector"), server.pod.labels) or _selects_by_state(service, server)
+            for server in servers.get(service.effective_namespace, ())
         )
         headless = service.get("spec", "clusterIP") == "None"
         if selects_servers and service.get("spec", "publishNotReadyAddresses") is True and not headless:
