@@ -1,24 +1,23 @@
 """How much CPU time an offline check of many documents takes, in a fresh process.
 
-    python benchmarks/datadog_check.py [--documents 1000] [--repeat 3]
+    python benchmarks/datadog_check.py [--documents 1000] [--repeat 7] [--before PROGRAM]
 
 Half of them are monitors, a fifth SLOs, a fifth dashboards of a dozen widgets, the rest synthetics tests; all are
 right, as almost all are on most days. `sightline datadog check` is started anew each time, its imports counted in.
+`--before` names the `sightline` of another version; the two take turns.
 """
 
 from __future__ import annotations
 
 import argparse
 import json
-import os
-import resource
-import subprocess
-import sys
 import tempfile
 from pathlib import Path
 from typing import Any
 
-WANTED_S = 1.5
+from slo_compile import SIGHTLINE, cost
+
+WANTED_S = 0.5
 WIDGETS = 12
 
 
@@ -92,7 +91,8 @@ def main() -> None:
     """Write the documents, check them, and say the least time it took."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--documents", type=int, default=1000)
-    parser.add_argument("--repeat", type=int, default=3)
+    parser.add_argument("--repeat", type=int, default=7)
+    parser.add_argument("--before", metavar="PROGRAM")
     given = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
         size = 0
@@ -101,16 +101,14 @@ def main() -> None:
             text = json.dumps(content, indent=2)
             size += len(text)
             (Path(folder) / f"{kind}.key{number}.json").write_text(text, encoding="utf-8")
-        command = [str(Path(sys.executable).parent / "sightline"), "datadog", "check", folder]
-        spent = []
-        for _ in range(given.repeat):
-            before = resource.getrusage(resource.RUSAGE_CHILDREN)
-            done = subprocess.run(command, capture_output=True, text=True, check=False, env={**os.environ, "CI": "1"})
-            after = resource.getrusage(resource.RUSAGE_CHILDREN)
-            if done.returncode:
-                sys.exit(done.stderr)
-            spent.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
-    print(f"{given.documents} documents, {size / 1e6:.1f} MB: {min(spent):.2f} s CPU (wanted: {WANTED_S} s)")
+        programs = [SIGHTLINE, *filter(None, [given.before])]
+        rounds = [
+            [cost([program, "datadog", "check", folder]).cpu_s for program in programs] for _ in range(given.repeat)
+        ]
+    now, *before = map(min, zip(*rounds, strict=True))
+    print(f"{given.documents} documents, {size / 1e6:.1f} MB: {now:.2f} s CPU (wanted: {WANTED_S} s)")
+    if before:
+        print(f"before: {before[0]:.2f} s CPU; ratio {now / before[0]:.2f}")
 
 
 if __name__ == "__main__":

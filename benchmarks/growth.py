@@ -69,7 +69,7 @@ def report_refusal(refusal: Refusal) -> bool:
 
 
 def print_row(name: str, given: str, result: str, *, passed: bool = True) -> None:
-    print(f"{name:<44} {given:<44} {result}{'' if passed else '  FAILED'}", flush=True)
+    print(f"{name:<60} {given:<34} {result}{'' if passed else '  FAILED'}", flush=True)
 
 
 def main() -> int:

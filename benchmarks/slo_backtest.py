@@ -1,25 +1,23 @@
 """How long a backtest of many SLOs over thirty days at one minute takes.
 
-    python benchmarks/slo_backtest.py [--slos 1000] [--days 30]
+    python benchmarks/slo_backtest.py [--slos 1000] [--days 30] [--history parquet|csv|json] [--before PROGRAM]
 
 Each SLO has its own history (uneven traffic, some faults), three pairs of windows and a list of incidents. The clock
-runs over the replays alone, and then over the command's whole way, from a Parquet file of all histories to the report.
+runs over the replays alone. Then the command runs in a process of its own, from a file whose rows are sorted by time
+to the report. `--before` names the `sightline` of another version, which gets the same file.
 """
 
 from __future__ import annotations
 
 import argparse
-import contextlib
-import io
-import resource
+import json
 import tempfile
 import time
 from pathlib import Path
 
-import duckdb
 import numpy as np
+from slo_compile import SIGHTLINE, cost
 
-from sightline_core.cli import run
 from sightline_slo.backtesting.incidents import Incident
 from sightline_slo.backtesting.replay import replay
 from sightline_slo.compile import compile_specs
@@ -65,6 +63,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--slos", type=int, default=1000)
     parser.add_argument("--days", type=int, default=30)
+    parser.add_argument("--history", choices=("parquet", "csv", "json"), default="parquet")
+    parser.add_argument("--before", metavar="PROGRAM")
     options = parser.parse_args()
     minutes = options.days * 1440
     compiled = compile_specs({"bench.yaml": spec(options.slos)})
@@ -81,34 +81,45 @@ def main() -> None:
             tickets += sum(each.severity == "ticket" for each in made.episodes)
         what = f"{backend}: {options.slos} SLOs x {options.days} d at 1 min"
         print(f"{what}: {wall:.1f} s, {cpu:.1f} s CPU; {pages} pages, {tickets} tickets")
-    _whole_way(options.slos, minutes)
-    print(f"at most {resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024:.0f} MB")
+    measure_command(options.slos, minutes, options.history, [*filter(None, [options.before]), SIGHTLINE])
 
 
-def _whole_way(slos: int, minutes: int) -> None:
+def write_history(file: Path, slos: int, minutes: int) -> None:
+    """Write the same traffic for all SLOs, shifted in time, in the format of the file's suffix."""
+    past = history(0, minutes)
+    if file.suffix == ".json":
+        series = [
+            {
+                "metric": {"slo": f"bench-slo-{number}", "count": name},
+                "values": list(zip(past.clock.tolist(), map(str, np.roll(counts, number)), strict=True)),
+            }
+            for number in range(slos)
+            for name, counts in (("bad", past.bad), ("total", past.total))
+        ]
+        file.write_text(json.dumps({"data": {"result": series}}), encoding="utf-8")
+        return
+    # Imported here, because it starts threads, and `growth.py` forks.
+    import duckdb
+
+    with duckdb.connect(config={"threads": 1}) as connection:
+        connection.execute("SET enable_progress_bar = false")
+        connection.register("past", {"minute": np.arange(minutes), "bad": past.bad, "total": past.total})
+        connection.execute(
+            f"COPY (SELECT 'bench-slo-' || i % {slos} AS slo, {START} + 60 * (i // {slos}) AS time, bad, total "  # noqa: S608 - our own numbers
+            f"FROM range({slos * minutes}) AS r(i) JOIN past ON minute = (i // {slos} + i % {slos}) % {minutes}) "
+            f"TO '{file}'"
+        )
+
+
+def measure_command(slos: int, minutes: int, suffix: str, programs: list[str]) -> None:
     with tempfile.TemporaryDirectory() as folder:
-        file, specs = Path(folder) / "history.parquet", Path(folder) / "bench.yaml"
+        file, specs = Path(folder) / f"history.{suffix}", Path(folder) / "bench.yaml"
         specs.write_text(spec(slos), encoding="utf-8")
-        connection = duckdb.connect()
-        connection.execute("CREATE TABLE h (slo VARCHAR, time BIGINT, bad DOUBLE, total DOUBLE)")
-        clock = START + 60 * np.arange(minutes)
-        for number in range(slos):
-            past = history(number, minutes)
-            part = {"time": clock, "bad": past.bad, "total": past.total}
-            connection.register("part", part)
-            connection.execute(f"INSERT INTO h SELECT 'bench-slo-{number}', time, bad, total FROM part")  # noqa: S608 - our own number
-        connection.execute(f"COPY h TO '{file}' (FORMAT parquet)")
-        connection.close()
-        said = io.StringIO()
-        began, worked = time.perf_counter(), time.process_time()
-        with contextlib.redirect_stdout(said):
-            code = run(["slo", "backtest", str(specs), "--history", str(file), "--backend", "datadog"])
-        wall, cpu = time.perf_counter() - began, time.process_time() - worked
-        assert code == 0
-        assert len(said.getvalue().splitlines()) == slos + 1
-        size = file.stat().st_size / 1024**2
-        what = f"whole way from {size:.0f} MB of Parquet: {slos} SLOs x {minutes // 1440} d at 1 min"
-        print(f"{what}: {wall:.1f} s, {cpu:.1f} s CPU")
+        write_history(file, slos, minutes)
+        print(f"the command, from {file.stat().st_size / 1024**2:.0f} MB of {suffix}:")
+        for program in programs:
+            spent = cost([program, "slo", "backtest", str(specs), "--history", str(file), "--backend", "datadog"])
+            print(f"  {program}: {spent.cpu_s:.1f} s CPU, {spent.memory_mb:.0f} MB (limit: 1,000 MB)")
 
 
 if __name__ == "__main__":

@@ -61,6 +61,16 @@ def on_files(
     return Workload(objects, size, prepare, cases)
 
 
+def repeat(template: str, count: int) -> str:
+    """Return so many copies of a text, with `<n>`, `<next>` and `<previous>` replaced by their numbers in a ring."""
+    return "".join(
+        template.replace("<n>", str(number))
+        .replace("<next>", str((number + 1) % count))
+        .replace("<previous>", str((number - 1) % count))
+        for number in range(count)
+    )
+
+
 def write_files(folder: Path, texts: Mapping[str, str]) -> None:
     for name, text in texts.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
