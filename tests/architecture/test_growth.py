@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.slow
 BENCHMARKS = Path(__file__).resolve().parents[2] / "benchmarks"
-SMALL, LARGE = 6, 24
+SMALL, LARGE = 10, 40
 LEFT_OUT = {
     "monitors, a test each",  # each test has a result for each monitor
     "SLOs with a test",  # too slow when traced
