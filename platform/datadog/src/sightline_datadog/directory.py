@@ -7,7 +7,6 @@ import os
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
-from sightline_core import atomic
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_datadog.documents import Kind
@@ -47,6 +46,9 @@ def write(directory: Path, documents: Iterable[Document]) -> list[Path]:
     Raises:
         SightlineError: the directory or a file cannot be written. No file is written partly.
     """
+    # Imported here, because it is slow to import, and checks only read.
+    from sightline_core import atomic
+
     written = []
     for document in documents:
         path = directory / file_name(document)

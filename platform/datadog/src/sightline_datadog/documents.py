@@ -55,14 +55,22 @@ class Contents(NamedTuple):
     mappings: list[tuple[Path, dict[str, Any]]]
 
 
+def list_contents(value: Any, path: Path = ()) -> Contents:
+    """Return the contents of a value, whose own path is `path`."""
+    contents = Contents([(path, value)] if isinstance(value, str) else [], [])
+    if isinstance(value, dict | list):
+        _collect(value, path, contents)
+    return contents
+
+
 def _collect(value: dict[str, Any] | list[Any], path: Path, contents: Contents) -> None:
     if isinstance(value, dict):
         contents.mappings.append((path, value))
     for key, inner in value.items() if isinstance(value, dict) else enumerate(value):
         if isinstance(inner, str):
-            contents.texts.append(((*path, key), inner))
+            contents.texts.append((path + (key,), inner))  # noqa: RUF005 - unpacking builds a list first
         elif isinstance(inner, (dict, list)):
-            _collect(inner, (*path, key), contents)
+            _collect(inner, path + (key,), contents)  # noqa: RUF005 - as above
 
 
 @dataclass(frozen=True)
@@ -100,9 +108,7 @@ class Document:
     @cached_property
     def contents(self) -> Contents:
         """The strings and mappings of the body. Many rules search them, so it is walked once."""
-        contents = Contents([], [])
-        _collect(dict(self.body), (), contents)
-        return contents
+        return list_contents(dict(self.body))
 
     def key_place(self, path: Path) -> Span | None:
         """Return the place of a field's key, or of the whole document if that is unknown."""

@@ -1,11 +1,11 @@
-"""Reads the parts of a document that several rules need: queries, options and widgets."""
+"""Reads the parts of a document that several rules need: queries, options, widgets and texts."""
 
 from __future__ import annotations
 
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.documents import Document, Kind
+from sightline_datadog.documents import Document, Kind, list_contents
 from sightline_datadog.query import read_monitor_query, tree
 
 if TYPE_CHECKING:
@@ -67,3 +67,8 @@ def _with_inner(widget: Any, path: Path) -> Iterator[tuple[Path, dict[str, Any]]
     inner = definition.get("widgets")
     for index, each in enumerate(inner if isinstance(inner, list) else []):
         yield from _with_inner(each, (*path, "definition", "widgets", index))
+
+
+def texts(value: Any, path: Path = ()) -> list[tuple[Path, str]]:
+    """Return every string in a part of a body with its path; `Document.contents` has those of the whole."""
+    return list_contents(value, path).texts

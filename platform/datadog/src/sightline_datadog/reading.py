@@ -77,7 +77,8 @@ def read_text(text: str, file: str, name: str, *, guess: bool = False) -> tuple[
 def _bodies(text: str, file: str) -> tuple[list[tuple[Any, Places]], list[Diagnostic]]:
     try:
         body = json.loads(text, object_pairs_hook=_refuse_duplicates, parse_constant=_refuse_constant)
-        _refuse_depth(body)
+        if text.count("{") + text.count("[") > MAX_DEPTH:
+            _refuse_depth(body)
         if "\\ud" in text or "\\uD" in text:
             # Half of a surrogate pair cannot be encoded: this raises a ValueError.
             json.dumps(body, ensure_ascii=False).encode()
@@ -104,7 +105,7 @@ def _refuse_depth(body: Any) -> None:
         inside: list[Any] = []
         for each in level:
             values = each.values() if isinstance(each, dict) else each
-            inside += [value for value in values if isinstance(value, (dict, list))]
+            inside += [value for value in values if type(value) is dict or type(value) is list]
         level = inside
 
 

@@ -134,7 +134,7 @@ def check_template_variables(document: Document, _among: Among) -> Iterator[Faul
             place: Path = ("template_variable_presets", index, "template_variables", inner, "name")
             yield from _undeclared(str(each.get("name")), known, place, None)
     for where, text in document.contents.texts:
-        if where[-1] in _SEARCHED and where[0] == "widgets":
+        if "$" in text and where[-1] in _SEARCHED and where[0] == "widgets":
             for found in _USED.finditer(text):
                 yield from _undeclared(found[1], known, where, found.span())
 

@@ -10,6 +10,7 @@ from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.inspection import texts
 from sightline_datadog.references import references
 
 if TYPE_CHECKING:
@@ -86,9 +87,10 @@ def check_notification_rule_body(document: Document, _among: Among) -> Iterator[
         yield Fault(message, "use one, not both")
     if not body.get("filter"):
         yield Fault("missing field `filter`", "add `filter`, such as {tags: ['team:payments']}")
-    for path, text in document.contents.texts:
-        if path[0] in {"recipients", "conditional_recipients"} and text.startswith("@"):
-            yield Fault(f"the recipient `{text}` must not begin with `@`", f"write `{text[1:]}`", path)
+    for field in ("recipients", "conditional_recipients"):
+        for path, text in texts(body.get(field), (field,)):
+            if text.startswith("@"):
+                yield Fault(f"the recipient `{text}` must not begin with `@`", f"write `{text[1:]}`", path)
 
 
 TYPES = ("monitor", "faulty_deployment_detection")

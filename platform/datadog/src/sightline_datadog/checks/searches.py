@@ -32,7 +32,7 @@ def check_escaped_searches(document: Document, _among: Among) -> Iterator[Fault]
     if document.kind not in {Kind.MONITOR, Kind.DASHBOARD, Kind.POWERPACK}:
         return
     for path, text in document.contents.texts:
-        if path[-1] in _QUERIES and (found := _ESCAPED.search(text)):
+        if "&" in text and path[-1] in _QUERIES and (found := _ESCAPED.search(text)):
             written = "<" if found[1] == "lt" else ">"
             message = f"`&{found[1]};` in a search is not read as `{written}`"
             yield Fault(message, f"write `{written}`", path, (found.start() + 1, found.end()), Severity.WARNING)

@@ -33,9 +33,10 @@ class Scanner:
 
     def skip(self) -> int:
         """Skip white space and return the position."""
-        while self.text[self.position : self.position + 1].isspace():
-            self.position += 1
-        return self.position
+        text, position = self.text, self.position
+        while position < len(text) and text[position].isspace():
+            self.position = position = position + 1
+        return position
 
     def at_end(self) -> bool:
         """Whether nothing but white space is left."""
