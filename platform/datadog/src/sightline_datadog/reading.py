@@ -12,7 +12,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.located import load_all
 from sightline_core.suggest import did_you_mean
 from sightline_core.yaml_codes import MAX_DEPTH
-from sightline_datadog.documents import ID_FIELDS, Document, Kind
+from sightline_datadog.documents import CREATE_ORDER, ID_FIELDS, Document, Kind
 from sightline_datadog.ownership import KEY
 from sightline_datadog.places import JsonPlaces, Within
 
@@ -77,7 +77,8 @@ def read_text(text: str, file: str, name: str, *, guess: bool = False) -> tuple[
 def _bodies(text: str, file: str) -> tuple[list[tuple[Any, Places]], list[Diagnostic]]:
     try:
         body = json.loads(text, object_pairs_hook=_refuse_duplicates, parse_constant=_refuse_constant)
-        _refuse_depth(body)
+        if text.count("{") + text.count("[") > MAX_DEPTH:
+            _refuse_depth(body)
         if "\\ud" in text or "\\uD" in text:
             # Half of a surrogate pair cannot be encoded: this raises a ValueError.
             json.dumps(body, ensure_ascii=False).encode()
@@ -104,7 +105,7 @@ def _refuse_depth(body: Any) -> None:
         inside: list[Any] = []
         for each in level:
             values = each.values() if isinstance(each, dict) else each
-            inside += [value for value in values if isinstance(value, dict | list)]
+            inside += [value for value in values if type(value) is dict or type(value) is list]
         level = inside
 
 
@@ -120,7 +121,7 @@ def _read_address(body: dict[str, Any], name: str) -> tuple[Kind, str] | None:
         stem = next((name.removesuffix(end) for end in ENDINGS if name.endswith(end)), name)
         kind, _, quoted = stem.partition(".")
         key = unquote(quoted)
-    return (Kind(kind), key) if kind in set(Kind) and _KEY.fullmatch(key) else None
+    return (Kind(kind), key) if kind in CREATE_ORDER and _KEY.fullmatch(key) else None
 
 
 _TYPICAL_FIELDS = (

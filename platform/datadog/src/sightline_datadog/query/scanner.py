@@ -14,7 +14,6 @@ if TYPE_CHECKING:
 MAX_DEPTH = 60
 """More than any real dashboard nests. The limit prevents a stack overflow."""
 
-_SPACE = re.compile(r"\s*")
 MAX_OPERATORS = 250
 """More than any real dashboard uses. Each operator adds a level to the tree, so this also prevents a stack overflow."""
 
@@ -34,9 +33,10 @@ class Scanner:
 
     def skip(self) -> int:
         """Skip white space and return the position."""
-        match = _SPACE.match(self.text, self.position)
-        self.position = match.end() if match else self.position
-        return self.position
+        text, position = self.text, self.position
+        while position < len(text) and text[position].isspace():
+            self.position = position = position + 1
+        return position
 
     def at_end(self) -> bool:
         """Whether nothing but white space is left."""
@@ -48,7 +48,7 @@ class Scanner:
 
     def take(self, literal: str) -> bool:
         """Take `literal` if it comes next."""
-        if not self.peek(literal):
+        if not self.text.startswith(literal, self.skip()):
             return False
         self.position += len(literal)
         return True
