@@ -35,7 +35,7 @@ def test_from_the_incident_to_the_cause_in_one_click(desk):
     incident = desk.page.get_by_role("article", name="Incident: Errors in payments")
     incident.get_by_role("link", name="payments: payment-success").wait_for()
     incident.get_by_role("link", name="orders: checkout-availability").wait_for()
-    assert incident.locator(".states li").count() == 0
+    assert incident.locator(".states > li").count() == 0
     incident.get_by_role("link", name="Logs of the trace").click()
     expect(desk.page.locator("ol.logs li", has_text=CAUSE)).to_contain_text(
         "POST /v1/payments 503 ProcessorUnreachable"
@@ -51,12 +51,12 @@ def test_monitors_are_grouped_and_no_data_is_not_zero(desk):
     expect(groups.filter(has_text="SLO payments: payment-success").locator("li")).to_have_count(3)
     expect(groups.filter(has_text="Few orders").locator("summary")).to_contain_text("orders")
     groups.get_by_text("Without a service").click()
-    expect(desk.page.locator(".states li", has_text="Refunds")).to_contain_text(
+    expect(desk.page.locator(".states > li", has_text="Refunds")).to_contain_text(
         "No data in 5 min, which this monitor counts as 0; alerts above 5"
     )
     desk.page.get_by_label("Search").fill("Slow requests")
     expect(desk.page.locator(".states")).to_have_count(1)
-    expect(desk.page.locator(".states li")).to_contain_text(re.compile(r"\d+ ms on average in 2 h; alerts above 2 s"))
+    expect(desk.page.locator(".states > li")).to_contain_text(re.compile(r"\d+ ms on average in 2 h; alerts above 2 s"))
 
 
 def test_a_log_row_names_the_exception_of_its_traceback(desk, world):

@@ -139,7 +139,7 @@ def test_a_boards_variables_change_what_its_widgets_ask(desk: Desk, world: World
     """Orders are counted for customers; for load tests, of which there are none, they are not known."""
     boards = world.backend.ask("/api/v1/dashboard")["dashboards"]
     desk.visit(f"dashboards/{next(row['id'] for row in boards if row['title'].startswith('Shop'))}")
-    heading = desk.page.get_by_role("heading", name="Orders", exact=True).first
+    heading = desk.page.get_by_role("heading", name="Accepted orders", exact=True).first
     orders = desk.page.locator(".widget.query_value").filter(has=heading).locator(".value")
     orders.filter(has_text=re.compile(r"\d")).wait_for()
     asked = world.backend.ask(

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -97,9 +99,9 @@ def plan(**flags: Any) -> int:
 
     Exit code 1 if there are changes, or if a dashboard is invalid.
     """
-    from sightline_dashboards.pushing import plan_boards
+    from sightline_datadog.push import run_plan
 
-    return plan_boards(*_build_request(flags), Console.detect())
+    return run_plan(_build_request(flags), Console.detect())
 
 
 @main.command()
@@ -112,13 +114,14 @@ def push(**flags: Any) -> int:
     SLOs that they show must exist already. Invalid dashboards are skipped, with exit code 1. Dashboards of other
     directories are left alone.
     """
-    from sightline_dashboards.pushing import push_boards
+    from sightline_datadog.push import run_push
 
-    return push_boards(*_build_request(flags), Console.detect())
+    return run_push(_build_request(flags), Console.detect())
 
 
-def _build_request(flags: dict[str, Any]) -> tuple[PushRequest, str]:
-    """Return the request for the directory's dashboards, and the name of their source."""
+def _build_request(flags: dict[str, Any]) -> PushRequest:
+    """Return the request for the directory's dashboards."""
+    from sightline_dashboards.scope import plan_source
     from sightline_dashboards.sources import add_source, name_source
     from sightline_datadog.push_request import PushRequest
 
@@ -128,7 +131,7 @@ def _build_request(flags: dict[str, Any]) -> tuple[PushRequest, str]:
     documents = [add_source(document, source) for document in documents]
     nothing = _describe_empty(directory)
     request = PushRequest.of(documents, (Kind.DASHBOARD,), project, texts, flags, findings=findings, nothing=nothing)
-    return request, source
+    return replace(request, scope=partial(plan_source, source))
 
 
 def _conclude(count: int, findings: Sequence[Diagnostic], directory: Path, console: Console) -> int:

@@ -13,10 +13,10 @@ from sightline_datadog.ownership import Mark
 from sightline_datadog.planning import select_documents
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Sequence
 
     from sightline_datadog.documents import Document
-    from sightline_datadog.push_request import PushRequest
+    from sightline_datadog.push_request import Compare, PushRequest
     from sightline_datadog.sync.plan import Plan
     from sightline_datadog.sync.remote import RemoteObject
 
@@ -28,17 +28,9 @@ OTHER_SOURCE = Code(
 )
 
 
-def plan_source(
-    request: PushRequest,
-    source: str,
-    remote: Sequence[RemoteObject],
-    compare: Callable[[PushRequest, list[RemoteObject]], Plan],
-) -> tuple[Plan, PushRequest]:
-    """Plan by `compare`, without the documents that would block the plan, such as one that shows an unknown SLO.
-
-    Returns:
-        The plan, and the request with the errors of the documents that were left out.
-    """
+def plan_source(source: str, request: PushRequest, remote: Sequence[RemoteObject], compare: Compare) -> Plan:
+    """Plan by `compare`, without the documents that would block the plan, such as one that shows an unknown SLO."""
+    known = len(request.findings)
     owners = {key: read_source(found) for found in remote if (key := _read_key(found, request.project))}
     errors = [
         _report_conflict(document, owners[document.key], source)
@@ -53,7 +45,7 @@ def plan_source(
         spans = {document.span for document in documents}
         errors = [problem for problem in planned.problems if problem.is_error and problem.span in spans]
         if not errors:
-            return planned, request
+            return replace(planned, skipped=tuple(request.findings[known:]))
 
 
 def _protect(remote: Sequence[RemoteObject], request: PushRequest, source: str) -> list[RemoteObject]:

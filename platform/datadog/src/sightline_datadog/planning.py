@@ -42,6 +42,8 @@ def find_refusal(request: PushRequest, *, deletes: bool = True) -> PlanReport | 
 
     `deletes` is whether the plan is for a push, which would delete objects that have no document.
     """
+    if request.scope and has_errors(request.findings) and not select_documents(request):
+        return PlanReport(None, request.findings, request.sources)
     error = help_text = ""
     if not request.documents and not request.allow_empty:
         error = request.nothing
@@ -52,15 +54,16 @@ def find_refusal(request: PushRequest, *, deletes: bool = True) -> PlanReport | 
         help_text = "use KIND.KEY, such as monitor.pay-fast or 'slo.*'"
     if error:
         return PlanReport(None, request.findings, request.sources, ExitCode.NOTHING, error, help_text)
-    findings = check(request.documents)
+    findings = [] if request.scope else check(request.documents)
     return PlanReport(None, [*request.findings, *findings], request.sources) if has_errors(findings) else None
 
 
 def report_plan(planned: Plan, request: PushRequest) -> PlanReport:
     """Return the report of a plan: exit code 0 if there are no changes or they are allowed, else 1."""
-    fine = not planned.blocked and (planned.empty or request.allow_changes)
-    findings = [*request.findings, *planned.problems]
-    return PlanReport(planned, findings, request.sources, ExitCode.OK if fine else ExitCode.NO, new=planned.problems)
+    new = [*planned.skipped, *planned.problems]
+    findings = [*request.findings, *new]
+    fine = not has_errors(findings) and (planned.empty or request.allow_changes)
+    return PlanReport(planned, findings, request.sources, ExitCode.OK if fine else ExitCode.NO, new=new)
 
 
 def build_plan(request: PushRequest, session: Session) -> Plan:
@@ -73,7 +76,7 @@ def build_plan(request: PushRequest, session: Session) -> Plan:
     remote = session.read(documents, request.kinds, request.project, request.others)
     # A local backend may have been deleted since the last run.
     last_counts = {} if session.target.local else session.cache.last_counts(request.project)
-    planned = _compared(request, documents, remote)
+    planned = _plan_in_scope(request, remote)
     if not request.allow_recreate:
         seen = {each.kind for each in remote}
         planned = _with(planned, check_empty_lists(planned, documents, seen, last_counts))
@@ -110,7 +113,10 @@ def build_offline_plan(request: PushRequest, taken: Snapshot) -> Plan:
     Raises:
         SightlineError: the snapshot is of another project, or has no objects of a required kind.
     """
-    documents = [replace(document, body=hide_sensitive(document.body)) for document in select_documents(request)]
+    hidden = replace(
+        request, documents=[replace(document, body=hide_sensitive(document.body)) for document in request.documents]
+    )
+    documents = select_documents(hidden)
     missing = ({document.kind for document in documents} | set(request.kinds)) - set(taken.kinds)
     if taken.project != request.project or missing:
         other = taken.project != request.project
@@ -120,10 +126,15 @@ def build_offline_plan(request: PushRequest, taken: Snapshot) -> Plan:
             why=f"it is of the project `{taken.project}`" if other else f"it has no {min(missing)}s",
             help=f"take a new one with `{_snapshot_command(request)}`",
         )
-    return _compared(request, documents, taken.objects)
+    return _plan_in_scope(hidden, taken.objects)
 
 
-def _compared(request: PushRequest, documents: Sequence[Document], remote: Sequence[RemoteObject]) -> Plan:
+def _plan_in_scope(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
+    return request.scope(request, remote, _compare) if request.scope else _compare(request, remote)
+
+
+def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
+    documents = select_documents(request)
     others = [(each.kind, each.key) for each in request.documents]
     planned = plan(documents, remote, project=request.project, kinds=request.kinds, adopt=request.adopt, others=others)
     planned = drop_other_deletions(planned, request.targets)

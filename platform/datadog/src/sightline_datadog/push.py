@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import has_errors
+from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
 from sightline_core.outputs.markdown import code
 from sightline_core.plan.confirm import confirm
@@ -78,6 +80,9 @@ def run_push(request: PushRequest, console: Console) -> int:
         return report.exit_code
     if not request.json:
         print_report(request.output_format, console, about, report)
+    findings = [*request.findings, *planned.skipped]
+    if has_errors(findings):
+        console.note("documents with errors are skipped, and removed ones are kept until the errors are fixed")
     if not (request.yes or planned.empty or session.target.local):
         confirm(
             planned,
@@ -87,7 +92,8 @@ def run_push(request: PushRequest, console: Console) -> int:
             printed=not request.json,
             rebuild=lambda: build_plan(request, session),
         )
-    return apply_plan(planned, session, console, findings=request.findings, as_json=request.json)
+    exit_code = apply_plan(planned, session, console, findings=findings, as_json=request.json)
+    return exit_code or (ExitCode.NO if has_errors(findings) else ExitCode.OK)
 
 
 def _plan_and_print(

@@ -9,11 +9,15 @@ from sightline_core.formats.option import resolve_format
 from sightline_datadog.options import command_path
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
     from pathlib import Path
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_datadog.documents import Document, Kind
+    from sightline_datadog.sync.plan import Plan
+    from sightline_datadog.sync.remote import RemoteObject
+
+    Compare = Callable[["PushRequest", Sequence[RemoteObject]], Plan]
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +46,8 @@ class PushRequest:
         others: further kinds. The project's objects of these kinds are named, but left alone.
         command: the name of the command, for reports.
         nothing: the error message if there are no documents.
+        scope: plans a part of the documents and objects, by the comparison that it is given. With it, the caller has
+            checked the documents, and `findings` has the errors of those that it left out.
     """
 
     documents: Sequence[Document]
@@ -65,6 +71,7 @@ class PushRequest:
     nothing: str = "no documents found"
     no_delete: bool = False
     others: tuple[Kind, ...] = ()
+    scope: Callable[[PushRequest, Sequence[RemoteObject], Compare], Plan] | None = None
 
     @property
     def output_format(self) -> str:

@@ -170,7 +170,8 @@ def _find_formulas(document: Document) -> Iterator[Fault]:
 
 
 def _check_formulas(holder: Mapping[str, Any], names: KnownNames, path: Path) -> Iterator[Fault]:
-    found = [((*path, "formulas", index), each) for index, each in enumerate(holder.get("formulas") or [])]
+    formulas = holder["formulas"] if isinstance(holder.get("formulas"), list) else []
+    found = [((*path, "formulas", index), each) for index, each in enumerate(formulas)]
     found += [((*path, key), holder[key]) for key in _SINGLE if holder.get(key)]
     for where, each in found:
         if isinstance(each, dict) and isinstance(text := each.get("formula"), str):

@@ -29,7 +29,8 @@ def missing(options: Mapping[str, Any], reason: str, zero: Callable[[], Evaluati
         return Evaluation(State.NO_DATA, reason, missing=True)
     if zero is not None:
         # With `< 5`, this is an alert.
-        return replace(zero(), missing=True)
+        counted = zero()
+        return replace(counted, reason=f"{reason}; counted as {counted.reason}", missing=True)
     return Evaluation(None, f"{reason}; state unchanged", missing=True)
 
 

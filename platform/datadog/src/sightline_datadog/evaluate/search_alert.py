@@ -71,7 +71,7 @@ def judge_groups(
     if not by:
         return MonitorResult({(): groups.get((), gone)}, now, gone)
     absent: Evaluation | None = gone
-    if groups and thresholds.comparator in {"<", "<="} and counts and not gone.reason.startswith(reason):
+    if groups and thresholds.comparator in {"<", "<="} and counts and "value" in gone.values:
         # Datadog: with `<`, a group alerts only if it has events, or if there are none for all groups.
         absent = missing(options, reason, None)
     return MonitorResult(groups, now, absent)

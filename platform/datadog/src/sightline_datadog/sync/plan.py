@@ -19,6 +19,7 @@ from sightline_datadog.sync.order import creation_levels, creation_order, deleti
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
+    from sightline_core.diagnostics import Diagnostic
     from sightline_datadog.documents import Document, Kind
     from sightline_datadog.references import Address
     from sightline_datadog.sync.remote import RemoteObject
@@ -57,10 +58,14 @@ class Change(core.Change):
 
 @dataclass(frozen=True, slots=True)
 class Plan(core.Plan[Change]):
-    """The changes of a project, and the IDs of its existing objects."""
+    """The changes of a project, and the IDs of its existing objects.
+
+    `skipped` are the errors of documents that were left out of the plan. Unlike `problems`, they do not block it.
+    """
 
     project: str
     ids: tuple[tuple[Address, str], ...] = ()
+    skipped: tuple[Diagnostic, ...] = ()
 
 
 def plan(
