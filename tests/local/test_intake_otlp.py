@@ -13,7 +13,11 @@ from opentelemetry import trace
 from opentelemetry.exporter.otlp.proto.http import Compression
 from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExporter
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
-from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceResponse
+from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
+    ExportTraceServiceRequest,
+    ExportTraceServiceResponse,
+)
+from opentelemetry.proto.trace.v1.trace_pb2 import Span
 from opentelemetry.sdk.metrics import Counter, Histogram, MeterProvider
 from opentelemetry.sdk.metrics.export import AggregationTemporality, PeriodicExportingMetricReader
 from opentelemetry.sdk.resources import Resource
@@ -21,6 +25,7 @@ from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 
 from sightline_local.intake import bodies
+from sightline_local.intake.otlp_traces import decode_traces
 from sightline_local.store.metrics import MetricBuffer
 from sightline_local.store.writer import Writer
 
@@ -185,3 +190,25 @@ def test_spans_are_named_as_the_agent_names_them(
     backend.store.flush()
     (found,) = backend.api("GET", f"/api/local/v1/traces/{trace_id}")["spans"]
     assert (found["name"], found["resource"], found["type"]) == expected
+
+
+def test_similar_spans_are_decoded_as_each_alone() -> None:
+    """Spans that differ only in IDs and times share work, but not whether they are roots, nor offsets of events."""
+    spans = [
+        Span(trace_id=bytes([start]) * 16, span_id=bytes([start]) * 8, start_time_unix_nano=start, **fields)
+        for start in (1, 2)
+        for fields in (
+            {},
+            {"parent_span_id": b"12345678", "end_time_unix_nano": 9},
+            {"events": [{"name": "retry", "time_unix_nano": 5}]},
+            {"status": {"code": 2}},
+            {"attributes": [{"key": "http.route", "value": {"string_value": f"/{start}"}}]},
+        )
+    ]
+
+    def decode(*sent: Span) -> list[tuple[Any, ...]]:
+        columns, _ = decode_traces(ExportTraceServiceRequest(resource_spans=[{"scope_spans": [{"spans": sent}]}]))
+        return list(zip(*(getattr(columns, name) for name in columns.__slots__), strict=True))
+
+    assert decode(*spans) == [decode(span)[0] for span in spans]
+    assert '"offset_ns":4' in str(decode(spans[2]))

@@ -18,8 +18,9 @@ if TYPE_CHECKING:
 def name_span(name: str, kind: str, attributes: Mapping[str, Any]) -> tuple[str, str, str]:
     """Return the operation, resource and type of a span with that name."""
 
-    def get(*keys: str) -> str:
-        return next((str(attributes[key]) for key in keys if attributes.get(key)), "")
+    def get(key: str, older_key: str = "") -> str:
+        value = attributes.get(key) or (older_key and attributes.get(older_key))
+        return str(value) if value else ""
 
     operation = normalize_operation(get("operation.name") or _name_operation(kind, get))
     resource = get("resource.name") or _name_resource(kind, get) or name or operation

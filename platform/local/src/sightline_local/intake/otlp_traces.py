@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import struct
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import orjson
@@ -15,92 +16,113 @@ from sightline_local.store.columns import SpanColumns
 
 if TYPE_CHECKING:
     from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
-    from opentelemetry.proto.trace.v1.trace_pb2 import Span
+    from opentelemetry.proto.trace.v1.trace_pb2 import ResourceSpans, Span
 
-_KINDS = ("internal", "internal", "server", "client", "producer", "consumer")
+_KINDS = {2: "server", 3: "client", 4: "producer", 5: "consumer"}
 _REMOTE_PARENT = 0x300  # flags: HAS_IS_REMOTE and IS_REMOTE
+_IDS = struct.Struct(">QQQ")
+_IDS_AND_TIMES = ("trace_hi", "trace_lo", "span_id", "parent_id", "start_ns", "duration_ns")
+# A span whose IDs (fields 1, 2, 4) and times (7, 8) are explicitly empty: merging it clears all five in one call.
+_NO_IDS_OR_TIMES = b"\x0a\x00\x12\x00\x22\x00" + b"\x39" + bytes(8) + b"\x41" + bytes(8)
 
 
 class _Owner(NamedTuple):
-    """The resource of a span; `prefix` is its JSON without the closing brace."""
+    """The resource of a span."""
 
     service: str
     env: str | None
     version: str | None
-    resource: dict[str, Any]
-    prefix: bytes
+    attributes: dict[str, Any]
+
+
+class _Description(NamedTuple):
+    """The columns of a span other than its IDs and times."""
+
+    service: str
+    env: str | None
+    version: str | None
+    name: str
+    resource: str
+    type: str
+    kind: str
+    error: bool
+    entry: bool
+    measured: bool
+    status_code: int | None
+    route: str | None
+    traffic: str | None
+    fault: str | None
+    tags: str
+    source: str = "otlp"
 
 
 def decode_traces(request: ExportTraceServiceRequest) -> tuple[SpanColumns, int]:
-    """Return the spans and the number of those with invalid IDs or times."""
+    """Return the spans and the number of those with invalid IDs or times. The request loses its IDs and times."""
     columns = SpanColumns()
-    refused = 0
-    for group in request.resource_spans:
-        resource = read_attributes(group.resource.attributes)
-        service, env, version = read_identity(resource)
-        owner = _Owner(normalize_service(service), env, version, resource, orjson.dumps(resource)[:-1])
-        for scope in group.scope_spans:
-            for span in scope.spans:
-                if not _append(columns, span, owner):
-                    refused += 1
+    refused = sum(_append_spans(columns, group) for group in request.resource_spans)
     return columns, refused
 
 
-def _append(
-    columns: SpanColumns,
-    span: Span,
-    owner: _Owner,
-) -> bool:
-    trace_id, span_id, parent = span.trace_id, span.span_id, span.parent_span_id
-    start, end = span.start_time_unix_nano, span.end_time_unix_nano
-    trace_lo, span_number = int.from_bytes(trace_id[8:], "big"), int.from_bytes(span_id, "big")
-    if len(trace_id) != 16 or len(span_id) != 8 or not any(trace_id) or not span_number:
-        return False
-    if not 0 < start < LATEST_NS or end >= LATEST_NS:
-        return False
+def _append_spans(columns: SpanColumns, group: ResourceSpans) -> int:
+    """Append the spans of a resource. Return the number of invalid ones."""
+    resource = read_attributes(group.resource.attributes)
+    service, env, version = read_identity(resource)
+    owner = _Owner(normalize_service(service), env, version, resource)
+    ids_and_times, descriptions = [], []
+    # Reading attributes takes most of the time, and many spans differ only in IDs and times: those are read once.
+    known: dict[tuple[bytes, bool], _Description] = {}
+    for scope in group.scope_spans:
+        for span in scope.spans:
+            trace_id, span_id, parent = span.trace_id, span.span_id, span.parent_span_id
+            start, end = span.start_time_unix_nano, span.end_time_unix_nano
+            if len(trace_id) != 16 or len(span_id) != 8 or not 0 < start < LATEST_NS or end >= LATEST_NS:
+                continue
+            high, low, number = _IDS.unpack(trace_id + span_id)
+            if not (high or low) or not number:
+                continue
+            ids_and_times.append((high, low, number, int.from_bytes(parent[:8]), start, max(end - start, 0)))
+            span.MergeFromString(_NO_IDS_OR_TIMES)
+            key = (span.SerializeToString(), not parent)
+            description = known.get(key)
+            if description is None:
+                description = _describe(span, owner, start, is_root=not parent)
+                if not span.events:  # their offsets depend on the start
+                    known[key] = description
+            descriptions.append(description)
+    columns.extend(_IDS_AND_TIMES, ids_and_times)
+    columns.extend(_Description._fields, descriptions)
+    return sum(len(scope.spans) for scope in group.scope_spans) - len(descriptions)
+
+
+def _describe(span: Span, owner: _Owner, start_ns: int, *, is_root: bool) -> _Description:
     own = read_attributes(span.attributes)
-    kind = _KINDS[span.kind] if 0 <= span.kind < len(_KINDS) else "internal"
+    kind = _KINDS.get(span.kind, "internal")
     if span.events:
-        _add_events(own, span)
+        _add_events(own, span, start_ns)
     if span.links:
         own["links"] = [_read_link(link) for link in span.links]
     failed = span.status.code == 2
     if failed and span.status.message:
         own.setdefault("error.message", span.status.message)
     get = own.get
-    entry = kind in {"server", "consumer"} or not parent or span.flags & _REMOTE_PARENT == _REMOTE_PARENT
-    name, resource, span_type = name_span(span.name, kind, own)
-    columns.trace_lo.append(trace_lo)
-    columns.trace_hi.append(int.from_bytes(trace_id[:8], "big"))
-    columns.span_id.append(span_number)
-    columns.parent_id.append(int.from_bytes(parent[:8], "big"))
-    columns.service.append(owner.service)
-    columns.name.append(name)
-    columns.resource.append(resource)
-    columns.type.append(span_type)
-    columns.kind.append(kind)
-    columns.start_ns.append(start)
-    columns.duration_ns.append(max(end - start, 0))
-    columns.error.append(failed)
-    columns.entry.append(entry)
+    entry = kind in {"server", "consumer"} or is_root or span.flags & _REMOTE_PARENT == _REMOTE_PARENT
+    measured = entry or kind in MEASURED_KINDS or get("_dd.measured") == 1
     status = get("http.response.status_code") or get("http.status_code")
-    columns.status_code.append(None if status is None else parse_status_code(status))
-    columns.route.append(_text(get("http.route")))
-    columns.traffic.append(_text(get("sightline.traffic")))
-    columns.fault.append(_text(get("sightline.fault")))
-    columns.env.append(owner.env)
-    columns.version.append(owner.version)
-    columns.source.append("otlp")
-    columns.measured.append(entry or kind in MEASURED_KINDS or get("_dd.measured") == 1)
-    if own.keys() & owner.resource.keys():
-        tags = orjson.dumps({**owner.resource, **own})
-    elif own and owner.resource:
-        # The JSON of the resource is the same for all of its spans, so it is only created once.
-        tags = owner.prefix + b"," + orjson.dumps(own)[1:]
-    else:
-        tags = orjson.dumps(own or owner.resource)
-    columns.tags.append(tags.decode())
-    return True
+    return _Description(
+        owner.service,
+        owner.env,
+        owner.version,
+        *name_span(span.name, kind, own),
+        kind,
+        failed,
+        entry,
+        measured,
+        None if status is None else parse_status_code(status),
+        _text(get("http.route")),
+        _text(get("sightline.traffic")),
+        _text(get("sightline.fault")),
+        orjson.dumps(owner.attributes | own).decode(),
+    )
 
 
 def _read_link(link: Span.Link) -> dict[str, Any]:
@@ -110,12 +132,12 @@ def _read_link(link: Span.Link) -> dict[str, Any]:
     return found | ({"tracestate": link.trace_state} if link.trace_state else {})
 
 
-def _add_events(own: dict[str, Any], span: Span) -> None:
+def _add_events(own: dict[str, Any], span: Span, start_ns: int) -> None:
     """Add the events as one tag, and the last exception as the tags of an error."""
     own["events"] = []
     for event in span.events:
         details = read_attributes(event.attributes)
-        offset = event.time_unix_nano - span.start_time_unix_nano
+        offset = event.time_unix_nano - start_ns
         own["events"].append({"name": event.name, "offset_ns": offset, "attributes": details})
         if event.name == "exception":
             own["error.type"] = details.get("exception.type")

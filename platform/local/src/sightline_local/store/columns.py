@@ -13,7 +13,7 @@ from arro3.core import Array, DataType, RecordBatch
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
 
 _TEXT = DataType.utf8()
 _U64 = DataType.uint64()
@@ -31,6 +31,8 @@ _TYPES = {
     "start_ns": _I64,
     "duration_ns": _I64,
     "at_ns": _I64,
+    "first_ns": _U64,
+    "last_ns": _U64,
     "error": _BOOL,
     "entry": _BOOL,
     "status_code": _U16,
@@ -72,6 +74,15 @@ def build_batch(names: Sequence[str], columns: Sequence[list[Any]]) -> RecordBat
     return RecordBatch.from_arrays(arrays, names=list(names))
 
 
+def build_table_sql(names: Sequence[str], rows: Iterable[Sequence[int]]) -> str:
+    """Return a subquery with at least one row of unsigned 32-bit integers. `VALUES` takes 40 times as long."""
+    columns = (
+        f"unnest(CAST('{list(map(int, values))}' AS UINTEGER[])) AS {name}"
+        for name, values in zip(names, zip(*rows, strict=True), strict=True)
+    )
+    return f"(SELECT {', '.join(columns)})"
+
+
 class SpanColumns:
     """Spans, column by column. All lists must have the same length when `to_batch` is called.
 
@@ -109,6 +120,12 @@ class SpanColumns:
 
     def __len__(self) -> int:
         return len(self.tags)
+
+    def extend(self, names: Sequence[str], rows: Sequence[Sequence[Any]]) -> None:
+        """Append rows of values to the columns with these names."""
+        if rows:
+            for name, values in zip(names, zip(*rows, strict=True), strict=True):
+                getattr(self, name).extend(values)
 
     def to_batch(self) -> RecordBatch:
         """Return the spans as one Arrow batch."""
