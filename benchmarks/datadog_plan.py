@@ -42,7 +42,6 @@ if TYPE_CHECKING:
 
 PROJECT = "benchmark"
 MOST_REQUESTS, MOST_S, MOST_DIFF_MS = 15, 5.0, 20.0
-PERIOD_S = 60
 
 
 def documents(monitors: int, slos: int, dashboards: int, tests: int) -> list[Document]:
@@ -222,12 +221,11 @@ def main() -> int:
             address = f"http://127.0.0.1:{backend.api}"
             os.environ["DD_HOST"] = address
             request = PushRequest(wanted, tuple(dict.fromkeys(each.kind for each in wanted)), PROJECT, {})
-            # Its limits are told and not enforced, and what builds it need not keep to them.
-            hasty = ClientTransport(Target(address, "local", "local"), sleep=lambda _seconds: None)
-            outcomes = apply(plan(wanted, [], project=PROJECT, kinds=request.kinds), hasty)
+            transport = ClientTransport(Target(address, "local", "local"))
+            outcomes = apply(plan(wanted, [], project=PROJECT, kinds=request.kinds), transport)
             assert not any(each.error for each in outcomes), [each.error for each in outcomes if each.error][:3]
-            # Until what was made is older than the cache believes, and the limits are those of another minute.
-            time.sleep(max(6.0, PERIOD_S - time.time() % PERIOD_S + 1))
+            # Until what was made is older than the cache believes.
+            time.sleep(6)
             lines: list[str] = []
             cold = measured(address, request, lines)
             warm = min((measured(address, request, []) for _ in range(3)), key=lambda each: each[1])

@@ -42,6 +42,7 @@ def test_answers_say_what_is_left_of_the_limit(api: Running) -> None:
     assert int(first["X-RateLimit-Limit"]) > int(second["X-RateLimit-Remaining"])
     assert 0 < int(first["X-RateLimit-Reset"]) <= int(first["X-RateLimit-Period"])
     assert first["X-RateLimit-Name"] == "monitor"
+    assert int(second["X-RateLimit-Remaining"]) > 100_000, "a large push or backtest would wait for the next period"
     assert "X-RateLimit-Limit" not in api.send("api", "GET", "/api/local/v1/overview").headers
 
 

@@ -20,7 +20,8 @@ _LIMITED = re.compile(
     r"/api/v[12]/(slo|monitor|dashboard|synthetics|downtime|powerpacks|deployment_gates|deployments|query|dora)\b"
 )
 _PERIOD_S = 60
-_LIMIT = 600
+_LIMIT = 600_000
+"""More than the backend can answer in a period: clients wait when the headers say that no request is left."""
 
 
 class Limits:
