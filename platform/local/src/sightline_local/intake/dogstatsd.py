@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 import re
 import time
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.naming import normalize_metric, normalize_tag
@@ -54,8 +55,6 @@ class Dogstatsd:
     def __init__(self, store: Store, clock: Callable[[], float] = time.time) -> None:
         self._store = store
         self._clock = clock
-        self._series: dict[tuple[str, Kind, str], int] = {}
-        self._histograms: dict[tuple[str, str], HistogramSeries] = {}
 
     def datagram(self, data: bytes, counter: Counter) -> None:
         """Store the content of a datagram. Invalid lines are counted and skipped."""
@@ -118,38 +117,19 @@ class Dogstatsd:
             metrics.add_sample(series, floor_to_slice(moment) or now, value, 1 / rate)
 
     def _intern(self, name: str, kind: Kind, tags: str) -> int | None:
-        key = (name, kind, tags)
-        found = self._series.get(key)
-        if found is None:
-            if len(self._series) >= _CACHED_SERIES:
-                self._series.clear()
-            found = self._create(name, "", kind, tags)
-            if found is not None:
-                self._series[key] = found
-        return found
-
-    def _intern_histogram(self, name: str, tags: str) -> HistogramSeries | None:
-        found = self._histograms.get((name, tags))
-        if found is None:
-            if len(self._histograms) >= _CACHED_SERIES:
-                self._histograms.clear()
-            ids = [
-                self._create(name, suffix, "count" if suffix == ".count" else "gauge", tags)
-                for suffix in (".avg", ".count", ".median", ".95percentile", ".max")
-            ]
-            known = [each for each in ids if each is not None]
-            if len(known) == len(ids):
-                found = self._histograms[(name, tags)] = HistogramSeries(*known)
-        return found
-
-    def _create(self, name: str, suffix: str, kind: Kind, tags: str) -> int | None:
         """Return the ID of a series; None if its name or tags are invalid, or there are too many."""
-        metric = normalize_metric(name + suffix)
-        split = {tag for tag in tags.split(",") if tag}
-        if not metric or len(split) > _MAX_TAGS:
+        metric, stored_tags = normalize_metric(name), _parse_tags(tags)
+        if not metric or stored_tags is None:
             return None
         # Datadog stores counts of DogStatsD as rates.
-        return self._store.index.intern(metric, kind, build_agent_tags(split), SLICE_S if kind == "count" else 0)
+        return self._store.index.intern(metric, kind, stored_tags, SLICE_S if kind == "count" else 0)
+
+    def _intern_histogram(self, name: str, tags: str) -> HistogramSeries | None:
+        ids = [
+            self._intern(name + suffix, "count" if suffix == ".count" else "gauge", tags)
+            for suffix in (".avg", ".count", ".median", ".95percentile", ".max")
+        ]
+        return None if None in ids else HistogramSeries._make(ids)
 
     def _record(self, line: str, records: LogColumns) -> bool:
         """Append an event (`_e{5,4}:title|text|…`) or a service check (`_sc|name|status|…`) to the log records."""
@@ -188,6 +168,13 @@ class Dogstatsd:
                 record["timestamp"] = int(field[2:])
         logline.append(records, record, service="unknown", now_ns=int(now * 1e9))
         return True
+
+
+@lru_cache(maxsize=_CACHED_SERIES)
+def _parse_tags(text: str) -> tuple[str, ...] | None:
+    """Return the tags of a metric as they are stored; None if there are too many."""
+    tags = {tag for tag in text.split(",") if tag}
+    return None if len(tags) > _MAX_TAGS else build_agent_tags(tags)
 
 
 def _read_tags(fields: Sequence[str]) -> list[str]:

@@ -80,7 +80,6 @@ class Intake:
         return self._udp.port
 
     def _reader(self, bound: socket.socket, protocol: str) -> DatagramReader:
-        # One decoder per socket, since each socket has a thread and the decoder's cache is not thread-safe.
         parser = Dogstatsd(self._store, self._clock)
         return DatagramReader(bound, parser.datagram, self._counters[protocol], protocol)
 

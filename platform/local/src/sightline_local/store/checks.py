@@ -3,31 +3,33 @@
 from __future__ import annotations
 
 from collections import defaultdict, deque
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.matching import by_key, matches
 from sightline_datadog.query import tree
-from sightline_local.store.events import read_records
+from sightline_local.store.records import SERVICE_CHECK
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.query.alerts import ServiceCheck
-
-    Rows = Callable[..., list[tuple[Any, ...]]]
+    from sightline_local.store.records import Records
 
 KEPT_S = 26 * 3600
 """More than 24 hours, after which a check without new runs has no data."""
-KIND = "service check"
 _OWN = frozenset({"at", "check", "check_status", "dogstatsd", "message", "status"})
 
 
 class StoreChecks:
     """Implements `sightline_datadog.evaluate.interface.CheckSource`."""
 
-    def __init__(self, rows: Rows) -> None:
-        self._rows = rows
+    def __init__(self, records: Records) -> None:
+        self._records = records
+
+    def cached(self) -> StoreChecks:
+        """Return a source for one run of the evaluator (`Records.cached`)."""
+        return StoreChecks(self._records.cached())
 
     def statuses(
         self, query: ServiceCheck, by: Sequence[str], count: int, now: int
@@ -35,7 +37,8 @@ class StoreChecks:
         """Return the last `count` (second, status) of each group within the last day, oldest first."""
         wanted, excluded = _texts(query, "over"), _texts(query, "exclude")
         found: dict[Group, deque[tuple[int, int]]] = defaultdict(lambda: deque(maxlen=max(count, 1)))
-        for event in read_records(self._rows, (max(now - KEPT_S, 0), now), KIND):
+        where = tree.All(tuple(tree.Term(text) for text in (f"check:{query.check}", *wanted)))
+        for event in self._records.find_candidates((max(now - KEPT_S, 0), now), SERVICE_CHECK, where):
             tags = [f"{key}:{value}" for key, value in event.items() if key not in _OWN]
             values = by_key(tags)
             if event.get("check") != query.check or any(_has(text, values) for text in excluded):

@@ -4,11 +4,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_local.store.columns import build_table_sql
+
 if TYPE_CHECKING:
     from sightline_local.store.retention import Retention
+    from sightline_local.store.series import SeriesIndex
 
 PERIOD_S = 60
+SERIES_PERIOD_S = 3600
+"""How often series without values are looked for, which reads all values."""
 _SETTLED_S = 3600
+_VALUE_TABLES = ("counts", "gauges", "samples", "bins")
 
 
 def prune(cursor: Any, retention: Retention, now: float) -> None:
@@ -16,9 +22,21 @@ def prune(cursor: Any, retention: Retention, now: float) -> None:
     cursor.execute("DELETE FROM spans WHERE start_ns < ?", (int((now - retention.spans_s) * 1e9),))
     cursor.execute("DELETE FROM logs WHERE at_ns < ?", (int((now - retention.logs_s) * 1e9),))
     oldest = max(int(now - retention.slices_s), 0)
-    for table in ("counts", "gauges", "samples", "bins"):
+    for table in _VALUE_TABLES:
         cursor.execute(f"DELETE FROM {table} WHERE ts < ?", (oldest,))  # noqa: S608 - only constants
     cursor.execute("DELETE FROM cumulatives WHERE seen < ?", (oldest,))
+
+
+def prune_series(cursor: Any, index: SeriesIndex, now: float) -> None:
+    """Delete the series without values, except those that were just used: their values may still be buffered."""
+    cursor.execute("DELETE FROM operations WHERE latency NOT IN (SELECT DISTINCT series FROM samples)")
+    # An operation keeps all its series, such as that of errors before the first one.
+    used = ["SELECT unnest([hits, errors, duration, latency]) FROM operations"]
+    used += [f"SELECT DISTINCT series FROM {table}" for table in _VALUE_TABLES]  # noqa: S608 - only constants
+    empty = cursor.execute(" EXCEPT ".join(["SELECT id FROM series", *used])).fetchall()
+    if removed := index.remove_unused((identity for (identity,) in empty), since=now - PERIOD_S):
+        ids = build_table_sql(["id"], ((identity,) for identity in removed))
+        cursor.execute(f"DELETE FROM series WHERE id IN {ids}")  # noqa: S608 - only integers
 
 
 def compact(cursor: Any, retention: Retention, now: float) -> None:

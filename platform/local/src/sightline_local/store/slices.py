@@ -87,18 +87,18 @@ class SliceWriter:
             self._known.pop(key, None)
 
     def _save_totals(self, cursor: Any, pending: Pending) -> None:
-        seen = int(self._clock())
-        cursor.execute("CREATE TEMP TABLE IF NOT EXISTS totals_in AS FROM cumulatives LIMIT 0")
-        cursor.execute("DELETE FROM totals_in")
-        cursor.executemany(
-            "INSERT INTO totals_in VALUES (?, ?, ?, ?, ?, ?)",
-            [
-                (key, start, at_ns, value, list(counts), seen)
-                for (key, start), (at_ns, value, counts) in pending.totals.items()
-            ],
+        rows = [
+            (key, start, at_ns, value, str(list(counts)))
+            for (key, start), (at_ns, value, counts) in pending.totals.items()
+        ]
+        names = ("key", "first_ns", "last_ns", "value", "counts")
+        _register(cursor, "totals_in", names, [list(column) for column in zip(*rows, strict=True)])
+        cursor.execute("DELETE FROM cumulatives WHERE (key, start_ns) IN (SELECT (key, first_ns) FROM totals_in)")
+        cursor.execute(
+            "INSERT INTO cumulatives SELECT key, first_ns, last_ns, value, CAST(counts AS DOUBLE[]), ? FROM totals_in",
+            (int(self._clock()),),
         )
-        cursor.execute("DELETE FROM cumulatives WHERE (key, start_ns) IN (SELECT (key, start_ns) FROM totals_in)")
-        cursor.execute("INSERT INTO cumulatives FROM totals_in")
+        cursor.unregister("totals_in")
 
 
 def _points(values: dict[Key, float], *, pinned: bool) -> list[list[Any]]:

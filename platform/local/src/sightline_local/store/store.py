@@ -16,6 +16,7 @@ from sightline_local.store.events import StoreEvents
 from sightline_local.store.lock import DirectoryLock
 from sightline_local.store.metrics import MetricBuffer
 from sightline_local.store.operations import OperationWriter
+from sightline_local.store.records import Records
 from sightline_local.store.retention import Retention
 from sightline_local.store.series import SeriesIndex
 from sightline_local.store.slices import SliceWriter
@@ -55,7 +56,8 @@ class Store:
         self._readers: list[Any] = []
         self._readers_lock = threading.Lock()
         rows = connection.execute("SELECT id, name, kind, tags, interval_s FROM series ORDER BY id").fetchall()
-        self.index = SeriesIndex(rows)
+        self.index = SeriesIndex(rows, clock=clock)
+        self._prune_series_at = 0.0
         totals = connection.execute(
             "SELECT key, start_ns, last_ns, value, counts FROM cumulatives ORDER BY seen"
         ).fetchall()
@@ -67,8 +69,8 @@ class Store:
             connection.cursor(), self.index, self.metrics, SliceWriter(clock, sequence), OperationWriter(self.index)
         )
         self.source = StoreSource(self.index, self.rows)
-        self.events = StoreEvents(self.rows)
-        self.checks = StoreChecks(self.rows)
+        self.events = StoreEvents(Records(self.rows))
+        self.checks = StoreChecks(Records(self.rows))
         self._closed = threading.Event()
         self._maintenance = threading.Thread(target=self._run_maintenance, name="store-maintenance", daemon=True)
         self._maintenance.start()
@@ -186,6 +188,9 @@ class Store:
         """Apply retention and compaction. A thread does so once a minute."""
         now = self.clock()
         self._writer.run_job(lambda cursor: maintenance.prune(cursor, self._retention, now))
+        if now >= self._prune_series_at:
+            self._prune_series_at = now + maintenance.SERIES_PERIOD_S
+            self._writer.run_job(lambda cursor: maintenance.prune_series(cursor, self.index, now))
         self._writer.run_job(lambda cursor: maintenance.compact(cursor, self._retention, now))
 
     def close(self) -> None:
