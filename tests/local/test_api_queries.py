@@ -225,7 +225,7 @@ def test_a_gate_is_evaluated(world: tuple[Running, Client], monkeypatch: pytest.
     results = []
     for state in (State.OK, State.ALERT):
         group_states = {str(monitor): GroupState(state, NOW, NOW, "", {})}
-        monkeypatch.setattr(type(backend.backend.group_states), "all", lambda _self, found=group_states: found)
+        monkeypatch.setattr(type(backend.backend.group_states), "all", lambda _self, _ids, found=group_states: found)
         own = vendor("v2", "trigger_deployment_gates_evaluation", body).data.attributes.evaluation_id
         for earlier in (0, 61):
             kept = backend.backend.objects.get("gate_evaluation", own) or {}

@@ -91,8 +91,9 @@ def empty(backend: Running) -> None:
 
 
 def _forget(backend: Running, kind: str) -> None:
-    with backend.backend.objects._database.transaction() as db:
-        db.execute("DELETE FROM object WHERE kind = ?", (kind,))
+    objects = backend.backend.objects
+    for body in objects.all(kind):
+        assert objects.delete(kind, str(body.get("public_id") or body["id"]))
 
 
 def seen(transport: Mortal) -> list[RemoteObject]:

@@ -12,6 +12,7 @@ from starlette.routing import Route
 from sightline_local.api import fields, people
 from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
 from sightline_local.api.envelope import attributes, offset_page
+from sightline_local.corrections import CORRECTIONS_BY_SLO
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -89,9 +90,7 @@ class Corrections:
             raise Refusal(404, f"SLO not found: {slo_id} not found")
         limit = integer(request, "page[limit]", 10, highest=1000) or 10
         offset = integer(request, "page[offset]", 0, highest=10**9)
-        kept = [
-            each for each in await run_in_threadpool(self._objects.all, KIND) if each["attributes"]["slo_id"] == slo_id
-        ]
+        kept = await run_in_threadpool(self._objects.find, CORRECTIONS_BY_SLO, slo_id)
         return answer({"data": kept[offset : offset + limit], **offset_page(request, offset, limit, len(kept))})
 
     async def update(self, request: Request) -> Response:

@@ -95,8 +95,8 @@ class Dashboards:
             everything = await run_in_threadpool(self._objects.all, DELETED)
         if request.query_params.get("filter[shared]") == "true":
             everything = []  # nothing is shared beyond this machine
-        summaries = [{key: each.get(key) for key in _SUMMARY} for each in everything]
-        return answer({"dashboards": summaries[start : start + count]})
+        summaries = [{key: each.get(key) for key in _SUMMARY} for each in everything[start : start + count]]
+        return answer({"dashboards": summaries})
 
     async def update(self, request: Request) -> Response:
         """Replace; widgets that come without an id get a new one."""

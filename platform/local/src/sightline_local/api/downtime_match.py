@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_local.api.downtime_times import present, stretch
+from sightline_local.tag_index import SelectorIndex
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Mapping, Sequence
 
     from sightline_local.api.downtime_times import Stretch
     from sightline_local.backend import Backend
@@ -22,6 +23,21 @@ def meets(body: Mapping[str, Any], monitor: Mapping[str, Any]) -> bool:
         return bool(body["monitor_id"] == monitor["id"])
     tags = set(body["monitor_tags"]) - {"*"}
     return tags <= set(monitor["tags"])
+
+
+def list_required_keys(body: Mapping[str, Any]) -> list[int | str]:
+    """Return the ID or the tags that a monitor must have for a downtime to be for it."""
+    return [tag for tag in body["monitor_tags"] if tag != "*"] if body["monitor_id"] is None else [body["monitor_id"]]
+
+
+def _find_downtimes(backend: Backend, monitor: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return the downtimes for a monitor that are not cancelled."""
+    candidates = backend.objects.derive(KIND, _index_downtimes).find_candidates([monitor["id"], *monitor["tags"]])
+    return [body for body in candidates if meets(body, monitor)]
+
+
+def _index_downtimes(downtimes: Sequence[dict[str, Any]]) -> SelectorIndex[dict[str, Any]]:
+    return SelectorIndex((body for body in downtimes if body["canceled"] is None), list_required_keys)
 
 
 def matching(backend: Backend, monitor: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -47,9 +63,7 @@ def silenced(backend: Backend, monitor: Mapping[str, Any]) -> dict[str, int | No
     """
     now = backend.now_s()
     found: dict[str, int | None] = {}
-    for each in backend.objects.all(KIND):
-        if each["canceled"] is not None or not meets(each, monitor):
-            continue
+    for each in _find_downtimes(backend, monitor):
         when = stretch(each, now)
         soon = now + (0 if each["monitor_id"] is None else _SOON_S)
         if when is not None and (when[1] is None or now < when[1]) and when[0] <= soon:
@@ -60,5 +74,5 @@ def silenced(backend: Backend, monitor: Mapping[str, Any]) -> dict[str, int | No
 def muting(backend: Backend, monitor: Mapping[str, Any]) -> list[tuple[dict[str, Any], Stretch]]:
     """Return the downtimes that mute a monitor now, and from when to when."""
     now = backend.now_s()
-    met = [each for each in backend.objects.all(KIND) if meets(each, monitor)]
+    met = _find_downtimes(backend, monitor)
     return [(each, found) for each in met if (found := present(each, now)) is not None]

@@ -13,6 +13,7 @@ from sightline_local.api import fields, people
 from sightline_local.api.answers import Refusal, answer, json_body, load_object
 from sightline_local.api.downtime_match import KIND
 from sightline_local.api.downtime_times import active, stretch
+from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -25,6 +26,8 @@ FIRST_ID = 2_000_001
 END_STATES = ["alert", "no data", "warn"]
 END_TYPES = ["expired"]
 _WEEK_DAYS = frozenset({"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"})
+_BY_MONITOR = Index(KIND, lambda downtime: [str(downtime["monitor_id"])])
+_BY_SCOPE = Index(KIND, lambda downtime: [tuple(downtime["scope"])] if downtime["canceled"] is None else [])
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -78,8 +81,8 @@ class Downtimes:
     async def of_monitor(self, request: Request) -> Response:
         """Return those that name a monitor."""
         now = self._backend.now_s()
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        return answer([shown(each, now) for each in everything if str(each["monitor_id"]) == request.path_params["id"]])
+        downtimes = await run_in_threadpool(self._objects.find, _BY_MONITOR, request.path_params["id"])
+        return answer([shown(downtime, now) for downtime in downtimes])
 
     async def update(self, request: Request) -> Response:
         """Change what is given."""
@@ -104,9 +107,7 @@ class Downtimes:
         scope = (await json_body(request)).get("scope")
         if not isinstance(scope, str) or not scope:
             raise Refusal(400, "Expected scope")
-        wanted = scope.split(",")
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        met = [each for each in everything if each["canceled"] is None and each["scope"] == wanted]
+        met = await run_in_threadpool(self._objects.find, _BY_SCOPE, tuple(scope.split(",")))
         if not met:
             raise Refusal(404, "No downtimes found")
         for each in met:

@@ -22,6 +22,7 @@ from sightline_local.api.downtime_match import KIND, muting
 from sightline_local.api.downtime_times import DURATION, active, begin, rules_of, stretch
 from sightline_local.api.downtimes import END_STATES, END_TYPES, FIRST_ID, new, status
 from sightline_local.api.envelope import attributes, iso
+from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -41,6 +42,7 @@ _KNOWN = (
     "schedule",
     "scope",
 )
+_BY_UUID = Index(KIND, lambda downtime: [downtime["uuid"]])
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -83,8 +85,7 @@ class DowntimesV2:
         offset = integer(request, "page[offset]", 0, highest=10**9)
         now = self._backend.now_s()
         current = request.query_params.get("current_only") == "true"
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        kept = [each for each in everything if each["canceled"] is None and (not current or active(each, now))]
+        kept = await run_in_threadpool(self._objects.derive, KIND, _filter, now if current else None)
         found = [self._shown(each) for each in kept[offset : offset + limit]]
         return answer({"data": found, "meta": {"page": {"total_filtered_count": len(kept)}}})
 
@@ -134,11 +135,10 @@ class DowntimesV2:
             uuid.UUID(wanted)
         except ValueError:
             raise Refusal(400, "Invalid URL param: downtime_id must be an uuid") from None
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        found = next((each for each in everything if each["uuid"] == wanted), None)
-        if found is None:
+        found = await run_in_threadpool(self._objects.find, _BY_UUID, wanted)
+        if not found:
             raise Refusal(404, otherwise)
-        return found
+        return found[0]
 
     def _shown(self, body: Mapping[str, Any]) -> dict[str, Any]:
         now = self._backend.now_s()
@@ -159,6 +159,10 @@ class DowntimesV2:
         relation = None if monitor is None else {"type": "monitors", "id": str(monitor)}
         relations = {"monitor": {"data": relation}, "created_by": people.REFERENCE}
         return {"data": {**self._shown(body), "relationships": relations}, "included": people.included()}
+
+
+def _filter(downtimes: list[dict[str, Any]], active_at: int | None) -> list[dict[str, Any]]:
+    return [body for body in downtimes if body["canceled"] is None and (active_at is None or active(body, active_at))]
 
 
 def _current(body: Mapping[str, Any], now: int) -> dict[str, Any]:

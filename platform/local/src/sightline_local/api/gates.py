@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import uuid
+from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
@@ -12,6 +13,7 @@ from starlette.routing import Route
 from sightline_local.api import fields, people
 from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
 from sightline_local.api.envelope import attributes, iso
+from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -25,6 +27,9 @@ RULE = "deployment_rule"
 _MISSING = {KIND: "Gate does not exist", RULE: "Rule does not exist"}
 RULE_TYPES = ("monitor", "faulty_deployment_detection")
 _USER = {"id": people.USER_ID, "handle": people.HANDLE, "name": people.AUTHOR["name"]}
+identify = itemgetter("service", "env", "identifier")
+BY_IDENTITY = Index(KIND, lambda gate: [identify(gate["attributes"])])
+RULES_BY_GATE = Index(RULE, lambda rule: [rule["attributes"]["gate_id"]])
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -63,11 +68,9 @@ class Gates:
             "identifier": fields.text(given, "identifier", required=False) or "default",
             "dry_run": _flag(given, "dry_run"),
         }
-        same = ("service", "env", "identifier")
-        for other in await run_in_threadpool(self._objects.all, KIND):
-            if all(other["attributes"][key] == checked[key] for key in same):
-                detail = "Gate already exists with the given env, service and identifier"
-                raise Refusal(400, body=_errors(400, "Bad Request", detail))
+        if await run_in_threadpool(self._objects.find, BY_IDENTITY, identify(checked)):
+            detail = "Gate already exists with the given env, service and identifier"
+            raise Refusal(400, body=_errors(400, "Bad Request", detail))
         made = self._new(KIND, checked)
         await run_in_threadpool(self._objects.put, KIND, str(made["id"]), made)
         return answer({"data": made})
@@ -96,9 +99,8 @@ class Gates:
     async def delete(self, request: Request) -> Response:
         """Delete, and its rules with it."""
         found = await self._load(request.path_params["id"], KIND)
-        for rule in await run_in_threadpool(self._objects.all, RULE):
-            if rule["attributes"]["gate_id"] == found["id"]:
-                await run_in_threadpool(self._objects.delete, RULE, rule["id"])
+        for rule in await run_in_threadpool(self._objects.find, RULES_BY_GATE, found["id"]):
+            await run_in_threadpool(self._objects.delete, RULE, rule["id"])
         await run_in_threadpool(self._objects.delete, KIND, found["id"])
         return Response(status_code=204)
 
@@ -117,12 +119,8 @@ class Gates:
     async def rules(self, request: Request) -> Response:
         """Return the rules of a gate."""
         gate = await self._load(request.path_params["gate_id"], KIND, "gate_id")
-        everything = await run_in_threadpool(self._objects.all, RULE)
-        mine = [
-            {"id": each["id"], **each["attributes"]}
-            for each in everything
-            if each["attributes"]["gate_id"] == gate["id"]
-        ]
+        rules = await run_in_threadpool(self._objects.find, RULES_BY_GATE, gate["id"])
+        mine = [{"id": rule["id"], **rule["attributes"]} for rule in rules]
         data = {"type": "list_deployment_rules", "id": gate["id"], "attributes": {"rules": mine}}
         return answer({"data": data})
 

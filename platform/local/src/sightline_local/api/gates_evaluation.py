@@ -56,16 +56,14 @@ class Evaluations:
                 raise _refusal(400, f"required {key} field is missing")
         wanted = {key: fields.text(given, key, longest=fields.MAX_NAME) for key in ("service", "env")}
         wanted["identifier"] = fields.text(given, "identifier", required=False, longest=fields.MAX_NAME) or "default"
-        for gate in await run_in_threadpool(self._objects.all, gates.KIND):
-            if wanted.items() <= gate["attributes"].items():
-                break
-        else:
+        found = await run_in_threadpool(self._objects.find, gates.BY_IDENTITY, gates.identify(wanted))
+        if not found:
             raise _refusal(
                 404,
                 f"no gate found for service {wanted['service']}, env {wanted['env']},"
                 f" and identifier {wanted['identifier']}",
             )
-        made = {"id": str(uuid.uuid4()), "gate_id": gate["id"], "at": self._backend.now_s(), "failed": {}}
+        made = {"id": str(uuid.uuid4()), "gate_id": found[0]["id"], "at": self._backend.now_s(), "failed": {}}
         await run_in_threadpool(self._objects.put, KIND, str(made["id"]), made)
         body = {"evaluation_id": made["id"]}
         data = {"id": made["id"], "type": "deployment_gates_evaluation_response", "attributes": body}
@@ -84,9 +82,7 @@ class Evaluations:
 
     def _judged(self, evaluation: dict[str, Any]) -> dict[str, Any]:
         gate = self._objects.get(gates.KIND, evaluation["gate_id"]) or {"attributes": {"dry_run": False}}
-        rules = [
-            each for each in self._objects.all(gates.RULE) if each["attributes"]["gate_id"] == evaluation["gate_id"]
-        ]
+        rules = self._objects.find(gates.RULES_BY_GATE, evaluation["gate_id"])
         shown = [self._rule(each, evaluation) for each in rules]
         deciding = [each["status"] for each in shown if not each["dry_run"]]
         dry = gate["attributes"]["dry_run"]
@@ -122,7 +118,7 @@ class Evaluations:
         if not met:
             return "no monitor was found" if options.get("fail_on_no_groups_found") else None
         bad = {State.ALERT} | ({State.NO_DATA} if options.get("fail_on_no_data") else set())
-        group_states = self._backend.group_states.all()
+        group_states = self._backend.group_states.all(monitor["id"] for monitor in met)
         for monitor in met:
             group_state = group_states.get(str(monitor["id"]))
             if group_state is not None and group_state.state in bad:

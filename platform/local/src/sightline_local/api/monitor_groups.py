@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.machine import worst_state
+from sightline_datadog.evaluate.machine import worst_group, worst_state
 from sightline_datadog.evaluate.states import State
+from sightline_local.api.envelope import iso
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -34,6 +35,13 @@ def shown_groups(group_states: Mapping[Group, GroupState]) -> dict[str, Any]:
 def overall_state(group_states: Mapping[Group, GroupState]) -> str:
     """Return the vendor's `overall_state`: that of the worst group."""
     return SHOWN[worst_state(group_states)]
+
+
+def add_overall_state(body: dict[str, Any], groups: Mapping[Group, GroupState]) -> dict[str, Any]:
+    """Return a monitor with its state, which is that of its worst group."""
+    group_state = worst_group(groups)
+    state = SHOWN[group_state.state] if group_state else "No Data"
+    return {**body, "overall_state": state, "overall_state_modified": iso(group_state.since) if group_state else None}
 
 
 def _shown(name: str, group_state: GroupState) -> dict[str, Any]:

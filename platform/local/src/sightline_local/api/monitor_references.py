@@ -7,32 +7,32 @@ DataDog/terraform-provider-datadog#439.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
+
+from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable
 
     from sightline_local.config.objects import Objects
 
 _NUMBER = re.compile(r"\d+")
+_USERS = {
+    "composite monitors": Index(
+        "monitor", lambda monitor: _NUMBER.findall(monitor["query"]) if monitor["type"] == "composite" else ()
+    ),
+    "slos": Index("slo", lambda slo: map(str, slo.get("monitor_ids") or ())),
+}
 
 
 def references(objects: Objects, ids: Iterable[str]) -> dict[str, list[str]]:
     """Return, by the monitor's id, why it may not be deleted; only those that may not."""
-    wanted = set(ids)
-    users: dict[str, dict[str, list[str]]] = {}
-    for kind, user, named in _users(objects):
-        for each in named & wanted:
-            users.setdefault(each, {}).setdefault(kind, []).append(f"[{user['id']},{user['name']}]")
-    return {each: [_reason(objects, each, kind, who) for kind, who in found.items()] for each, found in users.items()}
-
-
-def _users(objects: Objects) -> Iterable[tuple[str, Mapping[str, Any], set[str]]]:
-    for monitor in objects.all("monitor"):
-        if monitor["type"] == "composite":
-            yield "composite monitors", monitor, set(_NUMBER.findall(monitor["query"]))
-    for slo in objects.all("slo"):
-        yield "slos", slo, {str(each) for each in slo.get("monitor_ids") or []}
+    reasons: dict[str, list[str]] = {}
+    for monitor_id in dict.fromkeys(ids):
+        for kind, index in _USERS.items():
+            if users := [f"[{user['id']},{user['name']}]" for user in objects.find(index, monitor_id)]:
+                reasons.setdefault(monitor_id, []).append(_reason(objects, monitor_id, kind, users))
+    return reasons
 
 
 def _reason(objects: Objects, monitor_id: str, kind: str, who: list[str]) -> str:

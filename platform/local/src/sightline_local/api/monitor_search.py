@@ -1,4 +1,4 @@
-"""The form of the vendor's search for monitors, with its counts."""
+"""The searches for monitors and their groups, with their counts."""
 
 from __future__ import annotations
 
@@ -6,15 +6,92 @@ import re
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
+from starlette.concurrency import run_in_threadpool
+
 from sightline_local.api import people
+from sightline_local.api.answers import Refusal, answer, integer
+from sightline_local.api.monitor_groups import add_overall_state, shown_groups
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
+    from starlette.requests import Request
+    from starlette.responses import Response
+
+    from sightline_datadog.evaluate.interface import Group
+    from sightline_datadog.evaluate.states import GroupState
+    from sightline_local.backend import Backend
+    from sightline_local.config.objects import Body
+
+    Results = tuple[Sequence[Body], dict[str, Any]]
+
+_STATUSES = frozenset({"alert", "warn", "ok", "no data", "ignored", "skipped", "unknown"})
 _HANDLE = re.compile(r"(?<![\w.])@([\w.-]+)")
 
 
-def found(monitor: Mapping[str, Any]) -> dict[str, Any]:
+class MonitorSearch:
+    """The handlers."""
+
+    def __init__(self, backend: Backend) -> None:
+        self._backend = backend
+
+    async def search(self, request: Request) -> Response:
+        """Return a page of the search's form; each word must stand in the name or be a tag."""
+        shown, counts = await self._search(request, self._find_monitors)
+        page, meta = _page(request, shown)
+        found = [_format_monitor(each) for each in page]
+        return answer({"monitors": found, "metadata": meta, "counts": counts})
+
+    async def search_groups(self, request: Request) -> Response:
+        """Return a page of the groups of those monitors that the search finds."""
+        groups, counts = await self._search(request, self._find_groups)
+        page, meta = _page(request, groups)
+        return answer({"groups": page, "metadata": meta, "counts": counts})
+
+    async def _search(self, request: Request, find: Callable[..., Results]) -> Results:
+        words = request.query_params.get("query", "").lower().split()
+        for word in words:
+            key, _, value = word.partition(":")
+            if key == "status" and value.strip('"') not in _STATUSES:
+                raise Refusal(400, f"Query parsing error: '{value[:100]}' is not a valid monitor status")
+        # The pages of a search share its result, until a monitor or a state changes.
+        version = self._backend.group_states.version
+        return await run_in_threadpool(self._backend.objects.derive, "monitor", find, tuple(words), version)
+
+    def _find_monitors(self, monitors: Sequence[Body], words: Sequence[str], _version: int) -> Results:
+        shown = [monitor for monitor, _ in self._match(monitors, words)]
+        return shown, _count_monitors(shown)
+
+    def _find_groups(self, monitors: Sequence[Body], words: Sequence[str], _version: int) -> Results:
+        found = self._match(monitors, words)
+        groups = [group for monitor, states in found for group in _list_groups(monitor, shown_groups(states)["groups"])]
+        return groups, _count_groups([monitor for monitor, _ in found], groups)
+
+    def _match(self, monitors: Sequence[Body], words: Sequence[str]) -> Sequence[tuple[Body, dict[Group, GroupState]]]:
+        every = self._backend.group_states.every()
+        shown = [
+            (add_overall_state(monitor, states := every.get(str(monitor["id"]), {})), states) for monitor in monitors
+        ]
+        return [(monitor, states) for monitor, states in shown if all(_says(monitor, word) for word in words)]
+
+
+def _page(request: Request, found: Sequence[dict[str, Any]]) -> tuple[Sequence[dict[str, Any]], dict[str, int]]:
+    """Return the page that is asked for, and what the search tells of the pages."""
+    size = integer(request, "per_page", 30, highest=1000) or 30
+    page = integer(request, "page", 0, highest=10**6)
+    pages = -(-len(found) // size)
+    meta = {"page": page, "page_count": pages, "per_page": size, "total_count": len(found)}
+    return found[page * size : (page + 1) * size], meta
+
+
+def _says(monitor: Mapping[str, Any], word: str) -> bool:
+    key, _, value = word.partition(":")
+    if key == "status":
+        return bool(value.strip('"') == monitor["overall_state"].lower())
+    return word in monitor["name"].lower() or word in monitor["tags"]
+
+
+def _format_monitor(monitor: Mapping[str, Any]) -> dict[str, Any]:
     """Return one as the search shows it."""
     return {
         "id": monitor["id"],
@@ -37,7 +114,7 @@ def found(monitor: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def groups(monitor: Mapping[str, Any], state: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+def _list_groups(monitor: Mapping[str, Any], state: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
     """Return its groups as the search for groups shows them, from those of its `state`.
 
     One that is not grouped, or has no group yet, has the group `total`.
@@ -67,7 +144,7 @@ def groups(monitor: Mapping[str, Any], state: Mapping[str, Mapping[str, Any]]) -
     ]
 
 
-def group_counts(monitors: Sequence[Mapping[str, Any]], found: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+def _count_groups(monitors: Sequence[Mapping[str, Any]], found: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return how many groups there are of each status, tag and class, the most frequent first."""
     kinds = {each["id"]: _classification(each) for each in monitors}
     return {
@@ -78,7 +155,7 @@ def group_counts(monitors: Sequence[Mapping[str, Any]], found: Sequence[Mapping[
     }
 
 
-def counts(monitors: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+def _count_monitors(monitors: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return how many there are of each status, tag and class, the most frequent first."""
     return {
         "status": _counted(each["overall_state"] for each in monitors),

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
-from sightline_datadog.evaluate.machine import worst_group
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.api import downtime_match, monitor_search, people
 from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object, names
 from sightline_local.api.envelope import iso
 from sightline_local.api.monitor_body import check_slo_alert, checked, grouped
-from sightline_local.api.monitor_groups import SHOWN, shown_groups
+from sightline_local.api.monitor_groups import add_overall_state, shown_groups
 from sightline_local.api.monitor_references import references
+from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -26,25 +26,27 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.states import GroupState
     from sightline_local.backend import Backend
+    from sightline_local.config.objects import Body
 
 KIND = "monitor"
 FIRST_ID = 1_000_001
-_STATUSES = frozenset({"alert", "warn", "ok", "no data", "ignored", "skipped", "unknown"})
 _CHANGEABLE = (
     "draft_status", "assets", "type", "query", "name", "message", "tags", "priority", "options", "restricted_roles",
 )  # fmt: skip
 _GROUP_STATES = frozenset({"all", "alert", "warn", "no data", "ok", "ignored"})
+_IDENTITY = ("type", "query", "name", "message", "tags")
+_BY_IDENTITY = Index(KIND, lambda monitor: [_identify(monitor)])
 
 
 def routes(backend: Backend) -> list[Route]:
     """Return the family's routes; the fixed paths come before the one with an id."""
-    family = Monitors(backend)
+    family, search = Monitors(backend), monitor_search.MonitorSearch(backend)
     return [
         Route("/api/v1/monitor", family.create, methods=["POST"]),
         Route("/api/v1/monitor", family.list, methods=["GET"]),
         Route("/api/v1/monitor/validate", family.validate, methods=["POST"]),
-        Route("/api/v1/monitor/search", family.search, methods=["GET"]),
-        Route("/api/v1/monitor/groups/search", family.search_groups, methods=["GET"]),
+        Route("/api/v1/monitor/search", search.search, methods=["GET"]),
+        Route("/api/v1/monitor/groups/search", search.search_groups, methods=["GET"]),
         Route("/api/v1/monitor/can_delete", family.can_delete, methods=["GET"]),
         Route("/api/v1/monitor/{id}/validate", family.validate, methods=["POST"]),
         Route("/api/v1/monitor/{id}", family.get, methods=["GET"]),
@@ -67,9 +69,8 @@ class Monitors:
         return answer(made)
 
     def _create(self, body: dict[str, Any]) -> dict[str, Any]:
-        same = ("type", "query", "name", "message", "tags", "options")
-        for other in self._objects.all(KIND):
-            if all(other[key] == body[key] for key in same):
+        for other in self._objects.find(_BY_IDENTITY, _identify(body)):
+            if other["options"] == body["options"]:
                 raise Refusal(400, f"Duplicate of an existing monitor_id:{other['id']} org_id:1")
         number = self._objects.next_number(KIND, FIRST_ID)
         now = self._backend.now_s()
@@ -94,7 +95,7 @@ class Monitors:
         states = _states(request)
         found = await self._load(request)
         groups = await run_in_threadpool(self._backend.group_states.groups, str(found["id"]))
-        found = _shown(found, groups) | _state(groups, states)
+        found = add_overall_state(found, groups) | _state(groups, states)
         silenced = await run_in_threadpool(downtime_match.silenced, self._backend, found)
         if silenced:
             found["options"] = {
@@ -112,46 +113,17 @@ class Monitors:
         """Return those that match `name` (a part of it), `tags` and `monitor_tags` (all of them)."""
         size = integer(request, "page_size", 100, highest=1000) or 100
         states = _states(request)
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        wanted = set(names(request, "tags") + names(request, "monitor_tags"))
+        tags = frozenset(names(request, "tags") + names(request, "monitor_tags"))
         name = request.query_params.get("name", "").lower()
-        kept = [each for each in everything if wanted <= set(each["tags"]) and name in each["name"].lower()]
+        kept = await run_in_threadpool(self._objects.derive, KIND, _filter, tags, name)
         if "page" in request.query_params or "page_size" in request.query_params:
             page = integer(request, "page", 0, highest=10**6)
             kept = kept[page * size : (page + 1) * size]
-        every = await run_in_threadpool(self._backend.group_states.every)
+        every = await run_in_threadpool(self._backend.group_states.every, [monitor["id"] for monitor in kept])
         groups = [(each, every.get(str(each["id"]), {})) for each in kept]
-        return answer([_shown(each, own) | _state(own, states) | {"matching_downtimes": []} for each, own in groups])
-
-    async def search(self, request: Request) -> Response:
-        """Return a page of the search's form; each word must stand in the name or be a tag."""
-        shown = await self._searched(request)
-        page, meta = _page(request, shown)
-        found = [monitor_search.found(each) for each in page]
-        return answer({"monitors": found, "metadata": meta, "counts": monitor_search.counts(shown)})
-
-    async def search_groups(self, request: Request) -> Response:
-        """Return a page of the groups of those monitors that the search finds."""
-        shown = await self._searched(request)
-        every = await run_in_threadpool(self._backend.group_states.every)
-        groups = [
-            each
-            for one in shown
-            for each in monitor_search.groups(one, shown_groups(every.get(str(one["id"]), {}))["groups"])
-        ]
-        page, meta = _page(request, groups)
-        return answer({"groups": page, "metadata": meta, "counts": monitor_search.group_counts(shown, groups)})
-
-    async def _searched(self, request: Request) -> Sequence[dict[str, Any]]:
-        words = request.query_params.get("query", "").lower().split()
-        for word in words:
-            key, _, value = word.partition(":")
-            if key == "status" and value.strip('"') not in _STATUSES:
-                raise Refusal(400, f"Query parsing error: '{value[:100]}' is not a valid monitor status")
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        every = await run_in_threadpool(self._backend.group_states.every)
-        shown = [_shown(each, every.get(str(each["id"]), {})) for each in everything]
-        return [each for each in shown if all(_says(each, word) for word in words)]
+        return answer(
+            [add_overall_state(each, own) | _state(own, states) | {"matching_downtimes": []} for each, own in groups]
+        )
 
     async def validate(self, request: Request) -> Response:
         """Say whether a body would be taken."""
@@ -202,7 +174,7 @@ class Monitors:
         return await load_object(self._objects, KIND, text, Refusal(404, "Monitor not found"))
 
     def _shown(self, body: dict[str, Any]) -> dict[str, Any]:
-        return _shown(body, self._backend.group_states.groups(str(body["id"])))
+        return add_overall_state(body, self._backend.group_states.groups(str(body["id"])))
 
     async def _checked(self, body: Mapping[str, Any]) -> dict[str, Any]:
         made = checked(body)
@@ -213,31 +185,17 @@ class Monitors:
         return made
 
 
-def _page(request: Request, found: Sequence[dict[str, Any]]) -> tuple[Sequence[dict[str, Any]], dict[str, int]]:
-    """Return the page that is asked for, and what the search tells of the pages."""
-    size = integer(request, "per_page", 30, highest=1000) or 30
-    page = integer(request, "page", 0, highest=10**6)
-    pages = -(-len(found) // size)
-    meta = {"page": page, "page_count": pages, "per_page": size, "total_count": len(found)}
-    return found[page * size : (page + 1) * size], meta
+def _identify(monitor: Body) -> str:
+    """Return what duplicates have in common, besides their options."""
+    return repr([monitor.get(key) for key in _IDENTITY])
+
+
+def _filter(monitors: Sequence[Body], tags: frozenset[str], name: str) -> Sequence[Body]:
+    return [monitor for monitor in monitors if tags.issubset(monitor["tags"]) and name in monitor["name"].lower()]
 
 
 def _own(assets: Sequence[dict[str, Any]], number: int) -> Sequence[dict[str, Any]]:
     return [{**each, "monitor_id": number} for each in assets]
-
-
-def _shown(body: dict[str, Any], groups: Mapping[Group, GroupState]) -> dict[str, Any]:
-    """Return a monitor with its state, which is that of its worst group."""
-    group_state = worst_group(groups)
-    state = SHOWN[group_state.state] if group_state else "No Data"
-    return {**body, "overall_state": state, "overall_state_modified": iso(group_state.since) if group_state else None}
-
-
-def _says(monitor: Mapping[str, Any], word: str) -> bool:
-    key, _, value = word.partition(":")
-    if key == "status":
-        return bool(value.strip('"') == monitor["overall_state"].lower())
-    return word in monitor["name"].lower() or word in monitor["tags"]
 
 
 def _state(groups: Mapping[Group, GroupState], states: AbstractSet[str]) -> dict[str, Any]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import uuid
 from typing import TYPE_CHECKING, Any
 
@@ -21,6 +22,8 @@ from sightline_local.api.overall import overall
 from sightline_local.api.slo_count import shown
 from sightline_local.api.slo_history import history
 from sightline_local.api.slo_search import result_attributes, result_page
+from sightline_local.config.objects import Index
+from sightline_local.corrections import CORRECTIONS_BY_SLO
 from sightline_local.sources import create_sources
 
 if TYPE_CHECKING:
@@ -30,9 +33,13 @@ if TYPE_CHECKING:
     from starlette.responses import Response
 
     from sightline_local.backend import Backend
+    from sightline_local.config.objects import Body
 
 KIND = "slo"
 TYPES = {"metric": 1, "monitor": 0, "time_slice": 2}
+_DASHBOARDS_BY_SLO = Index(
+    "dashboard", lambda dashboard: re.findall(r'"([0-9a-f]{32})"', json.dumps(dashboard["widgets"]))
+)
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -79,13 +86,7 @@ class Slos:
         everything = await run_in_threadpool(self._objects.all, KIND)
         ids, wanted = names(request, "ids"), request.query_params.get("query", "").lower()
         tag = request.query_params.get("tags_query", "")
-        kept = [
-            slo
-            for slo in everything
-            if (not ids or slo["id"] in ids)
-            and (not wanted or wanted in slo["name"].lower())
-            and (not tag or tag in slo["tags"])
-        ]
+        kept = await run_in_threadpool(self._objects.derive, KIND, _filter, frozenset(ids), wanted, tag)
         if len(set(ids)) < len(ids):
             raise Refusal(400, "All items in parameter 'True' must be unique")
         if ids and not kept:
@@ -101,8 +102,7 @@ class Slos:
         size = integer(request, "page[size]", 10, highest=1000) or 10
         number = integer(request, "page[number]", 0, highest=10**6)
         wanted = request.query_params.get("query", "").lower().split()
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        kept = [slo for slo in everything if all(_matches(slo, word) for word in wanted)]
+        kept = await run_in_threadpool(self._objects.derive, KIND, _search, *wanted)
         page = kept[number * size : (number + 1) * size]
         stand = await run_in_threadpool(self._overall, page)
         found = [
@@ -117,11 +117,7 @@ class Slos:
         start, end = (integer(request, key, 0, highest=10**11) for key in ("from_ts", "to_ts"))
         if not 0 < start < end:
             raise Refusal(400, f"The timeframe is incorrect: invalid from {start} or to {end} timestamp")
-        corrections = [
-            each
-            for each in await run_in_threadpool(self._objects.all, "slo_correction")
-            if each["attributes"]["slo_id"] == found["id"]
-        ]
+        corrections = await run_in_threadpool(self._objects.find, CORRECTIONS_BY_SLO, found["id"])
         try:
             body = await run_in_threadpool(self._history, found, (start, end), corrections)
         except NotEvaluatedError as error:
@@ -195,14 +191,20 @@ class Slos:
         return await load_object(self._objects, KIND, slo_id, Refusal(404, otherwise.format(id=slo_id)))
 
     async def _reference(self, slo_id: str) -> str:
-        for dashboard in await run_in_threadpool(self._objects.all, "dashboard"):
-            if f'"{slo_id}"' in json.dumps(dashboard["widgets"]):
-                return f"SLO is referenced in dashboard: {dashboard['id']}"
-        return ""
+        dashboards = await run_in_threadpool(self._objects.find, _DASHBOARDS_BY_SLO, slo_id)
+        return f"SLO is referenced in dashboard: {dashboards[0]['id']}" if dashboards else ""
 
 
-def _matches(slo: Mapping[str, Any], word: str) -> bool:
-    return word in slo["name"].lower() or word in slo["tags"]
+def _filter(slos: Sequence[Body], ids: frozenset[str], name: str, tag: str) -> Sequence[Body]:
+    return [
+        slo
+        for slo in slos
+        if (not ids or slo["id"] in ids) and name in slo["name"].lower() and (not tag or tag in slo["tags"])
+    ]
+
+
+def _search(slos: Sequence[Body], *words: str) -> Sequence[Body]:
+    return [slo for slo in slos if all(word in slo["name"].lower() or word in slo["tags"] for word in words)]
 
 
 def checked(body: Mapping[str, Any]) -> dict[str, Any]:

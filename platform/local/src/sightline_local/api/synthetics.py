@@ -116,8 +116,7 @@ class Synthetics:
         count = integer(request, "count", 50, highest=1000) or 50
         start = integer(request, "start", 0, highest=10**9)
         words = request.query_params.get("text", "").lower().split()
-        everything = await run_in_threadpool(self._objects.all, KIND)
-        kept = [each for each in everything if all(_says(each, word) for word in words)]
+        kept = await run_in_threadpool(self._objects.derive, KIND, _search, *words)
         only_facets = request.query_params.get("facets_only") == "true"
         shown = [] if only_facets else [_summary(each) for each in kept[start : start + count]]
         return answer({"tests": shown, "total": len(kept), "facets": []})
@@ -262,6 +261,10 @@ def _source(request: Request) -> str:
 
 def _summary(test: Mapping[str, Any]) -> dict[str, Any]:
     return {key: test[key] for key in _SUMMARY if key in test}
+
+
+def _search(tests: Sequence[dict[str, Any]], *words: str) -> list[dict[str, Any]]:
+    return [test for test in tests if all(_says(test, word) for word in words)]
 
 
 def _says(test: Mapping[str, Any], word: str) -> bool:

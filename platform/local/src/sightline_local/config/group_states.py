@@ -12,7 +12,7 @@ from sightline_datadog.evaluate.states import GroupState, State
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.machine import Moved
@@ -39,30 +39,39 @@ class Event:
 
 
 class GroupStates:
-    """The states of monitors by group. They are stored, so that a restart does not repeat notifications."""
+    """The states of monitors by group. They are stored, so that a restart does not repeat notifications.
+
+    Attributes:
+        version: increases when states are saved.
+    """
 
     def __init__(self, database: Database) -> None:
         self._database = database
+        self.version = 0
 
     def of(self, monitor_id: str) -> GroupState | None:
         """Return the state of a monitor's worst group; None before the first evaluation."""
         return worst_group(self.groups(monitor_id))
 
-    def all(self) -> dict[str, GroupState]:
-        """Return the state of each monitor's worst group, by monitor ID."""
-        found = {monitor_id: worst_group(groups) for monitor_id, groups in self.every().items()}
+    def all(self, monitor_ids: Iterable[object] | None = None) -> dict[str, GroupState]:
+        """Return the state of the worst group of these monitors, by default of all, by monitor ID."""
+        found = {monitor_id: worst_group(groups) for monitor_id, groups in self.every(monitor_ids).items()}
         return {monitor_id: group_state for monitor_id, group_state in found.items() if group_state is not None}
 
     def groups(self, monitor_id: str) -> dict[Group, GroupState]:
         """Return the state of each group of a monitor; a simple monitor has the group `()` only."""
-        with self._database.transaction() as db:
-            rows = db.execute("SELECT * FROM standing WHERE monitor_id = ?", (monitor_id,)).fetchall()
-        return {_group(row): _group_state(row) for row in rows}
+        return self.every([monitor_id]).get(monitor_id, {})
 
-    def every(self) -> dict[str, dict[Group, GroupState]]:
-        """Return the state of each group of each monitor, by monitor ID."""
+    def every(self, monitor_ids: Iterable[object] | None = None) -> dict[str, dict[Group, GroupState]]:
+        """Return the state of each group of these monitors, by default of all, by monitor ID."""
         with self._database.transaction() as db:
-            rows = db.execute("SELECT * FROM standing").fetchall()
+            if monitor_ids is None:
+                rows = db.execute("SELECT * FROM standing").fetchall()
+            else:
+                rows = db.execute(
+                    "SELECT * FROM standing WHERE monitor_id IN (SELECT value FROM json_each(?))",
+                    (json.dumps(list(map(str, monitor_ids))),),
+                ).fetchall()
         found: dict[str, dict[Group, GroupState]] = {}
         for row in rows:
             found.setdefault(row["monitor_id"], {})[_group(row)] = _group_state(row)
@@ -83,6 +92,7 @@ class GroupStates:
                     )
             for event in events:
                 _insert_event(db, event)
+            self.version += 1
 
     def add_event(self, event: Event) -> None:
         """Save an event."""

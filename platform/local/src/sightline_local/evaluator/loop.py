@@ -4,25 +4,25 @@ from __future__ import annotations
 
 import threading
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.interface import MonitorResult
 from sightline_datadog.evaluate.machine import advance, worst_group
-from sightline_datadog.evaluate.machine_mute import muting
 from sightline_datadog.evaluate.machine_rules import rules_of
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_local.config.group_states import Event
 from sightline_local.evaluator.message import render_notification
-from sightline_local.evaluator.muting import find_downtimes
+from sightline_local.evaluator.muting import ActiveDowntimes
 from sightline_local.evaluator.sources import Snapshot, read_part_values, sort_by_dependency
+from sightline_local.store.batching import batch_queries
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from sightline_datadog.evaluate.interface import CheckSource, EventSource, Group
+    from sightline_datadog.evaluate.interface import Group, Sources
     from sightline_datadog.evaluate.machine import Moved
     from sightline_datadog.evaluate.machine_rules import Rules
     from sightline_datadog.evaluate.source import MetricSource
@@ -30,6 +30,8 @@ if TYPE_CHECKING:
     from sightline_local.config.group_states import GroupStates
     from sightline_local.config.objects import Objects
     from sightline_local.evaluator.message import Notification
+    from sightline_local.store.checks import StoreChecks
+    from sightline_local.store.events import StoreEvents
 
 DATADOG_INTERVAL_S = 60
 
@@ -69,8 +71,8 @@ class Evaluator:
     notify: Callable[[Notification], None]
     clock: Callable[[], float]
     runs: Runs
-    checks: CheckSource | None = None
-    events: EventSource | None = None
+    checks: StoreChecks | None = None
+    events: StoreEvents | None = None
     _stop: threading.Event = field(default_factory=threading.Event)
     _thread: threading.Thread | None = None
     _rules: dict[str, tuple[object, Rules]] = field(default_factory=dict)
@@ -99,24 +101,29 @@ class Evaluator:
     def run_once(self) -> list[Transition]:
         """Evaluate every monitor that is due. Return the transitions."""
         now = int(self.clock())
-        snapshot = Snapshot(self.objects, self.group_states, self.source, self.checks, self.events)
+        checks, records = self.checks and self.checks.cached(), self.events and self.events.cached()
+        snapshot = Snapshot(self.objects, self.group_states, self.source, checks, records)
+        due = sort_by_dependency(
+            monitor
+            for key, monitor in snapshot.monitors.items()
+            if self._is_due(snapshot.group_states.get(key, {}), self._rules_of(key, monitor), now)
+        )
+        sources = replace(snapshot.sources, metrics=batch_queries(snapshot.sources, due, partial(evaluate, now=now)))
         moved: dict[str, Moved] = {}
         events: list[Event] = []
         notifications = []
-        scheduled = self.objects.all("downtime")
-        for monitor in sort_by_dependency(snapshot.monitors.values()):
+        downtimes = ActiveDowntimes(self.objects.all("downtime"), now)
+        for monitor in due:
             key = str(monitor["id"])
             before, rules = snapshot.group_states.get(key, {}), self._rules_of(key, monitor)
-            if not self._is_due(before, rules, now):
-                continue
-            mutes = find_downtimes(scheduled, monitor, now)
-            found = self._evaluate(monitor, snapshot, now)
-            one = moved[key] = advance(before, found, rules, partial(muting, mutes, now=now))
+            found = self._evaluate(monitor, sources, now)
+            one = moved[key] = advance(before, found, rules, downtimes.match(monitor))
+            part_values = read_part_values(monitor, snapshot) if one.notifications else {}
             snapshot.group_states[key] = dict(one.group_states)
             for told in one.notifications:
                 if told.muted:
                     continue
-                made = render_notification(monitor, told, read_part_values(monitor, snapshot))
+                made = render_notification(monitor, told, part_values)
                 notifications.append(made)
                 tags = (*monitor["tags"], *told.group)
                 events.append(Event(now * 1000, made.title, made.text, "monitor", key, told.after, tags))
@@ -136,9 +143,9 @@ class Evaluator:
         runs, last = rules.cadence_s // DATADOG_INTERVAL_S, worst_group(before)
         return runs <= 1 or last is None or now - last.at >= runs * self.runs.every_s
 
-    def _evaluate(self, monitor: Mapping[str, Any], snapshot: Snapshot, now: int) -> MonitorResult:
+    def _evaluate(self, monitor: Mapping[str, Any], sources: Sources, now: int) -> MonitorResult:
         try:
-            return evaluate(monitor, snapshot.sources, now)
+            return evaluate(monitor, sources, now)
         except Exception as error:  # noqa: BLE001 - an unexpected error must not stop the evaluation of other monitors
             reason = f"evaluation failed: {type(error).__name__}: {error}"
             return MonitorResult({(): Evaluation(State.NOT_EVALUATED, reason)}, now)

@@ -2,26 +2,47 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.machine_group import FOREVER, Muting
-from sightline_datadog.evaluate.machine_mute import Downtime, end_states, silenced
-from sightline_local.api.downtime_match import meets
+from sightline_datadog.evaluate.machine_mute import Downtime, end_states, muting, silenced
+from sightline_local.api.downtime_match import list_required_keys, meets
 from sightline_local.api.downtime_times import present
+from sightline_local.tag_index import SelectorIndex
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
+    from sightline_datadog.evaluate.interface import Group
     from sightline_local.api.downtime_times import Stretch
 
+_PLAIN_TAG = re.compile(r"\w[\w./:-]*")
 
-def find_downtimes(
-    scheduled: Sequence[Mapping[str, Any]], monitor: Mapping[str, Any], now: int
-) -> tuple[Downtime, ...]:
-    """Return the active downtimes for a monitor, including its own `silenced` option."""
-    own = silenced(monitor.get("options") or {}, now)
-    matching = ((body, present(body, now)) for body in scheduled if meets(body, monitor))
-    return own + tuple(_downtime(body, stretch) for body, stretch in matching if stretch is not None)
+
+class ActiveDowntimes:
+    """The downtimes that are active at one time."""
+
+    def __init__(self, scheduled: Sequence[Mapping[str, Any]], now: int) -> None:
+        self._now = now
+        active = [(body, _downtime(body, stretch)) for body in scheduled if (stretch := present(body, now))]
+        self._index = SelectorIndex(active, lambda pair: [*list_required_keys(pair[0]), *_list_scope_tags(pair[1])])
+
+    def match(self, monitor: Mapping[str, Any]) -> Callable[[Group], Muting | None]:
+        """Return a function that finds what mutes a group of a monitor, including the monitor's `silenced` option."""
+        own = SelectorIndex(silenced(monitor.get("options") or {}, self._now), _list_scope_tags)
+
+        def find_muting(group: Group) -> Muting | None:
+            candidates = self._index.find_candidates([monitor["id"], *monitor.get("tags", ()), *group])
+            scheduled = [downtime for body, downtime in candidates if meets(body, monitor)]
+            return muting(own.find_candidates(group) + scheduled, group, self._now)
+
+        return find_muting
+
+
+def _list_scope_tags(downtime: Downtime) -> list[str]:
+    """Return tags that every group in the scope of a downtime has."""
+    return [part for part in downtime.scope.replace(",", " AND ").split(" AND ") if _PLAIN_TAG.fullmatch(part)]
 
 
 def _downtime(body: Mapping[str, Any], stretch: Stretch) -> Downtime:

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.composite import monitors_of
 from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.machine import worst_group
 from sightline_datadog.query import alerts, read_monitor_query
-from sightline_local.corrections import select_corrections
+from sightline_local.corrections import find_corrections
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Mapping
 
     from sightline_datadog.evaluate.interface import CheckSource, EventSource, Group
     from sightline_datadog.evaluate.source import MetricSource
@@ -34,11 +35,6 @@ class Snapshot:
         self.monitors: dict[str, dict[str, Any]] = {str(each["id"]): each for each in objects.all("monitor")}
         self.group_states: dict[str, dict[Group, GroupState]] = group_states.every()
         slos = {str(each["id"]): each for each in objects.all("slo")}
-        corrections = objects.all("slo_correction")
-
-        def of_slo(slo_id: str) -> Sequence[Mapping[str, Any]]:
-            return select_corrections(slos.get(slo_id, {"id": slo_id}), corrections)
-
         self.sources = Sources(
             source,
             slos.get,
@@ -46,7 +42,7 @@ class Snapshot:
             events,
             find_monitor=self.monitors.get,
             find_standing=self.states,
-            find_corrections=of_slo,
+            find_corrections=cache(partial(find_corrections, objects)),
             find_history=group_states.history,
         )
 

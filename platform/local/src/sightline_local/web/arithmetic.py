@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.formula import NotEvaluatedError, compute_on_sums
-from sightline_datadog.evaluate.slo import TIMEFRAMES, Count, MetricSlo, Status, status
+from sightline_datadog.evaluate.formula import compute_on_sums
+from sightline_datadog.evaluate.slo import Count, MetricSlo, Status
 from sightline_datadog.evaluate.slo_alert import burn_rates
-from sightline_datadog.evaluate.slos import Slo, measure, read_slo, statuses
+from sightline_datadog.evaluate.slos import Slo, measure, statuses
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
 from sightline_datadog.query import parse_monitor_query, tree
+from sightline_local.slo_statuses import compute_statuses
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -26,20 +27,19 @@ def list_slos(
     now: int,
     sources: Sources,
 ) -> list[dict[str, Any]]:
-    """Return a row per SLO. All metric SLOs are counted by one request to the source."""
+    """Return a row per SLO."""
     alerting: dict[str, list[str]] = {}
     for monitor in monitors:
         group_state = group_states.get(str(monitor["id"]))
-        slo_id = find_slo_id(monitor)
-        if slo_id and group_state is not None and group_state.state == "ALERT":
+        if group_state is not None and group_state.state == "ALERT" and (slo_id := find_slo_id(monitor)):
             alerting.setdefault(slo_id, []).append(monitor["name"])
-    measured = _measure_all(slos, now, sources)
-    return [_row(slo, measured.get(slo["id"]), alerting.get(slo["id"], [])) for slo in slos]
+    measured = compute_statuses(slos, now, sources, primary_only=True)
+    return [_row(slo, measured[slo["id"]], alerting.get(slo["id"], [])) for slo in slos]
 
 
-def _row(slo: Mapping[str, Any], measured: Status | str | None, alerting: Sequence[str]) -> dict[str, Any]:
+def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequence[str]) -> dict[str, Any]:
     """Return a row; `measured` is the reason as text if the SLO cannot be evaluated."""
-    found = measured if isinstance(measured, Status) else None
+    found = measured[0] if measured and not isinstance(measured, str) else None
     return {
         "id": slo["id"],
         "name": slo["name"],
@@ -58,35 +58,6 @@ def find_slo_id(monitor: Mapping[str, Any]) -> str | None:
     """Return the ID of a monitor's SLO, or None if it is not an SLO alert."""
     query, _ = parse_monitor_query(monitor["type"], monitor["query"])
     return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
-
-
-def _measure_all(slos: Sequence[Mapping[str, Any]], now: int, sources: Sources) -> dict[str, Status | str]:
-    result: dict[str, Status | str] = {}
-    parsed: list[tuple[Slo, Any]] = []
-    for slo in slos:
-        try:
-            made = read_slo(slo)
-        except NotEvaluatedError as error:
-            result[slo["id"]] = str(error)
-            continue
-        target = made.target(slo["timeframe"])
-        if target is not None:
-            parsed.append((made, target))
-    wanted = [(made, (now - TIMEFRAMES[target.timeframe], now)) for made, target in parsed]
-    try:
-        counts = measure(wanted, sources, now)
-    except NotEvaluatedError:
-        # One SLO that cannot be evaluated must not hide the others: measure them one by one.
-        return result | {made.id: _measure(made, target, now, sources) for made, target in parsed}
-    return result | {made.id: status(target, count) for (made, target), count in zip(parsed, counts, strict=True)}
-
-
-def _measure(slo: Slo, target: Any, now: int, sources: Sources) -> Status | str:
-    try:
-        (count,) = measure([(slo, (now - TIMEFRAMES[target.timeframe], now))], sources, now)
-    except NotEvaluatedError as error:
-        return str(error)
-    return status(target, count)
 
 
 def list_timeframes(slo: Slo, now: int, sources: Sources) -> list[dict[str, Any]]:

@@ -12,6 +12,7 @@ from sightline_datadog.evaluate.slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.api.answers import Refusal, answer, integer
+from sightline_local.config.objects import Index
 from sightline_local.sources import create_sources
 from sightline_local.web import PREFIX, arithmetic
 
@@ -28,6 +29,7 @@ RECENT_S = 3600
 RECENT_INTERVAL_S = 30
 BUDGET_INTERVAL_S = 3600
 STATES = ("OK", "WARN", "ALERT", "NO DATA", "NOT EVALUATED")
+MONITORS_BY_SLO = Index("monitor", lambda monitor: [arithmetic.find_slo_id(monitor)])
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -92,7 +94,9 @@ class Pages:
         body = backend.objects.get("slo", slo_id)
         if body is None:
             raise Refusal(404, f"SLO not found: {slo_id} not found")
-        row = next(row for row in self.rows() if row["id"] == slo_id)
+        monitors = backend.objects.find(MONITORS_BY_SLO, slo_id)
+        group_states = backend.group_states.all(monitor["id"] for monitor in monitors)
+        (row,) = arithmetic.list_slos([body], monitors, group_states, now, create_sources(backend))
         page: dict[str, Any] = {"slo": body, "row": row, "statuses": [], "burn": [], "budget_series": []}
         page |= {"series": {"interval_s": RECENT_INTERVAL_S, "points": []}, "evidence": None}
         try:
@@ -102,11 +106,9 @@ class Pages:
 
     def _measure(self, body: Mapping[str, Any], slo: Slo, now: int) -> dict[str, Any]:
         sources = create_sources(self._backend)
-        group_states = self._backend.group_states.all()
         burns = [
-            arithmetic.measure_burn_rate(slo, monitor, group_states.get(str(monitor["id"])), now, sources)
-            for monitor in self._backend.objects.all("monitor")
-            if arithmetic.find_slo_id(monitor) == body["id"]
+            arithmetic.measure_burn_rate(slo, monitor, self._backend.group_states.of(str(monitor["id"])), now, sources)
+            for monitor in self._backend.objects.find(MONITORS_BY_SLO, body["id"])
         ]
         recent = arithmetic.read_history(slo, now - RECENT_S, now, RECENT_INTERVAL_S, sources)
         target = slo.target(body["timeframe"])
