@@ -57,7 +57,7 @@ def fill(directory: Path, spans: int, now: int) -> str:
         FROM range({spans}) t(i)"""  # noqa: S608 - our own numbers
     )
     connection.execute(
-        f"""INSERT INTO series SELECT i + 1, 'shop.slo' || i // 2, 'count',
+        f"""INSERT INTO series (id, name, kind, tags) SELECT i + 1, 'shop.slo' || i // 2, 'count',
         ['outcome:' || CASE WHEN i % 2 = 0 THEN 'good' ELSE 'bad' END, 'service:web'] FROM range({2 * SLOS}) t(i)"""  # noqa: S608 - our own numbers
     )
     connection.execute(

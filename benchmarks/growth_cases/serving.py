@@ -112,3 +112,4 @@ def _start(folder: Path, count: int) -> Iterator[Server]:
         finally:
             loop.call_soon_threadsafe(stop.set)
             ended.result()
+            gc.unfreeze()
