@@ -62,7 +62,7 @@ def accepted(columns: SpanColumns | LogColumns) -> None:
     """Whatever was decoded can be written: all columns are of one length and of their types."""
     assert columns.to_batch().num_rows == len(columns)
     if isinstance(columns, SpanColumns):
-        columns.to_measured_batch()
+        columns.select_measured(columns.to_batch())
         assert all(isinstance(orjson.loads(tags), dict) for tags in columns.tags)
     else:
         assert all(isinstance(orjson.loads(each), dict) for each in columns.attributes)

@@ -206,9 +206,14 @@ def test_similar_spans_are_decoded_as_each_alone() -> None:
         )
     ]
 
-    def decode(*sent: Span) -> list[tuple[Any, ...]]:
-        columns, _ = decode_traces(ExportTraceServiceRequest(resource_spans=[{"scope_spans": [{"spans": sent}]}]))
-        return list(zip(*(getattr(columns, name) for name in columns.__slots__), strict=True))
+    def decode(*groups: list[Span]) -> list[list[dict[str, Any]]]:
+        request = ExportTraceServiceRequest(resource_spans=[{"scope_spans": [{"spans": group}]} for group in groups])
+        columns, _ = decode_traces(request)
+        batch = columns.to_batch()
+        return [rows.to_struct_array().to_pylist() for rows in (batch, columns.select_measured(batch))]
 
-    assert decode(*spans) == [decode(span)[0] for span in spans]
-    assert '"offset_ns":4' in str(decode(spans[2]))
+    stored, measured = decode(spans[:2], spans[2:] + spans)
+    assert stored == [row for span in spans * 2 for row in decode([span])[0]]
+    assert measured == [row for span in spans * 2 for row in decode([span])[1]]
+    assert (len(stored), len(measured)) == (20, 16)
+    assert '"offset_ns":4' in stored[2]["tags"]

@@ -12,7 +12,7 @@ from sightline_local.intake.ddtrace import MEASURED_KINDS
 from sightline_local.intake.ids import LATEST_NS, parse_status_code
 from sightline_local.intake.otlp_common import read_attributes, read_identity
 from sightline_local.intake.otlp_names import name_span
-from sightline_local.store.columns import SpanColumns
+from sightline_local.store.columns import IDS_AND_TIMES, SpanColumns
 
 if TYPE_CHECKING:
     from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
@@ -21,7 +21,6 @@ if TYPE_CHECKING:
 _KINDS = {2: "server", 3: "client", 4: "producer", 5: "consumer"}
 _REMOTE_PARENT = 0x300  # flags: HAS_IS_REMOTE and IS_REMOTE
 _IDS = struct.Struct(">QQQ")
-_IDS_AND_TIMES = ("trace_hi", "trace_lo", "span_id", "parent_id", "start_ns", "duration_ns")
 # A span whose IDs (fields 1, 2, 4) and times (7, 8) are explicitly empty: merging it clears all five in one call.
 _NO_IDS_OR_TIMES = b"\x0a\x00\x12\x00\x22\x00" + b"\x39" + bytes(8) + b"\x41" + bytes(8)
 
@@ -68,9 +67,10 @@ def _append_spans(columns: SpanColumns, group: ResourceSpans) -> int:
     resource = read_attributes(group.resource.attributes)
     service, env, version = read_identity(resource)
     owner = _Owner(normalize_service(service), env, version, resource)
-    ids_and_times, descriptions = [], []
+    ids_and_times = []
+    descriptions: list[_Description] = []
     # Reading attributes takes most of the time, and many spans differ only in IDs and times: those are read once.
-    known: dict[tuple[bytes, bool], _Description] = {}
+    known: dict[tuple[bytes, bool], int] = {}
     for scope in group.scope_spans:
         for span in scope.spans:
             trace_id, span_id, parent = span.trace_id, span.span_id, span.parent_span_id
@@ -80,18 +80,21 @@ def _append_spans(columns: SpanColumns, group: ResourceSpans) -> int:
             high, low, number = _IDS.unpack(trace_id + span_id)
             if not (high or low) or not number:
                 continue
-            ids_and_times.append((high, low, number, int.from_bytes(parent[:8]), start, max(end - start, 0)))
+            ids_and_times.append(
+                (high, low, number, int.from_bytes(parent[:8]), start, end - start if end > start else 0)
+            )
             span.MergeFromString(_NO_IDS_OR_TIMES)
             key = (span.SerializeToString(), not parent)
-            description = known.get(key)
-            if description is None:
-                description = _describe(span, owner, start, is_root=not parent)
+            position = known.get(key)
+            if position is None:
+                position = len(columns.tags) + len(descriptions)
+                descriptions.append(_describe(span, owner, start, is_root=not parent))
                 if not span.events:  # their offsets depend on the start
-                    known[key] = description
-            descriptions.append(description)
-    columns.extend(_IDS_AND_TIMES, ids_and_times)
+                    known[key] = position
+            columns.shared.append(position)
+    columns.extend(IDS_AND_TIMES, ids_and_times)
     columns.extend(_Description._fields, descriptions)
-    return sum(len(scope.spans) for scope in group.scope_spans) - len(descriptions)
+    return sum(len(scope.spans) for scope in group.scope_spans) - len(ids_and_times)
 
 
 def _describe(span: Span, owner: _Owner, start_ns: int, *, is_root: bool) -> _Description:

@@ -66,6 +66,8 @@ MEASURED = (
     "duration_ns",
     "error",
 )
+IDS_AND_TIMES = ("trace_hi", "trace_lo", "span_id", "parent_id", "start_ns", "duration_ns")
+_OTHERS = tuple(name for name in SPAN_COLUMNS if name not in IDS_AND_TIMES)
 
 
 def build_batch(names: Sequence[str], columns: Sequence[list[Any]]) -> RecordBatch:
@@ -84,12 +86,15 @@ def build_table_sql(names: Sequence[str], rows: Iterable[Sequence[int]]) -> str:
 
 
 class SpanColumns:
-    """Spans, column by column. All lists must have the same length when `to_batch` is called.
+    """Spans, column by column.
 
     `measured` marks the spans that trace metrics are computed from; it is not a column of the table.
+
+    Spans that differ only in `IDS_AND_TIMES` may share their values in the other lists, which are shorter then:
+    `shared` has the position of each span's values. It is empty if every span has its own.
     """
 
-    __slots__ = (*SPAN_COLUMNS, "measured")
+    __slots__ = (*SPAN_COLUMNS, "measured", "shared")
 
     trace_lo: list[int]
     trace_hi: list[int]
@@ -113,13 +118,14 @@ class SpanColumns:
     source: list[str]
     tags: list[str]
     measured: list[bool]
+    shared: list[int]
 
     def __init__(self) -> None:
         for name in self.__slots__:
             setattr(self, name, [])
 
     def __len__(self) -> int:
-        return len(self.tags)
+        return len(self.span_id)
 
     def extend(self, names: Sequence[str], rows: Sequence[Sequence[Any]]) -> None:
         """Append rows of values to the columns with these names."""
@@ -129,11 +135,17 @@ class SpanColumns:
 
     def to_batch(self) -> RecordBatch:
         """Return the spans as one Arrow batch."""
-        return build_batch(SPAN_COLUMNS, [getattr(self, name) for name in SPAN_COLUMNS])
+        own, others = (
+            build_batch(names, [getattr(self, name) for name in names]) for names in (IDS_AND_TIMES, _OTHERS)
+        )
+        if self.shared:
+            others = others.take(Array(self.shared, _U32))
+        return RecordBatch.from_arrays([*own.columns, *others.columns], names=[*IDS_AND_TIMES, *_OTHERS])
 
-    def to_measured_batch(self) -> RecordBatch:
-        """Return the `MEASURED` columns of the measured spans as one Arrow batch."""
-        return build_batch(MEASURED, [list(compress(getattr(self, name), self.measured)) for name in MEASURED])
+    def select_measured(self, batch: RecordBatch) -> RecordBatch:
+        """Return the `MEASURED` columns of the measured spans, from the result of `to_batch`."""
+        measured = map(self.measured.__getitem__, self.shared) if self.shared else self.measured
+        return batch.select(list(MEASURED)).take(Array(list(compress(range(len(self)), measured)), _U32))
 
 
 class LogColumns:

@@ -156,7 +156,8 @@ class Store:
 
     def offer_spans(self, columns: SpanColumns) -> bool:
         """Queue spans for writing. Return False if the queue is full; then they must not be acknowledged."""
-        return self._writer.offer_spans(columns.to_batch(), columns.to_measured_batch())
+        batch = columns.to_batch()
+        return self._writer.offer_spans(batch, columns.select_measured(batch))
 
     def offer_logs(self, columns: LogColumns, offsets: Mapping[str, tuple[str, int]] | None = None) -> bool:
         """Queue log records, and by path the (identity, position) up to which their files are read."""
