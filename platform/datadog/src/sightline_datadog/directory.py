@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import json
+import os
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
-from sightline_core import atomic
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_datadog.documents import Kind
@@ -46,6 +46,9 @@ def write(directory: Path, documents: Iterable[Document]) -> list[Path]:
     Raises:
         SightlineError: the directory or a file cannot be written. No file is written partly.
     """
+    # Imported here, because it is slow to import, and checks only read.
+    from sightline_core import atomic
+
     written = []
     for document in documents:
         path = directory / file_name(document)
@@ -72,10 +75,11 @@ def read(paths: Sequence[Path], *, guess: bool = False) -> tuple[list[Document],
     """
     documents: list[Document] = []
     findings: list[Diagnostic] = []
-    sources: dict[str, str] = {}
-    for path in _files(paths):
-        text = sources[str(path)] = read_text(path)
-        found, wrong = read_documents(text, str(path), path.name, guess=guess)
+    files = _files(paths)
+    # All are read before any is parsed, so that one that is too large is refused at once.
+    sources = {str(path): read_text(path) for path in files}
+    for path in files:
+        found, wrong = read_documents(sources[str(path)], str(path), path.name, guess=guess)
         documents += found
         findings += wrong
     return documents, findings, sources
@@ -86,4 +90,6 @@ def _files(paths: Sequence[Path]) -> list[Path]:
 
 
 def _inside(directory: Path) -> list[Path]:
-    return sorted(each for each in directory.iterdir() if each.name.endswith(ENDINGS) and each.is_file())
+    with os.scandir(directory) as entries:
+        names = sorted(entry.name for entry in entries if entry.name.endswith(ENDINGS))
+    return [path for name in names if (path := directory / name).is_file()]

@@ -144,7 +144,7 @@ _QUERIES = {"slo alert": Kind.SLO, "composite": Kind.MONITOR}
 )
 def check_reference_kind(document: Document, _among: Among) -> Iterator[Fault]:
     """Compare the kind of each reference with the field that it is in."""
-    for path, text in texts(document.body):
+    for path, text in document.contents.texts:
         if "${" not in text:
             continue
         field = next((str(step) for step in reversed(path) if isinstance(step, str)), "")

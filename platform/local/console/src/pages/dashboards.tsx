@@ -10,6 +10,9 @@ import { Empty, Loaded, Panel, Time } from "../ui/parts.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 
+/** The lines that a push adds to a description. */
+const MARKER = /^Sightline source: |\bsightline:\S+:dashboard:/;
+
 export function DashboardsPage(): JSX.Element {
   const live = useLive<{ dashboards: BoardRow[] }>("dashboards", () => "/api/v1/dashboard?count=1000", 15_000);
   return (
@@ -20,7 +23,7 @@ export function DashboardsPage(): JSX.Element {
           <Panel>
             {data.dashboards.length === 0 ? (
               <Empty title="No dashboards yet">
-                Run <code>sightline dashboards push --project shop --yes</code> to add those of the shop.
+                Run <code>sightline dashboards push --dir FOLDER --project NAME</code> to add yours.
               </Empty>
             ) : (
               <ul class="list">
@@ -30,7 +33,7 @@ export function DashboardsPage(): JSX.Element {
                     <span class="muted">
                       modified <Time at={Date.parse(row.modified_at)} />
                     </span>
-                    {row.description && <p class="muted">{row.description.split("\n")[0]}</p>}
+                    <p class="muted">{row.description?.split("\n").find((line) => !MARKER.test(line))}</p>
                   </li>
                 ))}
               </ul>
@@ -70,7 +73,7 @@ export function DashboardPage({ id }: { id: string }): JSX.Element {
                 <WidgetView
                   key={each.id}
                   widget={each}
-                  frame={{ variables: variablesOf(board, place.value.query), window: range.window }}
+                  frame={{ variables: variablesOf(board, place.value.query), range }}
                 />
               ))}
             </div>
