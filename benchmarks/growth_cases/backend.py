@@ -147,12 +147,14 @@ def maintain(server: Server) -> None:
 
 PAGES = (
     "overview", "slos", "slos/{slo}", "monitors", "monitors/{monitor}", "events", "counters", "traces", "traces/1",
-    "logs", "service?name=s0", "service-map",
+    "logs", "service?name=s0", "service-map", "incidents", "monitors/{monitor}/history", "contents", "metrics",
+    "metric-tags?name=ok",
 )  # fmt: skip
 SERVICE_CASES = {
     "evaluator": lambda server: server.evaluate(),
     **get_paths(*(f"{CONSOLE}/{page}" for page in PAGES)),
     **get_paths("/api/v1/dashboard", "/api/v1/dashboard/{board}", "/api/v1/events?start={start}&end={end}"),
+    **get_paths("/api/v1/metrics"),
     "API: pages of the SLO search": partial(read_pages, "/api/v1/slo/search?page[size]=30&page[number]={}"),
     "API: pages of the monitor search": partial(read_pages, "/api/v1/monitor/search?per_page=40&page={}"),
     "API: history of SLOs": partial(read_objects, "slo", "/api/v1/slo/{}/history?from_ts={start}&to_ts={end}"),
@@ -164,6 +166,7 @@ SERVICE_CASES = {
 HOST_CASES = {
     "evaluator": lambda server: server.evaluate(),
     **get_paths(f"{CONSOLE}/monitors/{{monitor}}", "/api/v1/monitor?group_states=all"),
+    **get_paths(f"{CONSOLE}/monitors/{{monitor}}/history", f"{CONSOLE}/incidents"),
     "API: pages of the group search": partial(read_pages, "/api/v1/monitor/groups/search?per_page=60&page={}"),
     "query: sum": partial(query_metric, "sum:all{*}"),
     "query: different groups": partial(query_metric, "sum:ok{*} by {host,rack} / sum:all{*} by {rack}"),

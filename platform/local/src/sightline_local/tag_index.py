@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_left
-from collections import Counter, defaultdict
+from collections import Counter
 from itertools import chain
 from typing import TYPE_CHECKING, Generic, TypeVar
 
+from sightline_core.indexes import TermIndex
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
@@ -87,17 +88,13 @@ class SelectorIndex(Generic[Item]):
 
     def __init__(self, items: Iterable[Item], list_required: Callable[[Item], Collection[Hashable]]) -> None:
         """`list_required` returns tags that everything has to which an item applies."""
-        self._items = list(items)
-        required = [list_required(item) for item in self._items]
-        uses = Counter(chain.from_iterable(required))
-        self._positions: dict[Hashable, list[int]] = defaultdict(list)
-        for position, tags in enumerate(required):
-            self._positions[min(tags, key=uses.__getitem__, default=None)].append(position)
+        selectors = [(item, list_required(item)) for item in items]
+        uses = Counter(tag for _, required in selectors for tag in required)
+        self._by_rarest_tag = TermIndex(selectors, lambda pair: [min(pair[1], key=uses.__getitem__, default=None)])
 
     def find_candidates(self, tags: Iterable[Hashable]) -> list[Item]:
         """Return the items that may apply, in their order."""
-        positions = {position for tag in (None, *tags) for position in self._positions.get(tag, ())}
-        return [self._items[position] for position in sorted(positions)]
+        return [item for item, _ in self._by_rarest_tag.find_any((None, *tags))]
 
 
 def list_required_tags(where: tree.Filter) -> list[str]:
