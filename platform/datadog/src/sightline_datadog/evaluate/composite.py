@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.lines import pair_nested
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_datadog.query import tree
 
@@ -102,12 +103,10 @@ def match_states(parts: Mapping[str, Mapping[Group, State]]) -> dict[Group, dict
     """
     found: list[tuple[Group, dict[str, State]]] = [((), {})]
     for part, states in parts.items():
-        found = [
-            (tags if len(tags) >= len(group) else group, {**known, part: state})
-            for tags, known in found
-            for group, state in states.items()
-            if _values(tags) <= _values(group) or _values(group) <= _values(tags)
-        ]
+        groups = list(states)
+        positions = pair_nested([_values(tags) for tags, _ in found], list(map(_values, groups)))
+        pairs = [(found[one], groups[other]) for one, other in positions]
+        found = [(max(tags, group, key=len), {**known, part: states[group]}) for (tags, known), group in pairs]
     return dict(found)
 
 

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate import filling, pointwise
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import compute_on_sums
-from sightline_datadog.evaluate.lines import split_shift
+from sightline_datadog.evaluate.lines import match_groups, split_shift
 from sightline_datadog.evaluate.source import SumRequest
 from sightline_datadog.query import tree
 
@@ -20,30 +19,10 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.pointwise import Span
     from sightline_datadog.evaluate.source import MetricSource
 
+    Sums = Mapping[tree.MetricQuery, Mapping[Group, float]]
+
 # Sums do not depend on the interval. Other aggregators over series are applied to each point.
 _COARSE_S = 86400
-
-
-@dataclass(frozen=True, slots=True)
-class Sums:
-    """The sum of each query, by group."""
-
-    found: Mapping[tree.MetricQuery, Mapping[Group, float]]
-
-    def of(self, group: Group) -> dict[tree.MetricQuery, float | None]:
-        """Return the sum of each query for one group, which may have more tags than the query's own groups."""
-        tags = set(group)
-        return {
-            query: next((value for each, value in groups.items() if set(each) <= tags), None)
-            for query, groups in self.found.items()
-        }
-
-    def groups(self) -> list[Group]:
-        """Return the groups with the most tags."""
-        return list(dict.fromkeys(group for groups in self.found.values() for group in groups if self._finest(group)))
-
-    def _finest(self, group: Group) -> bool:
-        return len(group) == max((len(each) for groups in self.found.values() for each in groups), default=0)
 
 
 def sums(expression: tree.Expression, span: Span, source: MetricSource) -> dict[Group, float]:
@@ -67,10 +46,25 @@ def sums(expression: tree.Expression, span: Span, source: MetricSource) -> dict[
             found[leaf] = {} if value is None else {(): value}
         else:
             found[leaf] = _folded(leaf, span, source)
-    table = Sums(found)
-    groups = table.groups() if pointwise.grouped(expression) else [()]
-    values = {group: compute_on_sums(expression, table.of(group)) for group in groups}
+    table = _join(found, _list_finest_groups(found) if pointwise.grouped(expression) else [()])
+    values = {group: compute_on_sums(expression, row) for group, row in table.items()}
     return {group: value for group, value in values.items() if value is not None}
+
+
+def _list_finest_groups(found: Sums) -> list[Group]:
+    groups = [group for by_group in found.values() for group in by_group]
+    most_tags = max(map(len, groups), default=0)
+    return [group for group in groups if len(group) == most_tags]
+
+
+def _join(found: Sums, groups: list[Group]) -> dict[Group, dict[tree.MetricQuery, float | None]]:
+    """Return the sum of each query for each group, which may have more tags than the query's own groups."""
+    table: dict[Group, dict[tree.MetricQuery, float | None]] = {group: dict.fromkeys(found) for group in groups}
+    for query, by_group in found.items():
+        for larger, group, own in match_groups(table, by_group):
+            if larger == group and table[group][query] is None:
+                table[group][query] = by_group[own]
+    return table
 
 
 def _request(leaf: tree.MetricQuery, span: Span) -> SumRequest:

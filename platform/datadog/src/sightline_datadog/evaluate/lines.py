@@ -10,10 +10,11 @@ import math
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sightline_core.indexes import TermIndex
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
 
@@ -42,14 +43,21 @@ def match_groups(left: Mapping[Group, object], right: Mapping[Group, object]) ->
     """Pair groups if the tags of one contain those of the other; return the larger one, then both."""
     if left.keys() == right.keys():
         return [(group, group, group) for group in left]
-    found = []
-    for one in left:
-        for other in right:
-            if set(one) <= set(other):
-                found.append((other, one, other))
-            elif set(other) <= set(one):
-                found.append((one, one, other))
-    return found
+    ones, others = list(left), list(right)
+    pairs = ((ones[one], others[other]) for one, other in pair_nested(list(map(set, ones)), list(map(set, others))))
+    return [(other if set(one) <= set(other) else one, one, other) for one, other in pairs]
+
+
+def pair_nested(left: Sequence[set[str]], right: Sequence[set[str]]) -> list[tuple[int, int]]:
+    """Return the positions of the pairs in which one set contains the other, sorted."""
+    return sorted({*_find_supersets(left, right), *((one, other) for other, one in _find_supersets(right, left))})
+
+
+def _find_supersets(subsets: Sequence[set[str]], sets: Sequence[set[str]]) -> Iterator[tuple[int, int]]:
+    index = TermIndex(range(len(sets)), sets.__getitem__)
+    for position, subset in enumerate(subsets):
+        candidates = index.find_candidates([tag] for tag in subset)
+        yield from ((position, candidate) for candidate in candidates if subset <= sets[candidate])
 
 
 def operate(operator: tree.Operator, left: float, right: float) -> float | None:

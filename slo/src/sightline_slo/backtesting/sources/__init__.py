@@ -78,13 +78,13 @@ def _datadog(start: int, end: int, *, local: bool) -> Source:
     from sightline_core.loopback import is_loopback
     from sightline_datadog.settings import LOCAL, Target, resolve
     from sightline_datadog.transport import ClientTransport
-    from sightline_slo.backtesting.sources.datadog import Datadog
+    from sightline_slo.backtesting.sources.datadog import LOCAL_SPAN_S, SPAN_S, Datadog
 
     target = resolve(os.environ)
     if local and not target.local:
         target = Target(LOCAL, "local", "local")
     cache = None if is_loopback(target.host) else _cache()
-    return Datadog(ClientTransport(target), target.host, start, end, cache)
+    return Datadog(ClientTransport(target), target.host, start, end, cache, span_s=LOCAL_SPAN_S if local else SPAN_S)
 
 
 def _cache() -> Path:

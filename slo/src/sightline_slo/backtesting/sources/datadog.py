@@ -32,7 +32,10 @@ if TYPE_CHECKING:
     from sightline_slo.model import Query, Slo
 
 SPAN_S = 15 * 3600
-"""The time range of one request: 900 points, below the limits of Datadog (1,500) and of the local backend."""
+"""The time range of one request: 900 points, below Datadog's limit of 1,500."""
+
+LOCAL_SPAN_S = 10 * 86400
+"""The same for the local backend, which has no such limit."""
 
 SPARE = 2
 """Requests that are left to other users of the API before waiting for the rate limit to reset."""
@@ -48,6 +51,7 @@ class Datadog:
     end: int
     cache: Path | None = None
     sleep: Callable[[float], None] = time.sleep
+    span_s: int = SPAN_S
     requests: int = field(default=0, init=False)
 
     def history(self, slo: Slo) -> History | None:
@@ -86,8 +90,8 @@ class Datadog:
         if not query.has("rollup"):
             text += f".rollup(sum, {STEP_S})"
         values = np.zeros((self.end - self.start) // STEP_S)
-        for begin in range(self.start, self.end, SPAN_S):
-            for second, value in self._span(text, begin, min(begin + SPAN_S, self.end)):
+        for begin in range(self.start, self.end, self.span_s):
+            for second, value in self._span(text, begin, min(begin + self.span_s, self.end)):
                 at = (second - self.start) // STEP_S
                 if 0 <= at < len(values):
                     values[at] += value
