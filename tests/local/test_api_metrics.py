@@ -1,5 +1,6 @@
 """Names, metadata and units of metrics, and what the console's API says about monitors over them."""
 
+import json
 import time
 from urllib.parse import quote
 
@@ -75,6 +76,19 @@ def test_the_unit_of_a_query(backend, query, unit):
     assert " ".join(filter(None, backend.api("GET", f"/api/local/v1/unit?query={quote(query)}").values())) == unit
 
 
+def test_the_unit_of_an_otlp_metric_outlives_a_restart(tmp_path):
+    point = {"timeUnixNano": str(time.time_ns()), "asDouble": 3}
+    metric = {"name": "heap-size", "unit": "By", "gauge": {"dataPoints": [point]}}
+    body = json.dumps({"resourceMetrics": [{"scopeMetrics": [{"metrics": [metric]}]}]})
+    with running(tmp_path) as first:
+        assert first.send("otlp", "POST", "/v1/metrics", body, content_type="application/json").status == 200
+    with running(tmp_path) as second:
+        second.store.maintain()
+        second.store.flush()
+        assert second.api("GET", "/api/v1/metrics/heap_size")["unit"] == "byte"
+        assert second.store.write_failures == (0, "")
+
+
 def test_our_metrics_have_their_declared_units():
     for name, instrument in INSTRUMENTS.items():
         declared = "second" if instrument.unit == "s" else instrument.unit.strip("{}").replace("_", " ")
@@ -95,3 +109,10 @@ def test_a_monitor_has_its_groups_history_and_incident(backend):
     assert [(line["values"][0], line["values"][-1]) for line in lines] == [(None, 90), (None, 7)]
     (incident,) = backend.api("GET", "/api/local/v1/incidents")["incidents"]
     assert (incident["service"], incident["cause"], len(incident["alerts"])) == ("portal", None, 1)
+
+
+def test_several_queries_in_one_request_and_top(backend):
+    lowest = "top(sum:invoices.sent{*} by {service}.as_count(), 1, 'max', 'asc')"
+    query = "sum:nothing{*},sum:invoices.sent{*}.as_count()," + lowest
+    series = backend.api("GET", f"/api/v1/query?query={quote(query)}")["series"]
+    assert [(line["query_index"], line["pointlist"][0][1]) for line in series] == [(1, 97), (2, 7)]

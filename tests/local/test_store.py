@@ -167,6 +167,7 @@ def test_rows_past_their_time_are_deleted(store: Store, clock: Clock) -> None:
     assert total(store, "sum:hits{*}") == 1
     clock.now += 4 * DAY
     store.maintain()
+    assert (stored(store), stored(store, "logs")) == (1, 1), "an old run keeps its last two days"
     assert total(store, "sum:hits{*}") is None
 
 

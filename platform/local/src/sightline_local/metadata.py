@@ -26,6 +26,7 @@ _DECLARED = {
     "shop.checkout.started": "checkout",
     "shop.checkout.completed": "checkout",
 }
+_UCUM = {"ns": "nanosecond", "us": "microsecond", "ms": "millisecond", "s": "second", "By": "byte", "%": "percent"}
 _SUFFIXES = {"ms": "millisecond", "millis": "millisecond", "secs": "second", "percent": "percent", "pct": "percent"}
 _STATISTIC = re.compile(r"[._](total|avg|max|median|95percentile|by_http_status)$")
 _PLURAL = re.compile(r"(?:^|[._])([a-z]{2,}[^isu._\d]s)(?:[._](?:[a-z]+[^e._]ed|sent|paid|sold|written|read|open))?$")
@@ -55,7 +56,7 @@ class Metadata:
         series = next(iter(self._backend.store.index.find(name)), None)
         return {
             "description": None,
-            "unit": guess_unit(name),
+            "unit": _name_unit(self._backend.store.units.get(name)) or guess_unit(name),
             "per_unit": None,
             **(self._backend.objects.get(KIND, name) or {}),
             "type": None if series is None else "rate" if series.interval_s else series.kind,
@@ -104,6 +105,11 @@ def read_fixed_tags(where: tree.Filter, group: Iterable[str] = ()) -> dict[str, 
     parts = where.parts if isinstance(where, tree.All) else (where,)
     terms = [part.text for part in parts if isinstance(part, tree.Term) and not part.negated and "*" not in part.text]
     return {key: values[-1] for key, values in by_key([*terms, *group]).items()}
+
+
+def _name_unit(ucum: str) -> str | None:
+    """Return Datadog's name for a unit of OpenTelemetry, such as `By` or `{order}`."""
+    return ucum[1:-1].replace("_", " ") if re.fullmatch(r"\{\w+\}", ucum) else _UCUM.get(ucum)
 
 
 def guess_unit(name: str) -> str | None:

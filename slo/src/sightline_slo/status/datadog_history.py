@@ -7,6 +7,8 @@ hours. For time slice and monitor SLOs `/history` has the exact time of each cha
 from __future__ import annotations
 
 import itertools
+from collections import defaultdict, deque
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -30,33 +32,53 @@ RECENT_S = HOUR_S
 DOWN = 1
 """The state for downtime in `/history`; 0 is uptime, 2 is no data."""
 
+MAX_QUERIES, MAX_QUERY_TEXT = 20, 2000
+"""The most queries in one request, and their characters: they are part of its URL."""
+
 
 @dataclass(slots=True)
 class _Reader:
-    """Reads series and caches them, because many SLOs use the same total query."""
+    """Reads several series with each request, and caches them, because many SLOs use the same total query.
+
+    `expected` has the queries that will be asked for, in that order, by period.
+    """
 
     transport: Transport
     now: int
+    expected: dict[int, deque[str]]
     known: dict[tuple[str, int], dict[int, float]]
 
     def points(self, query: tree.MetricQuery, period_s: int) -> dict[int, float]:
         """Return the counts of a query by the start of each interval; groups are added up."""
         text = canonical(query)
         if (text, period_s) not in self.known:
-            parameters = (("from", str(self.now - period_s)), ("to", str(self.now)), ("query", text))
+            batch = self._fill_batch(text, period_s)
+            joined = ",".join(batch)
+            parameters = (("from", str(self.now - period_s)), ("to", str(self.now)), ("query", joined))
             answer = self.transport.request("GET", "/api/v1/query", query=parameters)
-            self.known[text, period_s] = extract(answer, _parse_series, f"read the series of {text}")
+            found = extract(answer, _parse_series, f"read the series of {joined}")
+            self.known |= {(asked, period_s): found.get(index, {}) for index, asked in enumerate(batch)}
         return self.known[text, period_s]
 
+    def _fill_batch(self, first: str, period_s: int) -> list[str]:
+        batch, waiting = [first], self.expected[period_s]
+        while waiting and len(batch) < MAX_QUERIES and sum(map(len, [*batch, waiting[0]])) <= MAX_QUERY_TEXT:
+            text = waiting.popleft()
+            if text not in batch and (text, period_s) not in self.known:
+                batch.append(text)
+        return batch
 
-def _parse_series(answer: Any) -> dict[int, float]:
-    points: dict[int, float] = {}
+
+def _parse_series(answer: Any) -> dict[int, dict[int, float]]:
+    """Return the points of each query, by its position in the request."""
+    found: dict[int, dict[int, float]] = {}
     for series in answer["series"]:
+        points = found.setdefault(series["query_index"], {})
         for millisecond, value in series["pointlist"]:
             if value is not None:
                 second = int(millisecond) // 1000
                 points[second] = points.get(second, 0.0) + float(value)
-    return points
+    return found
 
 
 def with_history(
@@ -67,8 +89,11 @@ def with_history(
     Raises:
         SightlineError: the API refused or did not answer.
     """
-    reader = _Reader(transport, now, {})
     bodies = {each.id: each.body for each in read_remote(transport, [], [Kind.SLO])}
+    reader = _Reader(transport, now, defaultdict(deque), {})
+    for slo_id, status in statuses.items():
+        with suppress(NotEvaluatedError, KeyError, TypeError):  # `_add_history` reports it
+            reader.expected[status.period_s].extend(map(canonical, parse_slo(bodies[slo_id]).queries))
     result = {}
     for number, (slo_id, status) in enumerate(statuses.items(), 1):
         progress(f"reading the history of {status.key} ({number} of {len(statuses)})")

@@ -57,7 +57,7 @@ class Queries:
         self._backend = backend
 
     async def query(self, request: Request) -> Response:
-        """Return the points of a metric query from `from` up to `to` (Unix seconds; the last hour)."""
+        """Return the points of metric queries from `from` up to `to` (Unix seconds; the last hour)."""
         text = request.query_params.get("query", "")
         if not text:
             raise Refusal(400, "Required parameter 'query' is missing")
@@ -68,10 +68,15 @@ class Queries:
             raise Refusal(400, "The value provided for parameter 'from' is invalid: it is not before 'to'")
         window = QueryWindow(start, end, default_interval(end - start), now)
         try:
-            expression, lines = await run_in_threadpool(self._lines, text, window)
+            found = await run_in_threadpool(metric_lines, text, window, create_sources(self._backend))
         except NotEvaluatedError as error:
             raise Refusal(400, f"The value provided for parameter 'query' is invalid: {error}") from None
-        series = [_series(expression, group, line, window) for group, line in sorted(lines.items()) if line]
+        series = [
+            _series(expression, group, line, window) | {"query_index": index}
+            for index, (expression, lines) in enumerate(found)
+            for group, line in sorted(lines.items())
+            if line
+        ]
         return answer(
             {
                 "status": "ok",
@@ -81,15 +86,12 @@ class Queries:
                 "from_date": start * 1000,
                 "to_date": end * 1000,
                 "series": series,
-                "group_by": _by(expression),
+                "group_by": _by(tree.Listing(tuple(expression for expression, _ in found))),
                 "times": [],
                 "values": [],
                 "message": "",
             }
         )
-
-    def _lines(self, text: str, window: QueryWindow) -> tuple[tree.Expression, Lines]:
-        return metric_lines(text, window, create_sources(self._backend))
 
     async def timeseries(self, request: Request) -> Response:
         """Return lines of values over the seconds at which any of them has one."""
@@ -179,7 +181,6 @@ def _series(
         "tag_set": list(group),
         "aggr": query.aggregator if query else None,
         "expression": canonical(expression),
-        "query_index": 0,
         "attributes": {},
         "interval": window.interval,
         "length": len(points),
@@ -203,7 +204,7 @@ def _answered(ask: Any, given: Mapping[str, Any], window: QueryWindow) -> Any:
     try:
         return ask(given, window)
     except NotEvaluatedError as error:
-        raise Refusal(400, f"This query is not answered here: {error}") from None
+        raise Refusal(400, f"Invalid or unsupported query: {error}") from None
 
 
 def _attributes(body: Mapping[str, Any], kind: str) -> dict[str, Any]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate import functions, pointwise
@@ -14,6 +14,7 @@ from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 from sightline_local.api import slo_measures
+from sightline_local.store.batching import batch_queries
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -68,18 +69,46 @@ def default_interval(window_s: int) -> int:
     return next((each for each in _STEPS if window_s / each <= MOST_POINTS), _STEPS[-1])
 
 
-def metric_lines(text: str, window: QueryWindow, sources: Sources) -> tuple[tree.Expression, Lines]:
-    """Compute a metric query with its functions and arithmetic.
+def metric_lines(text: str, window: QueryWindow, sources: Sources) -> list[tuple[tree.Expression, Lines]]:
+    """Compute metric queries, separated by commas, with their functions and arithmetic.
 
     Raises:
-        NotEvaluatedError: it cannot be read, or is not computed here; the message says which.
+        NotEvaluatedError: one cannot be read, or is not computed here; the message says which.
     """
     expression, problems = parse_metric_query(text)
     if expression is None or problems:
         raise NotEvaluatedError(problems[0].message if problems else "it is empty")
-    functions.refuse_unknown(expression)
     span = pointwise.Span(window.start, window.end, window.interval, window.now)
-    return expression, pointwise.lines(resolve_shifts(expression), span, sources.metrics)
+
+    def compute(part: tree.Expression, given: Sources) -> Lines:
+        if isinstance(part, tree.Function) and part.name == "top" and part.arguments:
+            return _select_top(part, compute(part.arguments[0], given))
+        functions.refuse_unknown(part)
+        return pointwise.lines(resolve_shifts(part), span, given.metrics)
+
+    if not isinstance(expression, tree.Listing):
+        return [(expression, compute(expression, sources))]
+    batched = replace(sources, metrics=batch_queries(sources, expression.parts, compute))
+    return [(part, compute(part, batched)) for part in expression.parts]
+
+
+def _compute_single(query: Mapping[str, Any], window: QueryWindow, sources: Sources) -> Lines:
+    (_, lines), *others = metric_lines(str(query.get("query") or ""), window, sources)
+    if others:
+        raise NotEvaluatedError("expected one query, found several separated by commas")
+    return lines
+
+
+def _select_top(call: tree.Function, lines: Value) -> Lines:
+    """Apply `top(lines, 10, 'mean', 'desc')`."""
+    match call.arguments[1:]:
+        case (tree.Number(count), tree.Text(method), tree.Text("asc" | "desc" as order)) if isinstance(lines, dict):
+            reduce = _aggregator({"mean": "avg", "norm": "l2norm"}.get(method, method))
+            values = {group: reduce(line) for group, line in lines.items() if line}
+            ranked = sorted(values, key=values.__getitem__, reverse=order == "desc")
+            return {group: lines[group] for rank, group in enumerate(ranked) if rank < count}
+        case _:
+            raise NotEvaluatedError("expected arguments as in `top(query, 10, 'mean', 'desc')`")
 
 
 def query_lines(query: Mapping[str, Any], window: QueryWindow, sources: Sources) -> Lines:
@@ -90,7 +119,7 @@ def query_lines(query: Mapping[str, Any], window: QueryWindow, sources: Sources)
     """
     kind = str(query.get("data_source"))
     if kind == "metrics":
-        return metric_lines(str(query.get("query") or ""), window, sources)[1]
+        return _compute_single(query, window, sources)
     if kind == "slo":
         return slo_measures.lines(query, window.buckets(), window.now, sources)
     found: dict[Group, Line] = {}
@@ -108,7 +137,7 @@ def query_values(query: Mapping[str, Any], window: QueryWindow, sources: Sources
     """
     kind = str(query.get("data_source"))
     if kind == "metrics":
-        lines = metric_lines(str(query.get("query") or ""), window, sources)[1]
+        lines = _compute_single(query, window, sources)
         reduce = _aggregator(str(query.get("aggregator") or "avg"))
         return {group: reduce(line) for group, line in lines.items() if line}
     return {} if kind in _NEVER_KEPT else _measured(query, (window.start, window.end), window.now, sources)
@@ -137,10 +166,14 @@ def _value(node: tree.Expression, values: Mapping[str, Lines], grid: Sequence[in
             return values[name]
         case tree.Arithmetic(operator=operator, left=left, right=right):
             return combine(operator, _value(left, values, grid), _value(right, values, grid))
+        case tree.Function(name="top", arguments=(first, *_)):
+            return _select_top(node, _value(first, values, grid))
         case tree.Function(name=name, arguments=arguments, calls=()) if name in _FORMULA_FUNCTIONS:
             inner = [_value(each, values, grid) for each in arguments if not isinstance(each, tree.Text)]
             texts = [each.value for each in arguments if isinstance(each, tree.Text)]
             return functions.apply(name, inner, texts, grid)
+        case tree.Function(name=name, calls=()):
+            raise NotEvaluatedError(f"unsupported function `{name}` in a formula")
         case _:
             raise NotEvaluatedError("unsupported part of the formula")
 

@@ -67,11 +67,14 @@ class MetricIntake:
             for scope in group.scope_metrics:
                 origin = repr((sorted(resource.items(), key=str), scope.scope.name, scope.scope.version))
                 for metric in scope.metrics:
+                    stored = self.stored
                     for point in read_points(metric):
                         try:
                             self._point(metric, point, own, added, origin)
                         except RefusedError as error:
                             self._refuse(error.reason)
+                    if metric.unit and self.stored > stored:
+                        self._store.units.record(normalize_metric(metric.name), metric.unit)
 
     def _point(self, metric: metrics_pb2.Metric, point: Any, own: list[str], added: list[str], sender: str) -> None:
         if point.flags & _NO_VALUE:

@@ -19,8 +19,12 @@ _VALUE_TABLES = ("counts", "gauges", "samples", "bins")
 
 def prune(cursor: Any, retention: Retention, now: float) -> None:
     """Delete data that is older than its retention."""
-    cursor.execute("DELETE FROM spans WHERE start_ns < ?", (int((now - retention.spans_s) * 1e9),))
-    cursor.execute("DELETE FROM logs WHERE at_ns < ?", (int((now - retention.logs_s) * 1e9),))
+    # Counted from the newest record, so that the traces of an old run are still there when it is opened again.
+    for table, column, kept_s in (("spans", "start_ns", retention.spans_s), ("logs", "at_ns", retention.logs_s)):
+        cursor.execute(
+            f"DELETE FROM {table} WHERE {column} < (SELECT least(max({column}), ?) - ? FROM {table})",  # noqa: S608 - only constants
+            (int(now * 1e9), kept_s * 10**9),
+        )
     oldest = max(int(now - retention.slices_s), 0)
     for table in _VALUE_TABLES:
         cursor.execute(f"DELETE FROM {table} WHERE ts < ?", (oldest,))  # noqa: S608 - only constants

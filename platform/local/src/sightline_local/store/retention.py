@@ -13,8 +13,8 @@ class Retention:
     """Retention in seconds, by the timestamps of the data.
 
     Attributes:
-        spans_s: spans.
-        logs_s: log records.
+        spans_s: spans, before the newest one.
+        logs_s: log records, before the newest one.
         slices_s: metrics; must cover the longest SLO timeframe.
         fine_s: age at which 10-second slices are merged into minutes.
     """

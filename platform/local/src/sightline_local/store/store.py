@@ -21,6 +21,7 @@ from sightline_local.store.retention import Retention
 from sightline_local.store.series import SeriesIndex
 from sightline_local.store.slices import SliceWriter
 from sightline_local.store.source import StoreSource
+from sightline_local.store.units import Units
 from sightline_local.store.writer import Writer
 
 if TYPE_CHECKING:
@@ -38,6 +39,7 @@ class Store:
     Attributes:
         metrics: buffer for new metric values.
         index: the index of series.
+        units: the units that metrics were sent with.
         source: metrics, for the evaluation of monitors and SLOs.
         events: logs and events, for the evaluation of monitors.
         checks: service checks, for the evaluation of monitors.
@@ -68,6 +70,7 @@ class Store:
         self._writer = Writer(
             connection.cursor(), self.index, self.metrics, SliceWriter(clock, sequence), OperationWriter(self.index)
         )
+        self.units = Units(self.rows, self._writer)
         self.source = StoreSource(self.index, self.rows)
         self.events = StoreEvents(Records(self.rows))
         self.checks = StoreChecks(Records(self.rows))

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.states import GroupState
     from sightline_local.metadata import Metadata
 
+FIRING = frozenset({"ALERT", "WARN"})
 _ThresholdWatch = MetricWatch | SearchWatch | FormulaWatch
 _DEFAULT_WINDOW_S = 3600
 _MILLISECONDS = {"second": 1000, "millisecond": 1, "microsecond": 1e-3, "nanosecond": 1e-6}
@@ -54,7 +55,7 @@ class Explanation:
     @property
     def is_firing(self) -> bool:
         """Whether the group is in ALERT or WARN."""
-        return self.state is not None and self.state.state in {"ALERT", "WARN"}
+        return self.state is not None and self.state.state in FIRING
 
     def describe_state(self) -> dict[str, Any]:
         """Return the state of the group in the format of the API."""

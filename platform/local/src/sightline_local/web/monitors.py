@@ -13,7 +13,7 @@ from sightline_local.api.answers import Refusal, answer
 from sightline_local.metadata import Metadata
 from sightline_local.sources import create_sources
 from sightline_local.web import PREFIX, arithmetic
-from sightline_local.web.explanation import Explanation, evaluate_history
+from sightline_local.web.explanation import FIRING, Explanation, evaluate_history
 from sightline_local.web.incidents import find_incidents
 from sightline_local.web.parameters import read_end_s, read_window
 
@@ -68,7 +68,7 @@ class MonitorPages:
 
     def list_incidents(self, _request: Request) -> Response:
         """Return the alerts that fire, grouped by their cause."""
-        groups = (group for groups in self._explain_all() for group in groups)
+        groups = (group for groups in self._explain_all(firing=True) for group in groups)
         return answer({"incidents": find_incidents(self._backend.store, groups, self._backend.now_s())})
 
     def show_monitor(self, request: Request) -> Response:
@@ -114,12 +114,14 @@ class MonitorPages:
         shown = [{"group": group, "values": lines[group]} for group in ordered[:MAX_LINES]]
         return answer({"seconds": seconds, "lines": shown, "line_count": len(lines)})
 
-    def _explain_all(self) -> Iterator[list[Explanation]]:
+    def _explain_all(self, *, firing: bool = False) -> Iterator[list[Explanation]]:
         backend = self._backend
         states, metadata = backend.group_states.every(), Metadata(backend)
         slos = {slo["id"]: slo for slo in backend.objects.all("slo")}
         for body in backend.objects.all("monitor"):
-            yield _explain(body, states.get(str(body["id"]), {}), slos.get(arithmetic.find_slo_id(body)), metadata)
+            groups = states.get(str(body["id"]), {})
+            if not firing or any(group.state in FIRING for group in groups.values()):
+                yield _explain(body, groups, slos.get(arithmetic.find_slo_id(body)), metadata)
 
     def _explain_one(self, request: Request) -> list[Explanation]:
         backend, monitor_id = self._backend, request.path_params["id"]

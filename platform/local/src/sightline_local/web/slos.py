@@ -1,4 +1,4 @@
-"""Routes of the console's API for SLOs, monitors and events."""
+"""Routes of the console's API for SLOs and events."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import read_slo
-from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.api.answers import Refusal, answer, integer
 from sightline_local.config.objects import Index
 from sightline_local.sources import create_sources
 from sightline_local.web import PREFIX, arithmetic
+from sightline_local.web.parameters import read_end_s
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -28,7 +28,6 @@ if TYPE_CHECKING:
 RECENT_S = 3600
 RECENT_INTERVAL_S = 30
 BUDGET_INTERVAL_S = 3600
-STATES = ("OK", "WARN", "ALERT", "NO DATA", "NOT EVALUATED")
 MONITORS_BY_SLO = Index("monitor", lambda monitor: [arithmetic.find_slo_id(monitor)])
 
 
@@ -38,8 +37,6 @@ def routes(backend: Backend) -> list[Route]:
     return [
         Route(f"{PREFIX}/slos", pages.slos),
         Route(f"{PREFIX}/slos/{{id}}", pages.slo),
-        Route(f"{PREFIX}/monitors", pages.monitors),
-        Route(f"{PREFIX}/monitors/{{id}}", pages.monitor),
         Route(f"{PREFIX}/events", pages.events),
     ]
 
@@ -50,21 +47,16 @@ class Pages:
     def __init__(self, backend: Backend) -> None:
         self._backend = backend
 
-    async def slos(self, _request: Request) -> Response:
-        """Return the status of every SLO."""
+    async def slos(self, request: Request) -> Response:
+        """Return the status of every SLO, or only of the one with the ID `id`."""
+        if "id" in request.query_params:
+            body = await run_in_threadpool(self._backend.objects.get, "slo", request.query_params["id"])
+            return answer({"slos": [await run_in_threadpool(self._row, body, self._backend.now_s())] if body else []})
         return answer({"slos": await run_in_threadpool(self.rows)})
 
     async def slo(self, request: Request) -> Response:
-        """Return one SLO: status, burn rates, history."""
-        return answer(await run_in_threadpool(self._slo, request.path_params["id"]))
-
-    async def monitors(self, _request: Request) -> Response:
-        """Return every monitor with its state."""
-        return answer({"monitors": await run_in_threadpool(self._monitors)})
-
-    async def monitor(self, request: Request) -> Response:
-        """Return one monitor: state, last evaluation, transitions."""
-        return answer(await run_in_threadpool(self._monitor, request.path_params["id"]))
+        """Return one SLO: status, burn rates and history, now or at `to`."""
+        return answer(await run_in_threadpool(self._slo, request.path_params["id"], read_end_s(request, self._backend)))
 
     async def events(self, request: Request) -> Response:
         """Return the last events."""
@@ -82,21 +74,17 @@ class Pages:
             create_sources(backend),
         )
 
-    def states(self) -> dict[str, int]:
-        """Return the number of monitors by state."""
-        counted = dict.fromkeys(STATES, 0)
-        for row in self._monitors():
-            counted[row["state"]] += 1
-        return counted
+    def _row(self, body: Mapping[str, Any], now: int) -> dict[str, Any]:
+        backend = self._backend
+        monitors = backend.objects.find(MONITORS_BY_SLO, body["id"])
+        group_states = backend.group_states.all(monitor["id"] for monitor in monitors)
+        return arithmetic.list_slos([body], monitors, group_states, now, create_sources(backend))[0]
 
-    def _slo(self, slo_id: str) -> dict[str, Any]:
-        backend, now = self._backend, self._backend.now_s()
-        body = backend.objects.get("slo", slo_id)
+    def _slo(self, slo_id: str, now: int) -> dict[str, Any]:
+        body = self._backend.objects.get("slo", slo_id)
         if body is None:
             raise Refusal(404, f"SLO not found: {slo_id} not found")
-        monitors = backend.objects.find(MONITORS_BY_SLO, slo_id)
-        group_states = backend.group_states.all(monitor["id"] for monitor in monitors)
-        (row,) = arithmetic.list_slos([body], monitors, group_states, now, create_sources(backend))
+        row = self._row(body, now)
         page: dict[str, Any] = {"slo": body, "row": row, "statuses": [], "burn": [], "budget_series": []}
         page |= {"series": {"interval_s": RECENT_INTERVAL_S, "points": []}, "evidence": None}
         try:
@@ -126,54 +114,4 @@ class Pages:
             },
             "budget_series": arithmetic.compute_remaining_budget(joined, target.budget) if target else [],
             "evidence": arithmetic.find_trace_filter(slo, now - RECENT_S, now),
-        }
-
-    def _monitors(self) -> list[dict[str, Any]]:
-        group_states = self._backend.group_states.all()
-        return [
-            {
-                "id": monitor["id"],
-                "name": monitor["name"],
-                "type": monitor["type"],
-                "query": monitor["query"],
-                "state": group_state.state if group_state else "NO DATA",
-                "since": group_state.since * 1000 if group_state else None,
-                "reason": group_state.reason if group_state else "not evaluated yet",
-                "tags": monitor["tags"],
-                "slo_id": arithmetic.find_slo_id(monitor),
-                "message": monitor["message"],
-            }
-            for monitor in self._backend.objects.all("monitor")
-            for group_state in [group_states.get(str(monitor["id"]))]
-        ]
-
-    def _monitor(self, monitor_id: str) -> dict[str, Any]:
-        backend, now = self._backend, self._backend.now_s()
-        body = backend.objects.get("monitor", monitor_id)
-        if body is None:
-            raise Refusal(404, "Monitor not found")
-        group_state = backend.group_states.of(monitor_id)
-        slo_id = arithmetic.find_slo_id(body)
-        slo = backend.objects.get("slo", slo_id) if slo_id else None
-        evidence = None
-        query, _ = parse_monitor_query(body["type"], body["query"])
-        window = query.long_window_s if isinstance(query, tree.BurnRate) else RECENT_S
-        if slo is not None:
-            try:
-                evidence = arithmetic.find_trace_filter(read_slo(slo), now - window, now)
-            except NotEvaluatedError:
-                evidence = None
-        return {
-            "monitor": body,
-            "state": group_state.state if group_state else "NO DATA",
-            "since": group_state.since * 1000 if group_state else None,
-            "evaluation": {
-                "at": group_state.at * 1000 if group_state else None,
-                "reason": group_state.reason if group_state else "not evaluated yet",
-                "values": group_state.values if group_state else {},
-            },
-            "transitions": backend.group_states.transitions(monitor_id),
-            "slo_id": slo_id,
-            "slo_name": slo["name"] if slo else None,
-            "evidence": evidence,
         }
