@@ -14,7 +14,7 @@ import pytest
 from hypothesis import settings
 
 # Two busy cores make any one example slow: a deadline would fail what is right.
-settings.register_profile("sightline", deadline=None)
+settings.register_profile("sightline", deadline=None, derandomize=True)
 settings.load_profile("sightline")
 
 if TYPE_CHECKING:

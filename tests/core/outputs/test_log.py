@@ -152,12 +152,14 @@ def test_logs_of_commands_have_only_annotations(command, text, tmp_path, monkeyp
 @given(TEXTS)
 @example(BAD)
 @example("a\n  ::error::x")
+@example("\ud800")
 def test_yaml_is_exact_without_commands(text):
     """As a value, as a key and behind other values."""
     for written in (f"a: {format_string(text)}\n", dump({text: [text, {"a": text}]})):
         assert not commands(written)
     assert yaml.safe_load(f"a: {format_string(text)}\n") == {"a": text}
-    assert yaml.safe_load(dump({text: [text]})) == {text: [text]}
+    whole = "".join("\ufffd" if 0xD800 <= ord(char) <= 0xDFFF else char for char in text)
+    assert yaml.safe_load(dump({text: [text]})) == {whole: [whole]}
 
 
 def test_a_stream_writes_characters_that_its_encoding_lacks():

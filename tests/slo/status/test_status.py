@@ -56,7 +56,7 @@ def test_standings_are_what_was_counted(caller: Caller, capsys: pytest.CaptureFi
         assert proxy.log == [("GET", "/api/v1/monitor"), ("GET", "/api/v1/slo/search")]
         _, burned = asked(caller, capsys, "--history")
         assert proxy.writes == []
-        assert len(proxy.log) == 2 + 3 + 2 * 4
+        assert len(proxy.log) == 2 + 3 + 1, "all eight queries are in one request"
     assert code == 0
     slos = {each["key"].rpartition("-")[2]: each for each in data["slos"]}
     assert [each["key"][-1] for each in data["slos"]] == ["b", "d", "a", "c"]

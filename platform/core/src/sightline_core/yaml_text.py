@@ -27,6 +27,7 @@ _DATE = re.compile(r"[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}(?:[Tt \t].*)?", re.DOTALL)
 _SIMPLE = re.compile(r"[A-Za-z_/][A-Za-z0-9_/.-]*(:[A-Za-z0-9_/.-]+)*")
 _SPECIAL = re.compile("[^\n\x20-\x7e\xa0-\u2027\u202a-\ud7ff\ue000-\ufefe\uff00-\ufffd\U00010000-\U0010ffff]")
 _SPACE_AT_END = re.compile(r"[ \t]$", re.MULTILINE)
+_SURROGATE = re.compile(r"[\ud800-\udfff]")
 _STRING = "tag:yaml.org,2002:str"
 
 
@@ -64,6 +65,9 @@ class Dumper(yaml.CSafeDumper):
 
 
 def _represent_string(dumper: Dumper, text: str) -> yaml.ScalarNode:
+    if not text.isascii():
+        # JSON and file names can hold half of a character; libyaml neither writes nor reads one.
+        text = _SURROGATE.sub("\ufffd", text)
     if log.has_commands(text):
         return dumper.represent_scalar(_STRING, text, style='"')
     if "\n" in text:
