@@ -32,9 +32,9 @@ function findReason(log: LogRow, spanError: string): string[] {
 
 export function LogText({ log, spanError }: { log: LogRow; spanError?: string }): JSX.Element {
   const request = [
-    findAttribute(log, METHOD) || log.request?.method,
-    findAttribute(log, ROUTE) || log.request?.route,
-    findAttribute(log, STATUS) || log.request?.status,
+    log.request?.method ?? findAttribute(log, METHOD),
+    log.request?.route ?? findAttribute(log, ROUTE),
+    log.request?.status ?? findAttribute(log, STATUS),
   ].filter(Boolean);
   const reason = findReason(log, spanError ?? log.request?.error ?? "");
   return (
