@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+from importlib.util import find_spec
 from typing import TYPE_CHECKING
 
 import pytest
@@ -97,6 +98,8 @@ def test_commands_refuse_what_is_too_large(
     command: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """All use the same limit, and name the file."""
+    if command.startswith("load") and not find_spec("locust"):
+        pytest.skip("the extra `load` is not in this environment")
     monkeypatch.setattr(files, "LARGEST", 1024**2)
     monkeypatch.chdir(tmp_path)
     (tmp_path / "big.yaml").write_bytes(b"#" * (files.LARGEST + 1))

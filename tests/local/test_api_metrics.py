@@ -7,7 +7,6 @@ from urllib.parse import quote
 import pytest
 
 from sightline_local.metadata import guess_unit
-from sightline_telemetry.signals import INSTRUMENTS
 
 from .kit import running, until
 from .vendor_calls import Client
@@ -90,7 +89,8 @@ def test_the_unit_of_an_otlp_metric_outlives_a_restart(tmp_path):
 
 
 def test_our_metrics_have_their_declared_units():
-    for name, instrument in INSTRUMENTS.items():
+    signals = pytest.importorskip("sightline_telemetry.signals", reason="the extra `service` is not installed")
+    for name, instrument in signals.INSTRUMENTS.items():
         declared = "second" if instrument.unit == "s" else instrument.unit.strip("{}").replace("_", " ")
         assert guess_unit(name) == declared, name
 
