@@ -238,7 +238,7 @@ def test_a_kill_at_any_point_of_taking_leaves_nothing_half_written(made: Estate)
         process.send_signal(signal.SIGKILL)
         process.wait()
         found = list(entries(store(made), made.spec.snapshots.prefix, [made.key.verifier()]))
-        assert all(each.whole or "never finished" in each.why for each in found)
+        assert {each.why for each in found if not each.whole} <= {"no manifest: the upload was not completed"}
     assert sorted(each.name for each in made.folder.iterdir()) == before
     assert run(["vault", "snapshot", "take", made.model, *made.asking, *made.signing]) == 0
     assert entry(made).whole
