@@ -142,7 +142,7 @@ def test_a_failed_step_is_named_and_fails_the_run(tmp_path: Path) -> None:
     process = demo(folder, "--warm-up", "15s", SIGHTLINE_CHROMIUM="/nowhere/chromium")
     output, _ = process.communicate(timeout=200)
     assert process.returncode == 1, narrated(folder)
-    assert "FAILED    4. a browser" in output
+    assert "FAILED    4. a browser" in output, narrated(folder)
     assert left(folder) == []
     assert "http://" not in output
     check_reopening(output)

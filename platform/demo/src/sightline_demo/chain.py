@@ -70,11 +70,7 @@ def follow(context: RunContext, monitor_id: str) -> Chain | None:
     monitor = detail["monitor"]
     slo_id = str(detail.get("slo_id") or "")
     slo = context.query_backend(f"/slos/{slo_id}")["row"]["name"] if slo_id else ""
-    query = {
-        {"from": "from_"}.get(name, name): _plain(value)
-        for name, value in (detail.get("evidence") or {}).items()
-        if value is not None
-    }
+    query = _build_trace_query(detail)
     query.setdefault("error", "true")
     query["limit"] = CANDIDATES
     found = context.query_backend("/traces", **query)["traces"]
@@ -93,6 +89,25 @@ def follow(context: RunContext, monitor_id: str) -> Chain | None:
                 lines=tuple(Line(log["service"], str(log["level"]), str(log["message"])) for log in trace["logs"]),
             )
     return None
+
+
+def measures_latency(context: RunContext, monitor_id: str) -> bool:
+    """Return whether the monitor counts slow requests."""
+    return "min_ms" in _build_trace_query(context.query_backend(f"/monitors/{monitor_id}"))
+
+
+def has_slow_traces(context: RunContext, monitor_id: str) -> bool:
+    """Return whether the monitor counts slow requests, and its evaluation window has the trace of one."""
+    query = _build_trace_query(context.query_backend(f"/monitors/{monitor_id}"))
+    return "min_ms" in query and bool(context.query_backend("/traces", **query, limit=1)["traces"])
+
+
+def _build_trace_query(detail: dict[str, Any]) -> dict[str, str | int]:
+    return {
+        {"from": "from_"}.get(name, name): _plain(value)
+        for name, value in (detail.get("evidence") or {}).items()
+        if value is not None
+    }
 
 
 def _plain(value: object) -> str | int:

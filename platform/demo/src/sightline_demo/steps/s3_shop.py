@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_demo import shopping
+from sightline_demo import chain, shopping
 from sightline_demo.outcome import Check, Outcome
 from sightline_demo.watch import list_alerting_monitors
 
@@ -20,7 +20,10 @@ PROGRESS_EVERY_S = 30.0
 
 
 def run(context: RunContext) -> Outcome:
-    """Start the traffic; after some declined cards and two evaluations, check that no monitor alerts."""
+    """Start the traffic; after some declined cards and two evaluations, check that no monitor alerts.
+
+    A latency alert with slow traces is correct, and depends on the machine: it is reported and does not fail the step.
+    """
     shopping.start(context)
     context.note(f"seed {context.options.seed}, {context.options.rate:g} visits per second")
     traffic_s = context.options.warm_up_s + ENOUGH_VISITS / context.options.rate + TIMEOUT_S
@@ -37,6 +40,13 @@ def run(context: RunContext) -> Outcome:
         f"{bought['visits']} visits, {bought['orders']} orders, {declined} cards declined (not an error),"
         f" {failed} system failures, alerting monitors: {len(alerting)}"
     )
+    slow = [monitor["name"] for monitor in alerting if chain.has_slow_traces(context, str(monitor["id"]))]
+    unexpected = [monitor["name"] for monitor in alerting if monitor["name"] not in slow]
+    if slow:
+        context.note("requests on this machine are slower than the SLOs allow (a lower --rate may help):")
+    for name in slow:
+        context.note(f"  {name}")
+    claim = "only latency monitors alert before the fault" if slow else "no monitor alerts before the fault"
     return Outcome(
         3,
         TITLE,
@@ -44,14 +54,14 @@ def run(context: RunContext) -> Outcome:
             Check("customers buy", bought["orders"] > 0, f"{bought['orders']} orders"),
             Check("some cards are declined", declined > 0, f"{declined} declined"),
             Check("some carts are abandoned or emptied", bought["left"] + bought["emptied"] > 0),
-            Check("no monitor alerts before the fault", not alerting, ", ".join(item["name"] for item in alerting)),
+            Check(claim, not unexpected, ", ".join(unexpected)),
             Check(
                 "monitors are evaluated",
                 _evaluations(context) >= before + EVALUATIONS,
                 f"{_evaluations(context)} runs",
             ),
         ),
-        facts={"bought_before_fault": bought},
+        facts={"bought_before_fault": bought, "latency_alerts": slow},
     )
 
 

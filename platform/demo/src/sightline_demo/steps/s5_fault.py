@@ -88,14 +88,20 @@ def run(context: RunContext) -> Outcome:
 
 
 def _wait_for_page(context: RunContext, began: float) -> BurnRateMonitor | None:
-    """Print the burn rates until a fast monitor alerts; name the slower monitors that alert meanwhile."""
+    """Print the burn rates until a fast error monitor alerts; name the slower monitors that alert meanwhile."""
     hit: list[BurnRateMonitor] = []
     told: set[str] = set()
+    # On a slow machine, latency monitors alert without the fault, and do not recover after it.
+    of_errors = {
+        monitor.monitor_id
+        for monitor in list_burn_rate_monitors(context)
+        if monitor.is_fast and not chain.measures_latency(context, monitor.monitor_id)
+    }
 
     def look() -> bool:
         context.supervisor.require_alive()
         now = list_burn_rate_monitors(context)
-        fast = [item for item in now if item.is_fast]
+        fast = [item for item in now if item.monitor_id in of_errors]
         if fast:
             context.note(f"+{context.clock() - began:>4.0f} s  {fast[0].describe()}")
         for item in now:
