@@ -61,14 +61,16 @@ def command(
     as_json: bool,
 ) -> int:
     """Replay the history of each SLO; exit code 3 if there is none."""
-    from sightline_slo.backtesting import report
-    from sightline_slo.backtesting.incidents import read
-    from sightline_slo.backtesting.sources import open_source
-
     console = Console.detect()
     result = read_and_compile(specs, variables, include, exclude)
     if report_errors(result, console, as_json=as_json):
         return exit_code(result)
+
+    # These load numpy, for which an error in the specs need not wait.
+    from sightline_slo.backtesting import report
+    from sightline_slo.backtesting.incidents import read
+    from sightline_slo.backtesting.sources import open_source
+
     known_incidents = None if incidents is None else read(Path(incidents))
     end = _parse_end(until)
     start = end - days * 86400

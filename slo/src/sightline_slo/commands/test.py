@@ -66,13 +66,15 @@ def command(
     as_json: bool,
 ) -> int:
     """Run the tests and print their results."""
-    from sightline_slo.testing.mutation import score
-    from sightline_slo.testing.running import run
-
     console = Console.detect()
     result = read_and_compile(specs, variables, include, exclude)
     if report_errors(result, console, as_json=as_json):
         return exit_code(result)
+
+    # These load numpy, for which an error in the specs need not wait.
+    from sightline_slo.testing.mutation import score
+    from sightline_slo.testing.running import run
+
     selected = select_slos(result.slos, key, backend)
     measured = [(slo, on) for slo, backends in selected for on in backends]
     outcomes = [outcome for slo, on in measured for outcome in run(slo, slo.tests, on)]
