@@ -13,7 +13,7 @@ from sqlalchemy.exc import OperationalError
 from sqlalchemy.exc import TimeoutError as PoolTimeoutError
 
 from sightline_service import body
-from sightline_service.app import make_app
+from sightline_service.app import add_health_checks, make_app
 from sightline_service.background import Background
 from sightline_service.database import OUTAGES
 from sightline_service.faults import Faults
@@ -270,3 +270,12 @@ def test_background_work_that_breaks_is_started_again(tmp_path: Path, monkeypatc
         background.stop()
     assert rounds[-1] == -1
     assert len(rounds) == count
+
+
+def test_an_app_of_your_own_gets_health_checks():
+    app = Flask(__name__)
+    add_health_checks(app, {"database": lambda: False})
+    client = app.test_client()
+    assert client.get("/healthz").status_code == 200
+    not_ready = client.get("/readyz")
+    assert (not_ready.status_code, not_ready.json["checks"]) == (503, {"database": False})

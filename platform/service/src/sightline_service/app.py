@@ -46,6 +46,12 @@ def make_app(
     app.json.sort_keys = False  # type: ignore[attr-defined]  # the default provider has it
     app.url_map.converters["id"] = IdConverter
     problems.install(app, render, outages)
+    add_health_checks(app, ready)
+    return app, telemetry
+
+
+def add_health_checks(app: Flask, ready: Mapping[str, Callable[[], bool]] | None = None) -> None:
+    """Add `/healthz`, and `/readyz`, which answers 503 unless all checks in `ready` pass."""
 
     def healthz() -> ResponseReturnValue:
         return {"status": "ok"}
@@ -59,4 +65,3 @@ def make_app(
 
     app.add_url_rule("/healthz", view_func=healthz)
     app.add_url_rule("/readyz", view_func=readyz)
-    return app, telemetry
