@@ -89,6 +89,13 @@ def test_a_broken_dashboard_is_kept_and_stops_no_other(
     assert read_boards(remote)["trucks"] == before
 
 
+def test_unchanged_dashboards_are_counted_beside_a_broken_one(remote, tmp_path, capsys):
+    assert call("push", write_boards(tmp_path, "vans")) == 0
+    assert call("push", write_boards(tmp_path, trucks=BROKEN["SyntaxError"])) == 1
+    assert "1 unchanged; no plan for the rest" in capsys.readouterr().out
+    assert set(read_boards(remote)) == {"vans"}
+
+
 def test_a_link_to_a_skipped_dashboard_is_skipped_too(remote: Remote, tmp_path: Path) -> None:
     """The plan has exit code 1 even if changes are allowed; its valid part can be saved and applied."""
     index, trucks = format_board("index", note("${dashboard:trucks}")), format_board("trucks", slo("s", "absent"))

@@ -75,7 +75,11 @@ class PlanReport:
 
 def _print_changes(plan: Plan, console: Console, about: About, findings: Sequence[Diagnostic]) -> None:
     if plan.empty and any(each.severity is Severity.ERROR for each in findings):
-        console.out("no plan, because of errors")  # counts of 0 would look as if there was nothing to do
+        # Counts of 0 would look as if there was nothing to do.
+        kept = len(plan.of(Action.KEEP))
+        console.out(
+            f"{kept} unchanged; no plan for the rest, because of errors" if kept else "no plan, because of errors"
+        )
         return
     if about.wording.introduction and not plan.empty:
         console.out(about.wording.introduction)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
@@ -60,4 +61,4 @@ def _count(pushed: list[dict[str, Any]], action: str) -> int:
 
 def _kinds(pushed: list[dict[str, Any]]) -> str:
     found = [change["kind"] for each in pushed for change in each["changes"] if change["action"] == "create"]
-    return ", ".join(f"{found.count(kind)} {kind}s" for kind in dict.fromkeys(found))
+    return ", ".join(count_of(found.count(kind), kind) for kind in dict.fromkeys(found))
