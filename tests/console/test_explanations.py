@@ -65,3 +65,19 @@ def test_a_log_row_names_the_exception_of_its_traceback(desk, world):
     until(lambda: world.backend.ask("/api/local/v1/logs?service=blog")["logs"])
     desk.visit("logs?service=blog")
     expect(desk.page.locator(".log-reason")).to_have_text("ValueError: no date")
+
+
+def test_an_incident_shows_its_latest_error_beside_the_first(desk):
+    def add_latest(route):
+        body = route.fetch().json()
+        cause = body["incidents"][0]["cause"]
+        assert cause["latest"] is None
+        cause["latest"] = {**cause, "log": None, "error": "BuildError: no route", "trace_id": "abc"}
+        route.fulfill(json=body)
+
+    desk.page.route("**/api/local/v1/incidents*", add_latest)
+    desk.visit("")
+    expect(desk.page.locator(".cause blockquote")).to_contain_text([CAUSE, "BuildError: no route"])
+    expect(desk.page.get_by_role("link", name="Logs of the trace").last).to_have_attribute(
+        "href", "#/logs?trace_id=abc"
+    )

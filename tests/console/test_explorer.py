@@ -1,7 +1,11 @@
 """The metrics explorer, by mouse and by keyboard."""
 
+import time
+
 import pytest
 from playwright.sync_api import expect
+
+from .backend import until
 
 pytestmark = pytest.mark.browser
 
@@ -45,3 +49,30 @@ def test_mistakes_are_named(desk):
     desk.page.keyboard.press("Enter")
     expect(desk.page.get_by_role("alert")).to_contain_text("}")
     desk.trouble = [line for line in desk.trouble if "400" not in line]
+
+
+@pytest.mark.parametrize(
+    ("query", "notice"),
+    [
+        ("sum:shop.orders.placed{*} by {env, outcom}", "shop.orders.placed has no tag outcom."),
+        ("p95:shop.orders.placed{*}", "Percentiles require a distribution; shop.orders.placed is a count."),
+    ],
+)
+def test_a_query_that_cannot_have_data_says_why(desk, query, notice):
+    desk.visit(f"metrics?query={query}")
+    desk.page.get_by_text(notice).wait_for()
+
+
+def test_the_rate_of_a_sparse_counter_is_explained(desk, world):
+    series = {"metric": "blog.posts", "type": "rate", "interval": 10, "points": [[int(time.time()) - 120, 0.5]]}
+    world.backend.ask("/api/v1/series", {"series": [series]})
+    until(lambda: "blog.posts" in world.backend.ask("/api/v1/metrics?from=0")["metrics"])
+    desk.visit("metrics?query=sum:blog.posts{*}")
+    desk.page.get_by_text("This rate leaves out intervals without data.").wait_for()
+
+
+def test_a_name_alone_runs_its_usual_query(desk):
+    desk.visit("metrics")
+    desk.page.get_by_role("combobox").fill("shop.orders.placed")
+    desk.page.keyboard.press("Enter")
+    expect(desk.page.get_by_role("combobox")).to_have_value("sum:shop.orders.placed{*}.as_count()")

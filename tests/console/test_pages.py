@@ -93,6 +93,14 @@ def test_a_page_is_accessible_at_each_width_in_both_themes(desk, name):
         assert _grave(Axe().run(desk.page).response) == []
 
 
+def test_an_amount_stays_on_one_line_on_a_phone(desk):
+    desk.visit(_place(desk.world, "dashboard"), PHONE)
+    widget = desk.page.locator(".widget.query_value", has_text="Order revenue")
+    widget.scroll_into_view_if_needed()
+    amount = widget.locator(".value", has_text="€")
+    assert amount.bounding_box()["height"] < 40
+
+
 def _grave(found: dict[str, Any]) -> list[str]:
     return [
         f"{each['impact']}: {each['id']}: {node['target']}: {node['failureSummary']}"

@@ -91,3 +91,23 @@ def test_the_cause_of_slow_requests_has_the_most_self_time(store):
     write(store, chain(1, NOW, *({"service": name, "duration_ns": ms * MS} for name, ms in durations.items())))
     (cause,) = find_causes(store, {Symptom("service:web", min_ns=300 * MS): 0}).values()
     assert (cause["kind"], cause["service"]) == ("slow", "bank")
+
+
+@pytest.mark.parametrize(("message", "latest"), [("no route", "no route"), ("no order 5f0c9e12ab", None)])
+def test_the_latest_error_is_named_if_it_is_another_one(store, message, latest):
+    """The first error is that of the operation that fails most; another ID makes no other error."""
+    errors = [(30, "GET /", "no order 17"), (20, "GET /", "no order 18"), (10, "POST /", message)]
+    spans = [
+        {
+            "trace_lo": age,
+            "at": NOW - age,
+            "error": True,
+            "resource": resource,
+            "tags": f'{{"error.message": "{text}"}}',
+        }
+        for age, resource, text in errors
+    ]
+    write(store, spans)
+    (cause,) = find_causes(store, {Symptom("service:web"): 0}).values()
+    assert (cause["resource"], cause["error"]) == ("GET /", "no order 17")
+    assert (cause["latest"] and cause["latest"]["error"]) == latest

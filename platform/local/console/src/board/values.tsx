@@ -36,9 +36,9 @@ export function QueryValue({ data, definition }: Props): JSX.Element {
   const value = data.rows[0]?.values[0] ?? null;
   if (value === null) return <p class="value"><small>No data</small></p>;
   const digits = Math.min(Math.max(definition.precision ?? 2, 0), 10);
-  const [number, unit] = format(value, data.columns[0], digits).split(/\s(.*)/s);
+  const [number = "", unit] = format(value, data.columns[0], digits).split(/\s(.*)/s);
   return (
-    <p class="value">
+    <p class="value" style={{ "--characters": number.length }}>
       {number} {unit && <small>{unit}</small>}
     </p>
   );

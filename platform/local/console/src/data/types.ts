@@ -143,8 +143,7 @@ export interface MonitorRow extends GroupState {
   service: string | null;
 }
 
-export interface Cause {
-  kind: "error" | "slow";
+export interface Origin {
   service: string;
   resource: string;
   at: number;
@@ -153,6 +152,12 @@ export interface Cause {
   span_id: string;
   error: string;
   log: LogRow | null;
+}
+
+export interface Cause extends Origin {
+  kind: "error" | "slow";
+  /** The newest error of the service, if it is another one than the first. */
+  latest: Origin | null;
 }
 
 export interface Incident {

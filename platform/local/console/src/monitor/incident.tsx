@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { ago, ms, plural } from "../data/format.ts";
 import { link } from "../data/router.ts";
-import type { Cause, Incident } from "../data/types.ts";
+import type { Cause, Incident, Origin } from "../data/types.ts";
 import { LogText } from "../ui/log.tsx";
 import { Badge, Fold, Limited, ServiceName, Time } from "../ui/parts.tsx";
 import { MonitorRows } from "./rows.tsx";
@@ -56,20 +56,29 @@ export function CauseView({ cause }: { cause: Cause }): JSX.Element {
   return (
     <div class="cause">
       <h3>{slow ? "Most time is spent in" : "Deepest failing service"}</h3>
+      <OriginView origin={cause} label={slow ? `${ms(cause.duration_ms)} at` : "first error at"} />
+      {cause.latest && <OriginView origin={cause.latest} label="latest error at" />}
+    </div>
+  );
+}
+
+function OriginView({ origin, label }: { origin: Origin; label: string }): JSX.Element {
+  return (
+    <>
       <p>
-        <a href={link(["services", cause.service])}>
-          <ServiceName name={cause.service} />
+        <a href={link(["services", origin.service])}>
+          <ServiceName name={origin.service} />
         </a>
-        <span>{cause.resource}</span>
+        <span>{origin.resource}</span>
         <span class="muted">
-          {slow ? `${ms(cause.duration_ms)} at` : "first error at"} <Time at={cause.at} />
+          {label} <Time at={origin.at} />
         </span>
       </p>
-      {(cause.log || cause.error) && <blockquote>{cause.log ? <LogText log={cause.log} spanError={cause.error} /> : cause.error}</blockquote>}
+      {(origin.log || origin.error) && <blockquote>{origin.log ? <LogText log={origin.log} spanError={origin.error} /> : origin.error}</blockquote>}
       <p>
-        <a class="button" href={link(["traces", cause.trace_id], { span: cause.span_id })}>Open the trace</a>
-        <a class="button" href={link(["logs"], { trace_id: cause.trace_id })}>Logs of the trace</a>
+        <a class="button" href={link(["traces", origin.trace_id], { span: origin.span_id })}>Open the trace</a>
+        <a class="button" href={link(["logs"], { trace_id: origin.trace_id })}>Logs of the trace</a>
       </p>
-    </div>
+    </>
   );
 }

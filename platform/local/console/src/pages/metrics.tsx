@@ -9,6 +9,7 @@ import { chooseInterval, labelOf, querySeries, queryUnit } from "../data/series.
 import type { Metric } from "../data/types.ts";
 import { defaultQuery, filterBy, findMetrics, groupBy } from "../metrics/complete.ts";
 import { QueryEditor, useTags } from "../metrics/editor.tsx";
+import { explainMistake } from "../metrics/mistakes.ts";
 import { Filters, TextFilter } from "../ui/filters.tsx";
 import { GroupChart, type Timeseries } from "../ui/groups.tsx";
 import { Empty, Limited, Loaded, Panel } from "../ui/parts.tsx";
@@ -30,13 +31,13 @@ export function MetricsPage(): JSX.Element {
       <Loaded live={live}>
         {({ metrics }) => {
           const first = metrics.find((metric) => metric.name === used[0]);
-          const unknown = used.find((name) => !metrics.some((metric) => metric.name === name.replace(/\.by_http_status$/, "")));
+          const runTyped = (text: string): void => run(metrics.filter((metric) => metric.name === text).map(defaultQuery)[0] ?? text);
           return (
             <div class="explorer">
               <div>
                 <Panel>
-                  <QueryEditor query={query} metrics={metrics} run={run} />
-                  {unknown && <p class="notice">No metric named {unknown} has been received.</p>}
+                  <QueryEditor query={query} metrics={metrics} run={runTyped} />
+                  <Mistake query={query} metrics={metrics} />
                   {query ? <Result query={query} range={range} /> : <Empty title="Select a metric, or type a query">Tab completes names, tags and values. Enter runs the query.</Empty>}
                 </Panel>
                 {first && <Tags metric={first} query={query} />}
@@ -48,6 +49,11 @@ export function MetricsPage(): JSX.Element {
       </Loaded>
     </>
   );
+}
+
+function Mistake({ query, metrics }: { query: string; metrics: Metric[] }): JSX.Element | null {
+  const text = explainMistake(query, metrics, useTags(findMetrics(query)[0]));
+  return text ? <p class="notice">{text}</p> : null;
 }
 
 function Result({ query, range }: { query: string; range: Range }): JSX.Element {

@@ -86,7 +86,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
           <pre class="code">{page.monitor.query}</pre>
         </Panel>
         <Panel title="Message">
-          <pre class="code">{page.monitor.message}</pre>
+          {page.monitor.message ? <pre class="code">{page.monitor.message}</pre> : <p class="muted">This monitor has no message.</p>}
         </Panel>
       </div>
       <Tags tags={page.monitor.tags} />

@@ -5,6 +5,7 @@ The number of queries is the same for any number of symptoms.
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -23,6 +24,7 @@ SAMPLED_TRACES = 10
 PAUSE_S = 600
 """Errors that are further apart than this do not belong to the same failure."""
 _NS = 1_000_000_000
+_NUMBER = re.compile(r"[0-9a-f-]{8,}|[0-9]+")
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,26 +61,40 @@ def find_causes(store: Store, symptoms: Mapping[Symptom, int]) -> dict[Symptom, 
     """Return the cause of each symptom that has requests since its Unix second.
 
     A cause of the `kind` "error" is the first error of the deepest failing operation; one of the kind "slow" is the
-    span with the most self time. If the newest traces disagree, the most frequent service is taken.
+    span with the most self time. If the newest traces disagree, the most frequent service is taken, and its most
+    frequent operation. `latest` is the newest error of that service if it is another one than the first, else None.
     """
     samples = _sample_requests(store, symptoms) if symptoms else {}
     if not samples:
         return {}
     children = _load_children(store, [request for requests in samples.values() for request in requests])
-    origins = {}
+    origins, newest = {}, {}
     for symptom, requests in samples.items():
         found = [_find_origin(request, children, slow=symptom.min_ns > 0) for request in requests]
         ((service, _),) = Counter(span.service for span in found).most_common(1)
-        origins[symptom] = next(span for span in found if span.service == service)
-    failed = {symptom: span for symptom, span in origins.items() if not symptom.min_ns}
+        found = [span for span in found if span.service == service]
+        ((resource, _),) = Counter(span.resource for span in found).most_common(1)
+        origins[symptom] = next(span for span in found if span.resource == resource)
+        if not symptom.min_ns:
+            newest[symptom] = found[0]
+    failed = {symptom: origins[symptom] for symptom in newest}
     first = _find_first_errors(store, failed.values())
     origins |= {symptom: first.get((span.service, span.resource), span) for symptom, span in failed.items()}
-    described = _describe(store, set(origins.values()))
-    return {
-        symptom: {"kind": "slow" if symptom.min_ns else "error", **described[span]}
+    described = _describe(store, {*origins.values(), *newest.values()})
+    causes = {
+        symptom: {"kind": "slow" if symptom.min_ns else "error", **described[span], "latest": None}
         for symptom, span in origins.items()
         if span in described
     }
+    for symptom, span in newest.items():
+        if symptom in causes and span in described and _name_error(described[span]) != _name_error(causes[symptom]):
+            causes[symptom]["latest"] = described[span]
+    return causes
+
+
+def _name_error(described: Mapping[str, Any]) -> str:
+    """Return the error of the span, else its log message, without numbers: IDs make no other error."""
+    return _NUMBER.sub("", described["error"] or (described["log"] or {}).get("message", ""))
 
 
 def _table(**columns: str) -> str:
