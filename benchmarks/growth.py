@@ -16,20 +16,36 @@ import tempfile
 from contextlib import ExitStack
 from importlib import import_module
 from pathlib import Path
-from typing import Any
+from statistics import fmean
+from typing import TYPE_CHECKING, Any
 
 import growth_cases
 from growth_cases import CaseError, Refusal, Workload
 
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
 FACTOR, MAX_RATIO, MAX_REFUSAL_S = 10, 13, 1.0
-ATTEMPTS = 3
-"""A case above the limit is measured again, and the least times count: other processes only ever add time."""
+ROUNDS = 3
 
 
 def collect(attribute: str) -> list[Any]:
     """Return the entries of this list in all modules of cases."""
     modules = (import_module(f"growth_cases.{module.name}") for module in pkgutil.iter_modules(growth_cases.__path__))
     return [entry for module in modules for entry in getattr(module, attribute, ())]
+
+
+def measure_both(measure: Callable[[Any], float], small: Any, large: Any) -> tuple[float, float]:
+    """Return the CPU seconds at both sizes; the means of more runs if the first pair is somewhat above the limit.
+
+    A shared processor changes its speed from second to second, so both sizes take turns, for equally long.
+    """
+    small_s, large_s = measure(small), measure(large)
+    if not MAX_RATIO * small_s < large_s < 3 * MAX_RATIO * small_s:
+        return small_s, large_s
+    rounds = [(fmean(measure(small) for _ in range(FACTOR)), measure(large)) for _ in range(ROUNDS)]
+    small_runs, large_runs = zip(*rounds, strict=True)
+    return fmean(small_runs), fmean(large_runs)
 
 
 def report_growth(workload: Workload[Any], names: list[str], scale: float) -> int:
@@ -41,13 +57,9 @@ def report_growth(workload: Workload[Any], names: list[str], scale: float) -> in
             for count in (size, size * FACTOR)
         )
         for name in names:
-            measure, small_s, large_s = workload.cases[name], float("inf"), float("inf")
             try:
-                for _ in range(ATTEMPTS):
-                    small_s, large_s = min(small_s, measure(small)), min(large_s, measure(large))
-                    ratio = large_s / max(small_s, 1e-4)
-                    if not MAX_RATIO < ratio < 2 * MAX_RATIO:
-                        break
+                small_s, large_s = measure_both(workload.cases[name], small, large)
+                ratio = large_s / max(small_s, 1e-4)
                 passed, result = ratio <= MAX_RATIO, f"{small_s:7.3f} {large_s:7.3f} {ratio:6.1f}"
             except CaseError as error:
                 passed, result = False, str(error)
