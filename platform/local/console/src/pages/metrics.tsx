@@ -6,7 +6,7 @@ import { useLive } from "../data/live.ts";
 import { type Range, moments, rangeOf } from "../data/range.ts";
 import { link, place, setQuery } from "../data/router.ts";
 import { chooseInterval, labelOf, querySeries, queryUnit } from "../data/series.ts";
-import type { Metric } from "../data/types.ts";
+import type { Metric, MetricTag } from "../data/types.ts";
 import { defaultQuery, filterBy, findMetrics, groupBy } from "../metrics/complete.ts";
 import { QueryEditor, useTags } from "../metrics/editor.tsx";
 import { explainMistake } from "../metrics/mistakes.ts";
@@ -23,6 +23,7 @@ export function MetricsPage(): JSX.Element {
   const query = place.value.query.get("query") ?? "";
   const live = useLive<{ metrics: Metric[] }>("metrics", () => `${LOCAL}/metrics`, 15_000);
   const used = findMetrics(query);
+  const tags = useTags(used[0]);
   return (
     <>
       <Heading title="Metrics">
@@ -31,16 +32,17 @@ export function MetricsPage(): JSX.Element {
       <Loaded live={live}>
         {({ metrics }) => {
           const first = metrics.find((metric) => metric.name === used[0]);
+          const mistake = explainMistake(query, metrics, tags);
           const runTyped = (text: string): void => run(metrics.filter((metric) => metric.name === text).map(defaultQuery)[0] ?? text);
           return (
             <div class="explorer">
               <div>
                 <Panel>
                   <QueryEditor query={query} metrics={metrics} run={runTyped} />
-                  <Mistake query={query} metrics={metrics} />
+                  {mistake && <p class="notice">{mistake}</p>}
                   {query ? <Result query={query} range={range} /> : <Empty title="Select a metric, or type a query">Tab completes names, tags and values. Enter runs the query.</Empty>}
                 </Panel>
-                {first && <Tags metric={first} query={query} />}
+                {first && <Tags metric={first} tags={tags} query={query} />}
               </div>
               <Names metrics={metrics} current={first} />
             </div>
@@ -49,11 +51,6 @@ export function MetricsPage(): JSX.Element {
       </Loaded>
     </>
   );
-}
-
-function Mistake({ query, metrics }: { query: string; metrics: Metric[] }): JSX.Element | null {
-  const text = explainMistake(query, metrics, useTags(findMetrics(query)[0]));
-  return text ? <p class="notice">{text}</p> : null;
 }
 
 function Result({ query, range }: { query: string; range: Range }): JSX.Element {
@@ -67,8 +64,7 @@ function Result({ query, range }: { query: string; range: Range }): JSX.Element 
   return <Loaded live={live}>{(data) => <GroupChart label="Result of the query" data={data} height={280} />}</Loaded>;
 }
 
-function Tags({ metric, query }: { metric: Metric; query: string }): JSX.Element {
-  const tags = useTags(metric.name);
+function Tags({ metric, tags, query }: { metric: Metric; tags: MetricTag[]; query: string }): JSX.Element {
   return (
     <Panel title={`Tags of ${metric.name}`} aside={<span class="muted nowrap">{[metric.type, metric.unit].filter(Boolean).join(", ")}</span>}>
       <p class="muted">{metric.description} Select a tag to group by it, or a value to filter by it. Select it again to undo that.</p>
