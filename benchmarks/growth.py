@@ -41,7 +41,7 @@ def measure_both(measure: Callable[[Any], float], small: Any, large: Any) -> tup
     A shared processor changes its speed from second to second, so both sizes take turns, for equally long.
     """
     small_s, large_s = measure(small), measure(large)
-    if not MAX_RATIO * small_s < large_s < 3 * MAX_RATIO * small_s:
+    if not MAX_RATIO * small_s < large_s < 2 * MAX_RATIO * small_s:
         return small_s, large_s
     rounds = [(fmean(measure(small) for _ in range(FACTOR)), measure(large)) for _ in range(ROUNDS)]
     small_runs, large_runs = zip(*rounds, strict=True)
