@@ -1,0 +1,1 @@
+"""Probes: checks without a browser, declared in YAML."""
