@@ -24,10 +24,11 @@ def test_the_compilers_distributions_are_those_of_the_instruments() -> None:
 
 
 def test_the_compilers_metrics_are_the_instruments() -> None:
-    """Name, kind, unit, name at Prometheus, attributes and bounds of every one; nothing more, nothing less."""
+    """Name, kind, unit, name at Prometheus, attributes and bounds of all but gauges, which count no events."""
     wanted = {
         each.name: Metric(each.name, each.kind, each.unit, each.prometheus_name, tuple(each.attributes), each.bounds)
         for each in signals.INSTRUMENTS.values()
+        if each.kind != "gauge"
     }
     assert wanted == METRICS
     assert set(PROCESS_TAGS) == set(signals.PROCESS_TAGS)

@@ -91,6 +91,13 @@ def _kpi(name: str, unit: str, description: str, **attributes: frozenset[str]) -
     return Instrument(name, unit, "counter", description, {**attributes, "traffic": TRAFFIC}, kpi=True)
 
 
+def _journey(name: str, unit: str, kind: InstrumentKind, description: str, **attributes: frozenset[str]) -> Instrument:
+    common: dict[str, Values] = {"location": _LOCATION, "traffic": frozenset({"synthetic"})}
+    return Instrument(
+        f"sightline.journey.{name}", unit, kind, description, {"journey": _JOURNEY, **attributes, **common}
+    )
+
+
 HTTP_REQUESTS = Instrument(
     "http.server.requests",
     "{request}",
@@ -137,6 +144,23 @@ JOURNEY_DURATION = Instrument(
     },
     JOURNEY_SECONDS,
 )
+JOURNEY_FLAKY = _journey("flaky", "{run}", "counter", "Runs that passed only in their second try.")
+JOURNEY_UNANSWERED = _journey(
+    "unanswered",
+    "{run}",
+    "counter",
+    "Runs that say nothing about the target; they are not in `sightline.journey.runs`.",
+    cause=frozenset({"runner_fault", "script_error"}),
+)
+JOURNEY_SKIPPED = _journey(
+    "skipped",
+    "{slot}",
+    "counter",
+    "Slots of the schedule without a result.",
+    state=frozenset({"maintenance", "overlap", "missed", "interrupted"}),
+)
+JOURNEY_FAILING = _journey("failing", "{location}", "gauge", "1 if two of the last three answered runs failed, else 0.")
+JOURNEY_BLIND = _journey("blind", "{location}", "gauge", "1 if the last five runs had no answer, else 0.")
 
 ORDERS_PLACED = _kpi(
     "shop.orders.placed", "{order}", "Orders accepted or rejected.", outcome=frozenset({"accepted", "rejected"})
@@ -173,6 +197,11 @@ INSTRUMENTS: Mapping[str, Instrument] = {
         HTTP_DURATION,
         JOURNEY_RUNS,
         JOURNEY_DURATION,
+        JOURNEY_FLAKY,
+        JOURNEY_UNANSWERED,
+        JOURNEY_SKIPPED,
+        JOURNEY_FAILING,
+        JOURNEY_BLIND,
         ORDERS_PLACED,
         ORDERS_REVENUE,
         ORDERS_FULFILLED,

@@ -1,0 +1,68 @@
+"""Sends a trace and metrics for each run."""
+
+from __future__ import annotations
+
+import os
+import time
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from sightline_synthetics.counting import label_run, list_counters
+from sightline_synthetics.results import Verdict
+from sightline_telemetry import telemetry as sending
+from sightline_telemetry import traffic
+from sightline_telemetry.settings import from_env
+from sightline_telemetry.signals import JOURNEY_DURATION
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+    from contextlib import AbstractContextManager
+
+    from sightline_synthetics.results import RunResult
+    from sightline_telemetry.telemetry import Telemetry
+    from sightline_telemetry.tracing import SpanHandle
+
+SERVICE = "journeys"
+TOKEN_LIFE_S = 600
+
+
+@dataclass(frozen=True, slots=True)
+class Recorder:
+    """Records spans and metrics with the telemetry of the process."""
+
+    telemetry: Telemetry
+
+    def span(self, name: str, attributes: Mapping[str, str]) -> AbstractContextManager[SpanHandle]:
+        """Run the block in a span."""
+        return self.telemetry.tracing.span(name, attributes=dict(attributes))
+
+    def headers(self, *, valid_s: float = 0) -> dict[str, str]:
+        """Return the headers of the current span, and if there is a key, a traffic token for at least `valid_s`."""
+        carrier: dict[str, str] = {}
+        self.telemetry.tracing.inject(carrier)
+        key = self.telemetry.settings.traffic_key
+        if key:
+            expires = int(time.time() + valid_s) + TOKEN_LIFE_S
+            carrier[traffic.HEADER] = traffic.create_token("synthetic", key, expires)
+        return carrier
+
+    def record_run(self, result: RunResult) -> None:
+        """Record the metrics of a run."""
+        for name, attributes in list_counters(result):
+            self.telemetry.metrics.count(name, 1, attributes)
+        if result.verdict is not Verdict.BROKEN:
+            attributes = label_run(result.journey, result.location, outcome=result.verdict.value)
+            self.telemetry.metrics.distribution(JOURNEY_DURATION.name, result.duration_ms / 1000, attributes)
+
+
+@contextmanager
+def recording(environ: Mapping[str, str]) -> Iterator[Recorder]:
+    """Return a recorder with the settings of the SIGHTLINE_* variables; send everything at the end of the block."""
+    settings = from_env(SERVICE, environ)
+    # No logs to standard output, which is for the command's result.
+    telemetry = sending.start(replace(settings, log_file=settings.log_file or os.devnull))
+    try:
+        yield Recorder(telemetry)
+    finally:
+        telemetry.shutdown()
