@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.browser]
 
-PAGES = ("/", "/?q=mug", "/products/pot-iron", "/cart", "/checkout", "/nowhere")
+PAGES = ("/", "/?q=mug", "/products/pot-iron", "/cart", "/checkout", "/account", "/nowhere")
 
 
 def put_in_cart(page: Any, shop: Shop) -> None:
