@@ -96,7 +96,7 @@ def test_an_option_accepts_durations(text: str, value: float) -> None:
         ("ten minutes", "invalid duration"),
         ("10m later", "invalid duration"),
         ("-5s", "invalid duration"),
-        ("1d", "invalid duration"),
+        ("1w", "invalid duration"),
         ("9" * 5000, "invalid duration"),
         ("0s", "shorter than 0.1 s"),
         ("25h", "longer than a day"),

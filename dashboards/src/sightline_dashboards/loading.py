@@ -2,29 +2,24 @@
 
 from __future__ import annotations
 
-import importlib.util
 import json
 import re
-import sys
-import traceback
 from collections.abc import Mapping
-from contextlib import contextmanager, redirect_stdout
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
-from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.python_files import PythonFiles
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import KEY
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable
 
 SAMPLES = Path(__file__).resolve().with_name("boards")
 """The directory of the shop's dashboard."""
-_PACKAGE = "_sightline_boards"
 
 UNUSABLE = Code(
     "DASH004",
@@ -44,37 +39,17 @@ class Board:
     span: Span
 
 
-class Loader:
+class Loader(PythonFiles):
     """Loads the dashboards of a directory; `sources` has the text of each file that a finding may point to."""
 
     def __init__(self, directory: Path) -> None:
-        self._directory = directory.resolve()
-        self.sources: dict[str, str] = {}
-
-    @contextmanager
-    def importing(self) -> Iterator[None]:
-        """Let the files import each other, by name or relatively. What they print goes to standard error."""
-        package = ModuleType(_PACKAGE)
-        package.__path__ = [str(self._directory)]
-        modules, path, no_bytecode = set(sys.modules), list(sys.path), sys.dont_write_bytecode
-        sys.modules[_PACKAGE] = package
-        # Last, because dashboards have names such as `queue.py` or `redis.py`, which must not replace libraries.
-        sys.path.append(str(self._directory))
-        sys.dont_write_bytecode = True
-        try:
-            with redirect_stdout(sys.stderr):
-                yield
-        finally:
-            for name in [name for name in sys.modules.keys() - modules if self._owns(name)]:
-                del sys.modules[name]
-            sys.path[:], sys.dont_write_bytecode = path, no_bytecode
-            sys.path_importer_cache.pop(str(self._directory), None)
+        super().__init__(directory, "_sightline_boards")
 
     def find_boards(self) -> tuple[list[Board], list[Diagnostic]]:
         """Import every module whose name does not start with `_` or a dot. Call it within `importing`."""
         by_key: dict[str, list[Board]] = {}
         findings = []
-        for entry in sorted(self._directory.iterdir()):
+        for entry in sorted(self.directory.iterdir()):
             file = entry if entry.suffix == ".py" else entry / "__init__.py"
             if entry.name.startswith(("_", ".")) or not (file == entry or file.is_file()):
                 continue
@@ -107,9 +82,9 @@ class Loader:
         return Document(Kind.DASHBOARD, board.key, plain, board.span)
 
     def _import_board(self, name: str, file: Path) -> Board | Diagnostic | None:
-        start = self._locate(file, 1)
+        start = self.locate(file, 1)
         try:
-            module = _import_file(f"{_PACKAGE}.{name.replace('.', '-')}", file)
+            module = self.import_file(name, file)
         except (Exception, SystemExit) as error:  # noqa: BLE001 - the user's code may raise anything
             return self._report_exception(f"cannot import {start.file}", error, start)
         key, build = getattr(module, "KEY", None), getattr(module, "build", None)
@@ -121,50 +96,12 @@ class Loader:
         if not isinstance(key, str) or not re.fullmatch(KEY, key) or not key.isprintable():
             return _report(f"invalid dashboard key {key!r}", start, "set `KEY` to a string without spaces")
         code = getattr(build, "__code__", None)
-        span = self._locate(file, code.co_firstlineno) if code and code.co_filename == str(file) else start
+        span = self.locate(file, code.co_firstlineno) if code and code.co_filename == str(file) else start
         return Board(key, build, span)
 
     def _report_exception(self, what: str, error: BaseException, fallback: Span) -> Diagnostic:
         """Return an exception as a finding at the innermost line of the user's code."""
-        places = [(Path(frame.f_code.co_filename), line) for frame, line in traceback.walk_tb(error.__traceback__)]
-        if isinstance(error, SyntaxError) and error.filename:
-            places.append((Path(error.filename), error.lineno or 1))
-        own = [(file, line) for file, line in places if file.is_relative_to(self._directory)]
-        finding = _report(f"{what}: {type(error).__name__}: {error}", fallback)
-        return replace(finding, span=self._locate(*own[-1])) if own else finding
-
-    def _locate(self, file: Path, line: int) -> Span:
-        here = Path.cwd()
-        name = str(file.relative_to(here) if file.is_relative_to(here) else file)
-        if name not in self.sources:
-            try:
-                self.sources[name] = file.read_text(encoding="utf-8", errors="replace")
-            except OSError:
-                self.sources[name] = ""  # the import reports it
-        text = "".join(self.sources[name].split("\n")[line - 1 : line]).rstrip()
-        return Span(name, line, len(text) - len(text.lstrip()) + 1, line, len(text) + 1)
-
-    def _owns(self, name: str) -> bool:
-        """Whether a module was imported from the directory; not so a library in a virtual environment below it."""
-        top = name.partition(".")[0]
-        module = sys.modules.get(top)
-        locations = [getattr(module, "__file__", None), *getattr(module, "__path__", ())]
-        return top == _PACKAGE or any(Path(location).parent == self._directory for location in locations if location)
-
-
-def _import_file(name: str, file: Path) -> ModuleType:
-    if name in sys.modules:
-        return sys.modules[name]
-    spec = importlib.util.spec_from_file_location(name, file)
-    if spec is None or spec.loader is None:
-        raise ImportError("not a Python file")
-    module = sys.modules[name] = importlib.util.module_from_spec(spec)
-    try:
-        spec.loader.exec_module(module)
-    except BaseException:
-        del sys.modules[name]
-        raise
-    return module
+        return _report(f"{what}: {type(error).__name__}: {error}", self.locate_exception(error) or fallback)
 
 
 def _report(message: str, span: Span, help_text: str = "") -> Diagnostic:

@@ -1,6 +1,20 @@
 """`sightline journeys` and `sightline load`."""
 
-from sightline_synthetics.journeys.command import journeys
+import click
+
+from sightline_synthetics.commands.listing import list_checks
+from sightline_synthetics.commands.monitors import monitors
+from sightline_synthetics.commands.run import run
 from sightline_synthetics.load.command import load
 
 __all__ = ["journeys", "load"]
+
+
+@click.group()
+def journeys() -> None:
+    """Run browser journeys and probes, once or around the clock."""
+
+
+journeys.add_command(list_checks)
+journeys.add_command(monitors)
+journeys.add_command(run)

@@ -8,7 +8,7 @@ import click
 
 from sightline_core.durations import Form, parse_duration
 
-_FORM = Form("hms", r"(?:[0-9]{1,9}(?:\.[0-9]*)?|\.[0-9]+)", several=True, bare=True)
+_FORM = Form("dhms", r"(?:[0-9]{1,9}(?:\.[0-9]*)?|\.[0-9]+)", several=True, bare=True)
 _LONGEST = {"day": 86_400, "year": 366 * 86_400}
 
 

@@ -1,5 +1,5 @@
 """Browser journeys in Python, with named steps that are timed and traced."""
 
-from sightline_synthetics.journeys.model import Journey, StepResult, Verdict, Visit, journey
+from sightline_synthetics.journeys.model import Cause, Journey, StepResult, Verdict, Visit, journey
 
-__all__ = ["Journey", "StepResult", "Verdict", "Visit", "journey"]
+__all__ = ["Cause", "Journey", "StepResult", "Verdict", "Visit", "journey"]

@@ -1,62 +1,104 @@
-"""Finds the journeys in Python files."""
+"""Finds the journeys in the Python files of a directory. A failure concerns only its own file."""
 
 from __future__ import annotations
 
-import importlib.util
-import os
+import inspect
+import signal
+import threading
+from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from sightline_core.errors import SightlineError
-from sightline_core.shop import shop_path
-from sightline_synthetics.journeys.model import Journey
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.python_files import PythonFiles
+from sightline_synthetics.codes import UNUSABLE
+from sightline_synthetics.journeys.model import FIXTURES, Journey, journey
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Iterator
 
-VARIABLE = "SIGHTLINE_JOURNEYS"
-
-
-def find_directory(environ: Mapping[str, str], given: Path | None = None) -> Path:
-    """Return the directory of the journeys: as given, else SIGHTLINE_JOURNEYS, else the shop's."""
-    if given is not None:
-        return given
-    if environ.get(VARIABLE):
-        return Path(environ[VARIABLE])
-    here = Path.cwd() / "synthetics" / "journeys"
-    return here if here.is_dir() else shop_path("synthetics/journeys")
+IMPORT_TIMEOUT_S = 30
 
 
-def load_journeys(where: Path) -> dict[str, Journey]:
-    """Return the journeys in the Python files of a directory, by name.
+class JourneyFiles(PythonFiles):
+    """The journeys of a directory. Call its methods within `importing`."""
 
-    Raises:
-        SightlineError: the directory is missing, a file cannot be imported, or a name is used twice.
-    """
-    if not where.is_dir():
-        raise SightlineError(
-            "directory of journeys not found",
-            where=str(where),
-            help=f"use --dir, or set {VARIABLE}",
+    def __init__(self, directory: Path) -> None:
+        super().__init__(directory, "_sightline_journeys")
+
+    def find_journeys(self) -> tuple[list[Journey], list[Diagnostic]]:
+        """Import every file whose name does not start with `_` or a dot."""
+        journeys: dict[tuple[str, Span | None], Journey] = {}
+        findings: list[Diagnostic] = []
+        for file in sorted(self.directory.glob("[!_.]*.py")):
+            if file.name == "conftest.py":
+                continue
+            with _limit_time(IMPORT_TIMEOUT_S):
+                found, problems = self.read_file(file)
+            findings += problems
+            # A file may import the journey of another one.
+            for item in found:
+                journeys.setdefault((item.name, item.span), item)
+        return list(journeys.values()), findings
+
+    def read_file(self, file: Path) -> tuple[list[Journey], list[Diagnostic]]:
+        """Return what a file declares with `@journey`, and its plain tests: `def test_log_in(page)` is `log-in`."""
+        try:
+            module = self.import_file(file.stem, file)
+        except (Exception, SystemExit) as error:  # noqa: BLE001 - the user's code may raise anything
+            start = self.locate(file, 1)
+            message = f"cannot import {start.file}: {type(error).__name__}: {error}"
+            return [], [_report(message, self.locate_exception(error) or start)]
+        journeys, findings = [], []
+        for name, value in vars(module).items():
+            if isinstance(value, Journey):
+                journeys.append(self._place(value, file))
+            elif name.startswith("test_") and inspect.isfunction(value) and _uses_browser(value):
+                try:
+                    declare = journey(name.removeprefix("test_").replace("_", "-").lower()[:40].strip("-"))
+                    journeys.append(self._place(declare(value), file))
+                except (TypeError, ValueError) as error:
+                    findings.append(_report(str(error), self._locate_function(value, file)))
+        return journeys, findings
+
+    def _place(self, found: Journey, file: Path) -> Journey:
+        certificate = found.client_certificate
+        return replace(
+            found,
+            file=file,
+            span=self._locate_function(found.steps, file),
+            ca_file=found.ca_file and file.parent / found.ca_file,
+            client_certificate=certificate and (file.parent / certificate[0], file.parent / certificate[1]),
         )
-    found: dict[str, Journey] = {}
-    for path in sorted(where.glob("*.py")):
-        for item in _import_journeys(path):
-            if item.name in found:
-                raise SightlineError(f"duplicate journey `{item.name}`", where=os.fspath(path))
-            found[item.name] = item
-    return found
+
+    def _locate_function(self, function: Callable[..., object], file: Path) -> Span:
+        code = getattr(inspect.unwrap(function), "__code__", None)
+        return self.locate(Path(code.co_filename), code.co_firstlineno) if code else self.locate(file, 1)
 
 
-def _import_journeys(path: Path) -> list[Journey]:
-    spec = importlib.util.spec_from_file_location(f"sightline_journey_{path.stem}", path)
-    if spec is None or spec.loader is None:
-        return []
-    module = importlib.util.module_from_spec(spec)
+def _uses_browser(function: Callable[..., object]) -> bool:
+    return not inspect.signature(function).parameters.keys().isdisjoint({*FIXTURES, "browser", "playwright"})
+
+
+@contextmanager
+def _limit_time(seconds: int) -> Iterator[None]:
+    """Raise TimeoutError in a block that takes longer; only in the main thread, and if it has no other timer."""
+    if threading.current_thread() is not threading.main_thread() or signal.getitimer(signal.ITIMER_REAL)[0]:
+        yield
+        return
+
+    def interrupt(*_: object) -> None:
+        raise TimeoutError(f"the import takes more than {seconds} s")
+
+    before = signal.signal(signal.SIGALRM, interrupt)
+    signal.alarm(seconds)
     try:
-        spec.loader.exec_module(module)
-    except Exception as error:
-        raise SightlineError(
-            "cannot import a journey", where=str(path), why=f"{type(error).__name__}: {error}"
-        ) from error
-    return [value for value in vars(module).values() if isinstance(value, Journey)]
+        yield
+    finally:
+        signal.alarm(0)
+        signal.signal(signal.SIGALRM, before)
+
+
+def _report(message: str, span: Span) -> Diagnostic:
+    return Diagnostic(UNUSABLE, Severity.ERROR, message, span, url=page(UNUSABLE))

@@ -1,19 +1,30 @@
-"""Journeys, their steps and their results."""
+"""Journeys, and what their code can use."""
 
 from __future__ import annotations
 
-import re
-from dataclasses import asdict, dataclass
-from enum import StrEnum
+import inspect
+import math
+from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Protocol
 
+from sightline_core.durations import parse_seconds
+from sightline_core.http_client import is_http_url
+from sightline_synthetics import checks
+from sightline_synthetics.checks import Check
+from sightline_synthetics.results import Cause, RunResult, StepResult, Verdict
+
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Mapping, Sequence
     from contextlib import AbstractContextManager
 
-    from playwright.sync_api import Page
+    from playwright.sync_api import BrowserContext, Page
 
-_NAME = re.compile(r"[a-z][a-z0-9-]{0,39}")
+__all__ = ["Cause", "Journey", "RunResult", "StepResult", "Verdict", "Visit", "journey"]
+
+FIXTURES = ("visit", "page", "context", "base_url")
+"""The parameters that a journey may have; all but `visit` mean what they do in pytest-playwright."""
+LONGEST_BUDGET_S = 3600
 
 
 class Visit(Protocol):
@@ -21,82 +32,171 @@ class Visit(Protocol):
 
     @property
     def page(self) -> Page:
-        """A new browser page without cookies."""
+        """A new browser page, without cookies unless the journey has a login."""
+        ...
+
+    @property
+    def context(self) -> BrowserContext:
+        """The browser context of the page."""
         ...
 
     def url(self, path: str) -> str:
         """Return the URL of `path` at the target."""
         ...
 
-    def step(self, name: str) -> AbstractContextManager[None]:
-        """Run the block as a named step, which is timed and traced, and reported if it fails."""
+    def step(self, name: str, *, budget_s: float | None = None) -> AbstractContextManager[None]:
+        """Run the block as a named step, which is timed and traced, and reported if it fails.
+
+        With `budget_s`, the step fails if it takes longer, and its actions and `expect` may wait that long.
+        """
+        ...
+
+    def secret(self, name: str) -> str:
+        """Return a secret, which is redacted in results and evidence.
+
+        It is the variable `name`, or the content of the file `$<name>_FILE` or `$SIGHTLINE_SECRETS_DIR/<name>`.
+        """
+        ...
+
+    def allow_status(self, *statuses: int) -> None:
+        """Declare that these HTTP statuses are expected from here on, and are no error answers."""
         ...
 
 
-@dataclass(frozen=True, slots=True)
-class Journey:
-    """A journey; `budget_s` is the timeout of a run."""
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Journey(Check):
+    """A journey: a check whose `steps` use a browser. See `journey` for the fields."""
 
-    name: str
-    summary: str
-    budget_s: float
-    steps: Callable[[Visit], None]
+    steps: Callable[..., object]
+    device: str = ""
+    origins: tuple[str, ...] = ()
+    login: Callable[..., object] | None = None
+    login_kept_s: int = 3600
+    ca_file: Path | None = None
+    client_certificate: tuple[Path, Path] | None = None
+    context: Mapping[str, Any] = field(default_factory=dict)
+    file: Path | None = None
+    """The file in which it was found."""
 
 
-def journey(name: str, *, budget_s: float = 30.0) -> Callable[[Callable[[Visit], None]], Journey]:
+def journey(
+    name: str,
+    *,
+    budget_s: float = 30.0,
+    every: str = "1m",
+    target: str = "",
+    tags: Sequence[str] = (),
+    locations: Sequence[str] = (),
+    owner: str = "",
+    runbook: str = "",
+    device: str = "",
+    origins: Sequence[str] = (),
+    login: Callable[..., object] | None = None,
+    login_kept: str = "1h",
+    ca_file: str | Path | None = None,
+    client_certificate: tuple[str | Path, str | Path] | None = None,
+    context: Mapping[str, Any] | None = None,
+) -> Callable[[Callable[..., object]], Journey]:
     """Declare the decorated function as a journey; the first line of its docstring is its summary.
 
-    Raises:
-        ValueError: the name is not valid as a tag of metrics.
-    """
-    if not _NAME.fullmatch(name):
-        raise ValueError(f"invalid name of a journey: {name!r}; use at most 40 lower-case letters, digits and -")
+    Args:
+        name: the name in commands, metrics and alerts.
+        budget_s: the time that a try may take.
+        every: the interval of its schedule, from `10s` to `1d`.
+        target: the URL of the site, unless the command names one.
+        tags: select journeys and maintenance windows, and tag monitors.
+        locations: where it is scheduled. Default: everywhere.
+        owner: the team, or the handle to notify, such as `@slack-web`.
+        runbook: a URL for the alert.
+        device: one of Playwright's devices, such as `Pixel 7`.
+        origins: other origins of the site, such as its API. They get the trace context, and their errors count.
+        login: a function that logs in, with the parameters of a journey. Its cookies and storage are kept.
+        login_kept: for how long.
+        ca_file: the certificates (PEM) of a private CA. Paths are relative to the journey's file.
+        client_certificate: the files of a certificate and of its key (PEM).
+        context: more options of Playwright's `new_context`, such as `locale`.
 
-    def declare(steps: Callable[[Visit], None]) -> Journey:
-        summary = (steps.__doc__ or "").strip().partition("\n")[0]
-        return Journey(name, summary, budget_s, steps)
+    Raises:
+        ValueError: an argument is invalid.
+        TypeError: the function cannot be called as a journey.
+    """
+    if not isinstance(name, str) or not checks.NAME.fullmatch(name):  # type: ignore[redundant-expr,unused-ignore]
+        raise ValueError(f'invalid name of a journey: {name!r}; write `@journey("name")`, and {checks.NAME_HELP}')
+    check_budget(budget_s)
+    every_s = _read_interval("every", every)
+    login_kept_s = _read_interval("login_kept", login_kept)
+    for option, urls in (("target", [target]), ("runbook", [runbook]), ("origins", _list("origins", origins))):
+        if invalid := [url for url in urls if url and not is_http_url(url)]:
+            raise ValueError(f"invalid URL in `{option}`: {invalid[0]!r}; use http:// or https://")
+    if invalid := [tag for tag in _list("tags", tags) if not checks.TAG.fullmatch(tag)]:
+        raise ValueError(f"invalid tag {invalid[0]!r}; {checks.TAG_HELP}")
+    if invalid := [place for place in _list("locations", locations) if not checks.NAME.fullmatch(place)]:
+        raise ValueError(f"invalid location {invalid[0]!r}; {checks.NAME_HELP}")
+    if client_certificate is not None and len(_list("client_certificate", client_certificate)) != 2:
+        raise ValueError('invalid `client_certificate`; use two files: ("client.pem", "client.key")')
+    if login is not None:
+        list_fixtures(login)
+
+    def declare(steps: Callable[..., object]) -> Journey:
+        list_fixtures(steps)
+        return Journey(
+            name=name,
+            summary=(steps.__doc__ or "").strip().partition("\n")[0],
+            steps=steps,
+            budget_s=budget_s,
+            every_s=every_s,
+            target=target,
+            tags=tuple(tags),
+            locations=tuple(locations),
+            owner=owner,
+            runbook=runbook,
+            device=device,
+            origins=tuple(origins),
+            login=login,
+            login_kept_s=login_kept_s,
+            ca_file=Path(ca_file) if ca_file else None,
+            client_certificate=client_certificate and (Path(client_certificate[0]), Path(client_certificate[1])),
+            context=dict(context or {}),
+        )
 
     return declare
 
 
-class Verdict(StrEnum):
-    """The result of a run."""
+def list_fixtures(function: Callable[..., object]) -> list[str]:
+    """Return what a function gets for its parameters, in their order. A single one of any other name is the visit.
 
-    PASSED = "passed"
-    FAILED = "failed"
-    """The target does not work as the journey expects."""
-    BROKEN = "broken"
-    """The browser or the journey's own code failed, which says nothing about the target."""
-
-
-@dataclass(frozen=True, slots=True)
-class StepResult:
-    """The name, duration and error of a step."""
-
-    name: str
-    duration_ms: float
-    error: str | None = None
-
-
-@dataclass(frozen=True, slots=True)
-class RunResult:
-    """The result of a run.
-
-    `screenshot` shows the page after a failure; `browser` is the version of the browser; `requests` is the number of
-    traced requests to the target.
+    Raises:
+        TypeError: the function is asynchronous or a generator, or has a parameter that cannot be given.
     """
+    name = getattr(function, "__name__", repr(function))
+    if inspect.iscoroutinefunction(function) or inspect.isgeneratorfunction(function):
+        raise TypeError(f"`{name}` is async or has `yield`; write a plain function with `playwright.sync_api`")
+    required = [
+        parameter.name
+        for parameter in inspect.signature(function).parameters.values()
+        if parameter.default is parameter.empty and parameter.kind is not parameter.VAR_KEYWORD
+    ]
+    if len(required) == 1 and required[0] not in FIXTURES:
+        return ["visit"]
+    if unknown := [parameter for parameter in required if parameter not in FIXTURES]:
+        raise TypeError(f"unknown parameter `{unknown[0]}` of `{name}`; available: {', '.join(FIXTURES)}")
+    return required
 
-    journey: str
-    target: str
-    verdict: Verdict
-    duration_ms: float
-    steps: tuple[StepResult, ...]
-    error: str | None = None
-    screenshot: str | None = None
-    trace_id: str | None = None
-    browser: str = ""
-    requests: int = 0
 
-    def as_json(self) -> dict[str, Any]:
-        """Return the result as a JSON object."""
-        return asdict(self)
+def check_budget(budget_s: object) -> None:
+    """Raise ValueError unless it is a valid number of seconds."""
+    if not isinstance(budget_s, int | float) or math.isnan(budget_s) or not 0 < budget_s <= LONGEST_BUDGET_S:
+        raise ValueError(f"invalid `budget_s`: {budget_s!r}; use a number of seconds, at most {LONGEST_BUDGET_S}")
+
+
+def _read_interval(option: str, text: object) -> int:
+    seconds = parse_seconds(text) if isinstance(text, str) else None
+    if seconds is None or not checks.SHORTEST_INTERVAL_S <= seconds <= checks.LONGEST_INTERVAL_S:
+        raise ValueError(f'invalid `{option}`: {text!r}; use a duration from "10s" to "1d", such as "5m"')
+    return seconds
+
+
+def _list(option: str, values: Sequence[Any]) -> list[str]:
+    if isinstance(values, str):
+        raise TypeError(f"`{option}` is a list: write [{values!r}]")
+    return [str(value) for value in values]

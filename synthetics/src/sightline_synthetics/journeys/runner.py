@@ -1,232 +1,192 @@
-"""Runs a journey in a new browser."""
+"""Runs a journey: one try, a second one in a fresh browser if the first proves nothing, and the verdict."""
 
 from __future__ import annotations
 
-import os
 import time
-from contextlib import contextmanager
-from dataclasses import dataclass, field
+import uuid
+from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
-from playwright.sync_api import Error as PlaywrightError
-from playwright.sync_api import sync_playwright
-
 from sightline_core.errors import SightlineError
-from sightline_synthetics.journeys import browser as browsers
-from sightline_synthetics.journeys.model import Journey, RunResult, StepResult, Verdict
-from sightline_synthetics.journeys.tracing import HeaderInjection
+from sightline_core.http_client import HttpClient, NoAnswerError, Tls, without_credentials
+from sightline_synthetics.journeys import browser, verdicts
+from sightline_synthetics.journeys.evidence import EvidenceStore
+from sightline_synthetics.journeys.messages import Order
+from sightline_synthetics.journeys.observations import ErrorAnswer, Role
+from sightline_synthetics.journeys.tries import JourneyError, Try
+from sightline_synthetics.journeys.workers import WorkerLostError, WorkerPool
+from sightline_synthetics.results import Cause, RunResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
+    from collections.abc import Callable
 
-    from playwright.sync_api import Browser, Page, Playwright
+    from sightline_synthetics.journeys.model import Journey
+    from sightline_synthetics.journeys.verdicts import Judgement
+    from sightline_synthetics.results import StepResult
+    from sightline_synthetics.settings import RunSettings
+    from sightline_synthetics.telemetry import Recorder
 
-    from sightline_synthetics.journeys.recorder import Recorder
-
-ACTION_TIMEOUT_S = 10.0
-HANG_MARGIN_S = 5.0
-ENDLESS = "timeout: the journey's code does not end"
-SCREENSHOT_TIMEOUT_S = 1.5  # less than HANG_MARGIN_S, so that a slow page does not count as a hung browser
-
-
-class OverBudgetError(Exception):
-    """A journey's steps took longer than its budget."""
+DIRECT_TIMEOUT_S = 5.0
+_REFUSALS = ("Connection refused", "Connection reset by peer")
 
 
-@dataclass(slots=True)
-class _Visit:
-    """The `Visit` that a journey's steps get."""
+class JourneyRunner:
+    """Runs journeys in warm browsers, from any number of threads."""
 
-    page: Page
-    target: str
-    budget_s: float
-    recorder: Recorder
-    clock: Callable[[], float]
-    on_step: Callable[[StepResult], None]
-    started: float
-    headers: dict[str, str] = field(default_factory=dict)
-    results: list[StepResult] = field(default_factory=list)
+    def __init__(self, settings: RunSettings, recorder: Recorder) -> None:
+        self._settings, self._recorder = settings, recorder
+        self._pool = WorkerPool(settings.environ, settings.browsers)
+        self._evidence = EvidenceStore(settings.find_evidence(), settings.keep_evidence_s)
 
-    def url(self, path: str) -> str:
-        return self.target.rstrip("/") + path
+    def close(self) -> None:
+        """Kill the browsers."""
+        self._pool.close()
 
-    @contextmanager
-    def step(self, name: str) -> Iterator[None]:
-        left = self.budget_s - (self.clock() - self.started)
-        if left <= 0:
-            raise OverBudgetError(f"timeout of {self.budget_s:.0f} s before the step `{name}`")
-        self.page.set_default_timeout(min(ACTION_TIMEOUT_S, left) * 1000)
-        begin = self.clock()
-        error: str | None = None
-        try:
-            with self.recorder.span(f"step {name}", {"journey.step": name}):
-                # Stored, because the browser's events arrive in greenlets without this span.
-                self.headers = self.recorder.headers()
-                yield
-        except BaseException as problem:
-            error = brief(problem)
-            raise
-        finally:
-            result = StepResult(name, round((self.clock() - begin) * 1000, 1), error)
-            self.results.append(result)
-            self.on_step(result)
+    def require_browser(self) -> None:
+        """Raise SightlineError if no browser is installed."""
+        if browser.find_executable(self._settings.environ) is None:
+            from playwright.sync_api import sync_playwright
 
+            with sync_playwright() as playwright:
+                path = playwright.chromium.executable_path
+            browser.require_browser(path)
 
-@dataclass(frozen=True, slots=True)
-class Runner:
-    """Runs journeys.
-
-    Args:
-        recorder: records spans and metrics.
-        evidence: the directory of screenshots.
-        environ: see `browser.find_executable`.
-        clock: returns monotonic seconds.
-        on_step: called after each step.
-        abandon: called with the result if the journey's own code does not end.
-    """
-
-    recorder: Recorder
-    evidence: Path
-    environ: Mapping[str, str]
-    clock: Callable[[], float] = time.monotonic
-    on_step: Callable[[StepResult], None] = lambda _: None
-    abandon: Callable[[RunResult], None] = lambda _: None
-
-    def run(self, journey: Journey, target: str) -> RunResult:
-        """Run a journey against `target`; errors of the target and the browser are in the result.
+    def run(
+        self, journey: Journey, target: str, *, on_step: Callable[[StepResult], None] = lambda _: None
+    ) -> RunResult:
+        """Run a journey that was loaded from a file. `on_step` is called after each step of each try.
 
         Raises:
-            SightlineError: there is no browser, or SIGHTLINE_CHROMIUM is not one.
+            SightlineError: there is no browser.
         """
-        executable = browsers.find_executable(self.environ)
-        started = self.clock()
-        attempt = _Attempt(self, journey, target, executable)
+        return self.run_observed(journey, target, on_step=on_step)[0]
 
-        def report_endless() -> None:
-            spent = round((self.clock() - started) * 1000, 1)
-            steps = tuple(attempt.results)
-            self.abandon(
-                RunResult(journey.name, target, Verdict.BROKEN, spent, steps, ENDLESS, browser=attempt.version)
+    def run_observed(
+        self,
+        journey: Journey,
+        target: str,
+        *,
+        observer: str = "",
+        on_step: Callable[[StepResult], None] = lambda _: None,
+    ) -> tuple[RunResult, object]:
+        """Run a journey within an observer (see `Order`); return the result and the observer's data."""
+        if journey.file is None:
+            raise ValueError(f"the journey `{journey.name}` was not loaded from a file")
+        browser.find_executable(self._settings.environ)
+        run_id = uuid.uuid4().hex
+        attributes = {"journey.name": journey.name, "journey.run_id": run_id, "location": self._settings.location}
+        with self._pool.take_turn(), self._recorder.span(f"journey {journey.name}", attributes) as span:
+            started_at = time.time()
+            self._evidence.prune(started_at)
+            folder = self._evidence.locate_run(journey.name, run_id, started_at)
+            order = Order(
+                file=journey.file,
+                name=journey.name,
+                target=target,
+                headers=self._recorder.headers(valid_s=4 * journey.budget_s),
+                evidence=folder / "try-1",
+                logins=self._settings.find_logins(),
+                location=self._settings.location,
+                keep_login=not observer,
+                observer=observer,
             )
+            tries = [self._try(journey, order, on_step, fresh=False)]
+            if verdicts.needs_second_try(tries[0].seen) and not self._pool.closed:
+                second = replace(order, evidence=folder / "try-2", keep_login=False)
+                tries.append(self._try(journey, second, on_step, fresh=True))
+            blank = RunResult(
+                journey=journey.name,
+                target=without_credentials(target),
+                cause=Cause.PASSED,
+                duration_ms=0.0,
+                run_id=run_id,
+                started_at=round(started_at, 3),
+                location=self._settings.location,
+                trace_id=span.ids.trace_id if span.ids else None,
+            )
+            result = self._conclude(blank, tries, journey, order)
+            span.set_attribute("journey.cause", result.cause.value)
+            if result.error and result.cause is not Cause.FLAKY:
+                span.record_error(JourneyError(result.error))
+        return result, tries[-1].done.observed
 
-        with (
-            browsers.Watchdog(journey.budget_s + HANG_MARGIN_S, abandon=report_endless) as watchdog,
-            self.recorder.span(f"journey {journey.name}", {"journey.name": journey.name}),
-        ):
-            trace_id = self.recorder.trace_id()
-            error = attempt.carry_out()
-            if error is not None:
-                self.recorder.record_error(error)
-        duration = self.clock() - started
-        verdict, reason = determine_verdict(error, hung=watchdog.fired, crashed=attempt.crashed)
-        if verdict is not Verdict.BROKEN:
-            self.recorder.record_run(journey.name, passed=verdict is Verdict.PASSED, duration_s=attempt.spent_s)
-        return RunResult(
-            journey=journey.name,
-            target=target,
-            verdict=verdict,
-            duration_ms=round((attempt.spent_s or duration) * 1000, 1),
-            steps=tuple(attempt.results),
-            error=reason,
-            screenshot=attempt.screenshot,
-            trace_id=trace_id,
-            browser=attempt.version,
-            requests=attempt.requests,
+    def _try(self, journey: Journey, order: Order, on_step: Callable[[StepResult], None], *, fresh: bool) -> Try:
+        attempt = Try(self._recorder, on_step, journey.budget_s)
+        warm = False
+        try:
+            with self._pool.borrow(journey.ca_file, fresh=fresh) as worker:
+                warm = worker.tries > 0
+                attempt.follow(worker, order)
+        except WorkerLostError as error:
+            attempt.lose(error)
+        if attempt.done.error is not None:
+            raise attempt.done.error
+        if warm and not attempt.seen.started and verdicts.judge_try(attempt.seen).cause is Cause.RUNNER_FAULT:
+            return self._try(journey, order, on_step, fresh=True)  # the browser died while it was idle
+        return attempt
+
+    def _conclude(self, blank: RunResult, tries: list[Try], journey: Journey, order: Order) -> RunResult:
+        first, last = tries[0], tries[-1]
+        cause, seen = verdicts.judge_try(first.seen).cause, first.seen
+        if last is not first:
+            cause, seen = verdicts.judge_both(first.seen, last.seen)
+        judgement = verdicts.judge_try(seen)
+        if cause is Cause.RUNNER_FAULT and not self._pool.closed and (answer := _ask_directly(journey, order)):
+            cause, judgement = Cause.FAILED, verdicts.blame_answer(answer, f"asked directly, since {judgement.error}")
+        deciding = first if seen is first.seen and cause is not Cause.FLAKY else last
+        evidence = {
+            f"try-{number}/{name}": path
+            for number, attempt in enumerate(tries, start=1)
+            for name, path in attempt.done.evidence.items()
+        }
+        missing = [attempt.done.evidence_error for attempt in tries if attempt.done.evidence_error]
+        return replace(
+            blank,
+            cause=cause,
+            duration_ms=round(deciding.seen.elapsed_s * 1000, 1),
+            stalled_ms=round(deciding.seen.stalled_s * 1000, 1),
+            steps=_order_steps(deciding.steps, judgement if cause is Cause.FAILED else None),
+            error=judgement.error,
+            reason=judgement.reason if cause is Cause.FAILED else None,
+            element=seen.failure and seen.failure.element,
+            place=seen.failure and seen.failure.place,
+            status=judgement.answer and judgement.answer.status,
+            url=judgement.url,
+            tries=len(tries),
+            evidence=evidence,
+            evidence_error=missing[-1] if missing and cause is not Cause.PASSED else None,
+            screenshot=next((path for path in reversed(evidence.values()) if Path(path).suffix == ".png"), None),
+            browser=last.seen.browser or first.seen.browser,
+            requests=deciding.seen.traced,
         )
 
 
-class _Attempt:
-    """The state of a run."""
-
-    def __init__(self, runner: Runner, journey: Journey, target: str, executable: str | None) -> None:
-        self.runner, self.journey, self.target, self.executable = runner, journey, target, executable
-        self.crashed = False
-        self.screenshot: str | None = None
-        self.version = ""
-        self.requests = 0
-        self.spent_s = 0.0
-        self.results: list[StepResult] = []
-
-    def carry_out(self) -> Exception | None:
-        """Run the journey; return the error that ended it."""
-        try:
-            with sync_playwright() as playwright:
-                if self.executable is None:
-                    browsers.require_browser(playwright.chromium.executable_path)
-                return self._in_browser(self._launch(playwright))
-        except SightlineError:
-            raise
-        except Exception as error:  # noqa: BLE001 - errors of the browser are part of the result
-            self.crashed = True
-            return error
-
-    def _launch(self, playwright: Playwright) -> Browser:
-        launched = playwright.chromium.launch(
-            executable_path=self.executable,
-            args=browsers.build_arguments(self.target, as_root=os.geteuid() == 0),
-            env={name: value for name, value in self.runner.environ.items() if "proxy" not in name.lower()},
-            # The command handles signals itself.
-            handle_sigint=False,
-            handle_sigterm=False,
-            handle_sighup=False,
-        )
-        self.version = launched.version
-        launched.on("disconnected", lambda _: self._lost())
-        return launched
-
-    def _lost(self) -> None:
-        self.crashed = True
-
-    def _in_browser(self, launched: Browser) -> Exception | None:
-        page = launched.new_context().new_page()
-        page.on("crash", lambda _: self._lost())
-        runner = self.runner
-        started = runner.clock()
-        visit = _Visit(
-            page, self.target, self.journey.budget_s, runner.recorder, runner.clock, runner.on_step, started,
-            headers=runner.recorder.headers(), results=self.results,
-        )  # fmt: skip
-        injection = HeaderInjection(page, self.target, lambda: visit.headers)
-        error: Exception | None = None
-        try:
-            self.journey.steps(visit)
-        except Exception as problem:  # noqa: BLE001 - the journey's code may raise anything
-            error = problem
-        self.spent_s = runner.clock() - started
-        self.requests = injection.count
-        crashed = self.crashed
-        if error is not None and not crashed:
-            self._take_screenshot(page)
-        if not crashed:
-            launched.close()
-            self.crashed = False  # closing the browser disconnects it, too
-        return error
-
-    def _take_screenshot(self, page: Page) -> None:
-        path = self.runner.evidence / f"{self.journey.name}-failed.png"
-        try:
-            page.screenshot(path=path, full_page=True, timeout=SCREENSHOT_TIMEOUT_S * 1000)
-        except PlaywrightError:
-            return  # the run has an error already
-        self.screenshot = str(path)
+def _order_steps(steps: list[StepResult], judgement: Judgement | None) -> tuple[StepResult, ...]:
+    """Sort steps by their start; the step that got the deciding answer has failed, even if it did not notice."""
+    ordered = sorted(steps, key=lambda step: step.start_ms)
+    answer = judgement.answer if judgement else None
+    named = [index for index, step in enumerate(ordered) if answer and step.name == answer.step]
+    if answer and named and not any(ordered[index].error for index in named):
+        ordered[named[-1]] = replace(ordered[named[-1]], error=answer.describe())
+    return tuple(ordered)
 
 
-def determine_verdict(error: Exception | None, *, hung: bool, crashed: bool) -> tuple[Verdict, str | None]:
-    """Return the verdict of a run and its reason."""
-    if hung:
-        return Verdict.BROKEN, "the browser did not respond and was stopped"
-    if error is None:
-        return Verdict.PASSED, None
-    if crashed:
-        return Verdict.BROKEN, f"browser error: {brief(error)}"
-    if isinstance(error, PlaywrightError | AssertionError | OverBudgetError):
-        return Verdict.FAILED, brief(error)
-    return Verdict.BROKEN, f"error in the journey's code: {type(error).__name__}: {brief(error)}"
-
-
-def brief(error: BaseException) -> str:
-    """Return an error's first lines without the frames, the call log and the browser's log that Playwright adds."""
-    text = str(error).partition("\nCall log")[0].partition("\nBrowser logs")[0].strip()
-    lines = [line.rstrip() for line in text.splitlines() if line.strip() and not line.startswith(("╔", "║", "╚"))]
-    return "\n".join(lines[:4]) or type(error).__name__
+def _ask_directly(journey: Journey, order: Order) -> ErrorAnswer | None:
+    """Request the target without a browser, so that an outage is seen even if no browser works."""
+    certificate, key = journey.client_certificate or (None, None)
+    client = HttpClient(
+        timeout_s=DIRECT_TIMEOUT_S,
+        connect_s=DIRECT_TIMEOUT_S,
+        tls=Tls(ca_file=journey.ca_file, certificate=certificate, key=key),
+    )
+    url = without_credentials(order.target)
+    try:
+        status = client.request("GET", order.target, headers=order.headers).status
+    except NoAnswerError as error:
+        return ErrorAnswer(method="GET", url=url, role=Role.PAGE, error=error.why) if error.why in _REFUSALS else None
+    except SightlineError:
+        return None
+    finally:
+        client.close()
+    return ErrorAnswer(method="GET", url=url, role=Role.PAGE, status=status) if status >= 500 else None

@@ -2,50 +2,78 @@
 
 This uses Chromium's DevTools protocol, because Playwright's own ways have side effects: `extra_http_headers` also sends
 the headers to other origins, whose preflight requests then fail, and with `route()` Playwright answers all preflight
-requests itself, which hides a broken CORS policy.
+requests itself, which hides a broken CORS policy. The session is the browser's, since those of pages miss the first
+request of a popup, and service workers.
 """
 
 from __future__ import annotations
 
+from contextlib import suppress
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterable
 
-    from playwright.sync_api import Page
+    from playwright.sync_api import CDPSession
+
+_DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
-def origin_pattern(target: str) -> str:
-    """Return the pattern of all URLs of the target's origin."""
-    parts = urlsplit(target)
-    return f"{parts.scheme}://{parts.netloc}/*"
+@dataclass(frozen=True, slots=True)
+class Origins:
+    """The origins of a site, as browsers write them."""
+
+    names: frozenset[str]
+
+    @classmethod
+    def of(cls, urls: Iterable[str]) -> Origins:
+        """Return the origins of these URLs. `http://host` includes `https://host`, to which sites redirect."""
+        names = {name for url in urls if (name := find_origin(url))}
+        plain = {name for name in names if name.startswith("http:") and urlsplit(name).port is None}
+        return cls(frozenset(names | {name.replace("http:", "https:", 1) for name in plain}))
+
+    def contains(self, url: str) -> bool:
+        """Whether a URL belongs to the site."""
+        return find_origin(url) in self.names
+
+
+def find_origin(url: str) -> str:
+    """Return the scheme, the host and, unless it is the default, the port of a URL; empty if it has none."""
+    try:
+        parts = urlsplit(url)
+        host = parts.hostname or ""
+        host = f"[{host}]" if ":" in host else host if host.isascii() else host.encode("idna").decode()
+        port = "" if parts.port in {None, _DEFAULT_PORTS.get(parts.scheme)} else f":{parts.port}"
+    except ValueError:
+        return ""
+    return f"{parts.scheme}://{host}{port}" if host else ""
 
 
 class HeaderInjection:
-    """Adds headers to the requests of a page to the target, and counts the requests.
+    """Adds headers to the requests of a browser, which runs one journey at a time."""
 
-    Args:
-        page: a new page.
-        target: the URL of the target.
-        headers: returns the headers for a request; they replace headers of the same name.
-    """
+    def __init__(self, session: CDPSession) -> None:
+        self._session = session
+        self._origins = Origins(frozenset())
+        self._take_headers: Callable[[], dict[str, str]] = dict
+        session.on("Fetch.requestPaused", self._on_paused)
 
-    def __init__(self, page: Page, target: str, headers: Callable[[], dict[str, str]]) -> None:
-        self.count = 0
-        self._headers = headers
-        self._session = page.context.new_cdp_session(page)
-        self._session.on("Fetch.requestPaused", self._on_paused)
-        self._session.send("Fetch.enable", {"patterns": [{"urlPattern": origin_pattern(target)}]})
+    def start(self, origins: Origins, take_headers: Callable[[], dict[str, str]]) -> None:
+        """Call `take_headers` for each request to the origins; they replace headers of the same name."""
+        self._take_headers = take_headers
+        if origins != self._origins:
+            self._origins = origins
+            self._session.send("Fetch.enable", {"patterns": [{"urlPattern": f"{name}/*"} for name in origins.names]})
 
     def _on_paused(self, event: dict[str, Any]) -> None:
-        added = {name.lower(): value for name, value in self._headers().items()}
-        kept = {name: value for name, value in event["request"]["headers"].items() if name.lower() not in added}
-        self.count += 1
-        self._session.send(
-            "Fetch.continueRequest",
-            {
-                "requestId": event["requestId"],
-                "headers": [{"name": name, "value": value} for name, value in {**kept, **added}.items()],
-            },
-        )
+        request = event["request"]
+        answer: dict[str, Any] = {"requestId": event["requestId"]}
+        if self._origins.contains(request["url"]):
+            added = {name.lower(): value for name, value in self._take_headers().items()}
+            kept = {name: value for name, value in request["headers"].items() if name.lower() not in added}
+            answer["headers"] = [{"name": name, "value": value} for name, value in {**kept, **added}.items()]
+        # The page may have cancelled the request, or the browser may be gone, which the journey's next call shows.
+        with suppress(Exception):
+            self._session.send("Fetch.continueRequest", answer)

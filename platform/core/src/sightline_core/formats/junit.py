@@ -42,6 +42,11 @@ def render(report: Report) -> str:
     return f'<?xml version="1.0" encoding="UTF-8"?>\n{head}{body}</testsuites>\n'
 
 
+def replace_invalid(text: str) -> str:
+    """Replace the characters that XML cannot have."""
+    return _INVALID_IN_XML.sub("\ufffd", text)
+
+
 class _Suite:
     """The test suite of a file as text, with its numbers."""
 
@@ -77,10 +82,10 @@ def _text(text: str) -> str:
     # Imported here, because it also imports an HTTP client.
     from xml.sax.saxutils import escape
 
-    return escape(_INVALID_IN_XML.sub("\ufffd", text), {"\r": "&#13;"})
+    return escape(replace_invalid(text), {"\r": "&#13;"})
 
 
 def _attribute(text: str) -> str:
     from xml.sax.saxutils import quoteattr
 
-    return quoteattr(_INVALID_IN_XML.sub("\ufffd", text))
+    return quoteattr(replace_invalid(text))

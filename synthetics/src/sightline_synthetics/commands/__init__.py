@@ -1,0 +1,1 @@
+"""The commands `sightline journeys`, one in each module. They import what is slow only when they run."""

@@ -1,0 +1,166 @@
+"""`sightline journeys run`."""
+
+from __future__ import annotations
+
+import os
+import signal
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core import atomic
+from sightline_core.console import Console
+from sightline_core.diagnostics import has_errors
+from sightline_core.envelope import dumps, envelope
+from sightline_core.exit_codes import ExitCode
+from sightline_core.formats import github
+from sightline_core.formats.option import resolve_format
+from sightline_core.formats.report import Report
+from sightline_synthetics import reports
+from sightline_synthetics.commands import options
+from sightline_synthetics.results import Verdict
+from sightline_synthetics.settings import RunSettings
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_synthetics.checks import Check
+    from sightline_synthetics.results import RunResult
+    from sightline_synthetics.running import Runner
+
+
+@click.command()
+@click.argument("names", nargs=-1, metavar="[NAME]...")
+@click.option("--all", "everything", is_flag=True, help="Run all journeys and probes.")
+@options.tag_option
+@options.target_option
+@options.directory_option
+@click.option("--repeat", type=click.IntRange(1, 10_000), default=1, help="Run each this many times.")
+@click.option("--browsers", type=click.IntRange(1, 64), default=1, help="Run this many at once.")
+@click.option("--evidence", type=click.Path(path_type=Path), help="Directory for the evidence of failures.")
+@options.keep_option
+@options.location_option
+@click.option("--send", is_flag=True, help="Send the results to Datadog or the local backend, as `serve` does.")
+@click.option("--junit", type=click.Path(dir_okay=False, path_type=Path), help="Write JUnit XML to this file.")
+@options.json_option
+def run(
+    *,
+    names: tuple[str, ...],
+    everything: bool,
+    tags: tuple[str, ...],
+    target: str,
+    directory: Path | None,
+    repeat: int,
+    browsers: int,
+    evidence: Path | None,
+    keep_evidence_s: float,
+    location: str,
+    send: bool,
+    junit: Path | None,
+    as_json: bool,
+) -> int:
+    """Run journeys and probes once.
+
+    Exit code 0 if all passed, 1 if the target failed in any, else 2 if the runner or a journey's own code did.
+    """
+    if not (names or everything or tags):
+        raise click.UsageError("name a journey, or use --all or --tag")
+    catalog = options.read_catalog(directory)
+    from sightline_synthetics.catalog import select_checks
+    from sightline_synthetics.running import Runner
+    from sightline_synthetics.telemetry import recording
+
+    checks = select_checks(catalog, () if everything else names, tags)
+    console = Console.detect(quiet=as_json)
+    console.findings(catalog.findings, catalog.sources)
+    settings = RunSettings(
+        target=target, location=location, evidence=evidence, keep_evidence_s=keep_evidence_s, browsers=browsers
+    )
+    with recording(os.environ) as recorder, Runner(settings, recorder) as runner, ExitStack() as stack:
+        checks = [check for check in checks if check.name in names or runner.can_run(check)]
+        for check in checks:
+            runner.find_target(check)
+        deliver = stack.enter_context(_sending()) if send else lambda _, result: recorder.record_run(result)
+        runs = _run_checks(runner, checks * repeat, deliver, console, as_json=as_json)
+    results = [result for _, result in runs]
+    # A journey that was named runs whatever is wrong with other files; in a selection, theirs may be missing.
+    unloaded = () if names and not everything else catalog.findings
+    findings = [*catalog.findings, *filter(None, (reports.describe_run(*pair) for pair in runs))]
+    if as_json:
+        single = len(names) == 1 and repeat == 1 and len(results) == 1 and not everything
+        data = results[0].as_json() if single else [result.as_json() for result in results]
+        console.out(dumps(envelope(data, catalog.findings)), end="")
+    else:
+        _print_summary(results, findings, console)
+    if junit is not None:
+        atomic.write_text(junit, reports.render_junit(results, unloaded))
+    return _choose_exit_code(results, unloaded)
+
+
+def _run_checks(
+    runner: Runner,
+    checks: Sequence[Check],
+    deliver: Callable[[Check, RunResult], None],
+    console: Console,
+    *,
+    as_json: bool,
+) -> list[tuple[Check, RunResult]]:
+    one_by_one = runner.settings.browsers == 1
+
+    def run_check(check: Check) -> tuple[Check, RunResult]:
+        result = runner.run(check, on_step=lambda step: console.note(reports.format_step(step)) if one_by_one else None)
+        if not stopping:
+            deliver(check, result)
+            if not as_json:
+                console.out_lines(reports.format_result(result))
+        return check, result
+
+    def exit_on_signal(number: int, _frame: object) -> None:
+        raise SystemExit(128 + number)
+
+    stopping = False
+    before = signal.signal(signal.SIGTERM, exit_on_signal)
+    threads = ThreadPoolExecutor(runner.settings.browsers)
+    try:
+        return list(threads.map(run_check, checks))
+    finally:
+        stopping = True
+        runner.close()
+        threads.shutdown(cancel_futures=True)
+        signal.signal(signal.SIGTERM, before)
+
+
+@contextmanager
+def _sending() -> Iterator[Callable[[Check, RunResult], None]]:
+    """Send results through a spool that lasts as long as the command."""
+    from sightline_synthetics.delivery import Outbox
+
+    with tempfile.TemporaryDirectory() as folder, Outbox.open(Path(folder) / "spool.db", os.environ) as outbox:
+        try:
+            yield outbox.add
+        finally:
+            for line in outbox.flush(final=True).describe():
+                Console.detect().warn(line)
+
+
+def _print_summary(results: Sequence[RunResult], findings: Sequence[Diagnostic], console: Console) -> None:
+    if len(results) > 1:
+        console.out(reports.format_summary(results))
+    elif not results:
+        console.note("no journeys or probes were selected")
+    if resolve_format("auto") == "github":
+        console.out(github.render(Report(findings, {})), end="")
+
+
+def _choose_exit_code(results: Sequence[RunResult], unloaded: Sequence[Diagnostic]) -> int:
+    verdicts = {result.verdict for result in results}
+    if Verdict.FAILED in verdicts:
+        return ExitCode.NO
+    if Verdict.BROKEN in verdicts or has_errors(unloaded):
+        return ExitCode.UNANSWERED
+    return ExitCode.OK if results else ExitCode.NOTHING

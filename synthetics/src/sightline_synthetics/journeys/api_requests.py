@@ -1,0 +1,102 @@
+"""Traces and watches a journey's own HTTP requests (`page.request`), which do not go through the browser."""
+
+from __future__ import annotations
+
+import re
+import time
+from functools import partial
+from typing import TYPE_CHECKING, Any
+from urllib.parse import urljoin
+
+from playwright.sync_api import APIRequestContext
+from playwright.sync_api import Error as PlaywrightError
+
+from sightline_synthetics.journeys.observations import Role
+from sightline_synthetics.journeys.tracing import find_origin
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from playwright.sync_api import APIResponse, Request
+
+    from sightline_synthetics.journeys.network import Network
+    from sightline_synthetics.journeys.tracing import Origins
+
+_METHODS = ("get", "head", "post", "put", "patch", "delete")
+_REDIRECTS = frozenset({301, 302, 303, 307, 308})
+_MOST_REDIRECTS = 20
+_BODY = ("data", "form", "multipart")
+_REFUSAL = re.compile(
+    r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|EPROTO)\b|socket hang up|aborted|.*certificate.*"
+)
+
+
+class ApiRequests:
+    """Replaces the methods of one `APIRequestContext`.
+
+    It follows redirects itself, because Playwright would send the added headers to any host that they lead to.
+    """
+
+    def __init__(
+        self,
+        client: APIRequestContext,
+        target: str,
+        origins: Origins,
+        network: Network,
+        take_headers: Callable[[], dict[str, str]],
+    ) -> None:
+        self._client, self._target, self._origins, self._network = client, target, origins, network
+        self._take_headers = take_headers
+        for method in _METHODS:
+            setattr(client, method, partial(self._call, method.upper()))
+        setattr(client, "fetch", self._fetch)  # noqa: B010 - mypy refuses an assignment to a method
+
+    def _call(self, method: str, url: str, **options: Any) -> APIResponse:
+        return self._fetch(url, method=method, **options)
+
+    def _fetch(self, url_or_request: str | Request, **options: Any) -> APIResponse:
+        if not isinstance(url_or_request, str):
+            return APIRequestContext.fetch(self._client, url_or_request, **options)
+        url = urljoin(self._target, url_or_request)
+        most = options.pop("max_redirects", None)
+        must_succeed = options.pop("fail_on_status_code", None)
+        options["method"] = (options.get("method") or "GET").upper()
+        for _ in range((_MOST_REDIRECTS if most is None else most) + 1):
+            response = self._send(url, options)
+            location = response.headers.get("location")
+            if response.status not in _REDIRECTS or not location or most == 0:
+                if must_succeed and response.status >= 400:
+                    raise PlaywrightError(f"{response.status} {response.status_text}")
+                return response
+            following = urljoin(url, location)
+            options = _redirect(options, response.status, same_origin=find_origin(following) == find_origin(url))
+            url = following
+        self._network.note_error(options["method"], url, Role.API, "too many redirects")
+        raise PlaywrightError("too many redirects")
+
+    def _send(self, url: str, options: dict[str, Any]) -> APIResponse:
+        added = self._take_headers() if self._origins.contains(url) else {}
+        headers = {name: value for name, value in (options.get("headers") or {}).items() if name.lower() not in added}
+        wait = self._network.begin(url)
+        try:
+            sent = {**options, "headers": {**headers, **added}, "max_redirects": 0}
+            response = APIRequestContext.fetch(self._client, url, **sent)
+        except PlaywrightError as error:
+            if refusal := _REFUSAL.search(str(error).partition("\n")[0].partition(": ")[2]):
+                self._network.note_error(options["method"], url, Role.API, refusal[0])
+            raise
+        finally:
+            wait.ended = time.monotonic()
+        self._network.note_status(options["method"], url, Role.API, response.status)
+        return response
+
+
+def _redirect(options: dict[str, Any], status: int, *, same_origin: bool) -> dict[str, Any]:
+    """Return the options of the next request, as the Fetch standard has them."""
+    method = options["method"]
+    to_get = (status == 303 and method != "HEAD") or (status in {301, 302} and method == "POST")
+    dropped = {"params", *(_BODY if to_get else ())}
+    unsent = {*(() if same_origin else ("authorization", "cookie")), *(("content-type",) if to_get else ())}
+    headers = {name: value for name, value in (options.get("headers") or {}).items() if name.lower() not in unsent}
+    kept = {name: value for name, value in options.items() if name not in dropped}
+    return {**kept, "headers": headers, "method": "GET" if to_get else method}

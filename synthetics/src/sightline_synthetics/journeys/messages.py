@@ -1,0 +1,64 @@
+"""What the runner and the process of a browser say to each other.
+
+The runner sends an `Order`. The worker answers with any number of `Observation`, `StepBegan` (to which the runner
+replies with headers) and `StepResult`, and then `Done`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from sightline_core.errors import SightlineError
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Order:
+    """One try of a journey.
+
+    Args:
+        headers: for requests outside of steps.
+        evidence: the directory for the evidence of this try.
+        logins: the directory for the state of logins.
+        keep_login: whether the state of an earlier login may be used.
+        observer: `module:Class` of a context manager around the journey, whose `data()` is returned.
+    """
+
+    file: Path
+    name: str
+    target: str
+    headers: Mapping[str, str]
+    evidence: Path
+    logins: Path
+    location: str
+    keep_login: bool = True
+    observer: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Launched:
+    """The worker has started a browser with this process ID."""
+
+    pid: int
+
+
+@dataclass(frozen=True, slots=True)
+class StepBegan:
+    """A step needs its headers."""
+
+    name: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Done:
+    """The end of a try; `error` is one that no run can do without, such as a missing browser."""
+
+    evidence: Mapping[str, str] = field(default_factory=dict)
+    evidence_error: str | None = None
+    observed: object = None
+    reusable: bool = False
+    error: SightlineError | None = None

@@ -1,0 +1,132 @@
+"""Decides who is at fault: the target, the runner or the journey's code."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_synthetics.journeys.observations import Kind, Role
+from sightline_synthetics.results import Cause, Reason
+
+if TYPE_CHECKING:
+    from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Observation
+
+STALLED_SHARE = 0.4
+"""From this share of a wait, the runner's own delays explain a timeout. A browser that waits for a site is idle, so
+that even on a busy machine it is delayed far less."""
+WAITING_SHARE = 0.5
+"""From this share of a wait, unanswered requests explain a timeout."""
+CHECKED_NOTHING = "the journey checked nothing: it made no request"
+_LOGGED_OUT = frozenset({401, 403})
+
+
+@dataclass(frozen=True, slots=True)
+class Judgement:
+    """The cause of a try; `answer` is the error answer that decided, or that may explain the failure."""
+
+    cause: Cause
+    error: str | None = None
+    reason: Reason | None = None
+    answer: ErrorAnswer | None = None
+    url: str | None = None
+
+
+def judge_try(seen: Observation) -> Judgement:
+    """Return the cause of a try. An error answer of the target comes before everything else."""
+    failure = seen.failure
+    answer = _find_decisive_answer(seen)
+    if answer is not None:
+        # The browser's own words for a refusal say the same again.
+        repeats = failure is None or (answer.error and answer.error in failure.message)
+        return blame_answer(answer, "" if repeats or failure is None else failure.message)
+    if failure is None:
+        return Judgement(Cause.PASSED) if seen.answered else Judgement(Cause.SCRIPT_ERROR, CHECKED_NOTHING)
+    if failure.kind is Kind.RUNNER:
+        return Judgement(Cause.RUNNER_FAULT, failure.message)
+    if failure.kind in {Kind.MISUSE, Kind.EXCEPTION}:
+        return Judgement(Cause.SCRIPT_ERROR, f"error in the journey's code: {failure.message}")
+    return _judge_failure(seen, failure)
+
+
+def blame_answer(answer: ErrorAnswer, detail: str = "") -> Judgement:
+    """Return the failure of the target that this answer is."""
+    reason = Reason.STATUS if answer.status else Reason.CORS if answer.cors else Reason.REFUSAL
+    return Judgement(Cause.FAILED, f"{answer.describe()}\n{detail}".strip(), reason, answer, answer.url)
+
+
+def needs_second_try(seen: Observation) -> bool:
+    """Whether a first try is repeated in a fresh browser, with a new login."""
+    cause = judge_try(seen).cause
+    if cause is Cause.FAILED:
+        return not has_error_answer(seen) and _find_decisive_answer(seen) is None
+    if cause is Cause.SCRIPT_ERROR:
+        return seen.kept_login and seen.failure is not None and seen.failure.kind is not Kind.MISUSE
+    return cause is Cause.RUNNER_FAULT
+
+
+def judge_both(first: Observation, second: Observation) -> tuple[Cause, Observation]:
+    """Return the cause of a run of two tries, and the try whose error is reported."""
+    before, after = judge_try(first).cause, judge_try(second).cause
+    if after is Cause.PASSED:
+        # An error answer that the first try survived did not end it; but such a run is never called flaky.
+        return (Cause.PASSED, second) if has_error_answer(first) else (Cause.FLAKY, first)
+    if before is Cause.FAILED and after is not Cause.FAILED and not first.kept_login:
+        return Cause.FAILED, first
+    return after, second
+
+
+def has_error_answer(seen: Observation) -> bool:
+    """Whether the target gave any error answer, other than a missing image."""
+    return any(
+        answer.own and not (answer.role is Role.ASSET and _is_client_error(answer)) for answer in _list_errors(seen)
+    )
+
+
+def _judge_failure(seen: Observation, failure: Failure) -> Judgement:
+    stalled = failure.stalled_s >= STALLED_SHARE * failure.window_s > 0
+    if failure.kind is not Kind.ASSERTION and stalled and not failure.settled:
+        times = f"{failure.stalled_s:.1f} of {failure.window_s:.1f} s"
+        return Judgement(Cause.RUNNER_FAULT, f"the runner was stopped or had no CPU for {times}\n{failure.message}")
+    if not seen.sent:
+        return Judgement(Cause.SCRIPT_ERROR, f"{failure.message}\n{CHECKED_NOTHING}")
+    if failure.kind is not Kind.ASSERTION and failure.waiting_s >= WAITING_SHARE * failure.window_s > 0:
+        waited = f"waited {failure.waiting_s:.1f} s for answers, longest for {failure.slowest_url}"
+        return Judgement(Cause.FAILED, f"{failure.message}\n{waited}", Reason.SLOWNESS, url=failure.slowest_url)
+    if failure.kind is Kind.OWN_TIME:
+        return Judgement(Cause.SCRIPT_ERROR, f"timeout: the journey's code does not end\n{failure.message}")
+    # Calls to an origin that the journey has not declared may be what the page lacks.
+    hints = [answer for answer in _list_errors(seen) if answer.recent and answer.role is Role.PART]
+    if blocked := [answer for answer in hints if answer.cors]:
+        return blame_answer(blocked[-1], failure.message)
+    message = "\n".join([failure.message, *(f"before it, {answer.describe()}" for answer in hints[-1:])])
+    wrong = failure.element is not None or failure.kind is Kind.ASSERTION
+    return Judgement(Cause.FAILED, message, Reason.CONTENT if wrong else Reason.SLOWNESS)
+
+
+def _find_decisive_answer(seen: Observation) -> ErrorAnswer | None:
+    """Return the first server error or refusal that matters, else the last client error that does."""
+    errors = _list_errors(seen)
+    kind = seen.failure.kind if seen.failure else None
+    for answer in errors:
+        asked_for = answer.role in {Role.PAGE, Role.API}
+        # A page may work without one of its parts, so that those count only if the journey did not get through.
+        needed = answer.role is Role.PART and answer.own and kind is not None
+        if (asked_for or needed) and not _is_client_error(answer):
+            return answer
+    if seen.last_page in errors and seen.last_page is not None and seen.last_page.method == "GET":
+        return seen.last_page
+    if kind in {None, Kind.MISUSE, Kind.RUNNER}:
+        return None
+    roles = {Role.PAGE, Role.API} if kind in {Kind.EXCEPTION, Kind.OWN_TIME} else {Role.PAGE, Role.API, Role.PART}
+    recent = [answer for answer in errors if answer.recent and answer.role in roles]
+    return next((answer for answer in reversed(recent) if answer.own or answer.role is not Role.PART), None)
+
+
+def _list_errors(seen: Observation) -> list[ErrorAnswer]:
+    """Return the error answers, except those that only say that a kept login has expired."""
+    expired = seen.kept_login and seen.failure is not None
+    return [answer for answer in seen.errors if not (expired and answer.status in _LOGGED_OUT)]
+
+
+def _is_client_error(answer: ErrorAnswer) -> bool:
+    return answer.status is not None and answer.status < 500

@@ -1,0 +1,138 @@
+"""The `Visit` that a journey gets: its steps, their time limits, and its secrets."""
+
+from __future__ import annotations
+
+import os
+import time
+from contextlib import contextmanager, nullcontext
+from typing import TYPE_CHECKING
+
+from playwright.sync_api import expect
+
+from sightline_synthetics.journeys.failures import OverBudgetError, summarise
+from sightline_synthetics.journeys.messages import StepBegan
+from sightline_synthetics.journeys.model import check_budget, list_fixtures
+from sightline_synthetics.results import StepResult
+from sightline_synthetics.secrets import read_secret
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+
+    from playwright.sync_api import Page
+
+    from sightline_synthetics.journeys.channel import Channel
+    from sightline_synthetics.journeys.network import Network
+    from sightline_synthetics.journeys.watchdog import Limit, Watchdog
+    from sightline_synthetics.secrets import Redactor
+
+SHORTEST_WAIT_S = 10.0
+WAIT_SHARE = 1 / 3
+"""An action or `expect` may wait for this share of the journey's budget, and at least `SHORTEST_WAIT_S`."""
+WAIT_ON_ERROR_PAGE_S = 1.0
+
+
+class BrowserVisit:
+    """One try of a journey in a page. `exhausted` is the limit that ended it, if one did."""
+
+    def __init__(
+        self,
+        page: Page,
+        *,
+        target: str,
+        headers: Mapping[str, str],
+        channel: Channel,
+        watchdog: Watchdog,
+        network: Network,
+        redactor: Redactor,
+    ) -> None:
+        self.page, self.context, self.target = page, page.context, target
+        self.secrets: dict[str, str] = {}
+        self.current_step: str | None = None
+        self.traced = 0
+        self.started = time.monotonic()
+        self.exhausted: Limit | None = None
+        self._headers = dict(headers)
+        self._channel, self._watchdog, self._network, self._redactor = channel, watchdog, network, redactor
+        self._wait_s = self._longest_wait_s = float("inf")
+
+    def url(self, path: str) -> str:
+        """Return the URL of `path` at the target."""
+        return self.target.rstrip("/") + path
+
+    def secret(self, name: str) -> str:
+        """Return a secret, and redact it from now on."""
+        self.secrets[name] = read_secret(name, os.environ)
+        self._redactor.add(self.secrets[name])
+        return self.secrets[name]
+
+    def allow_status(self, *statuses: int) -> None:
+        """Declare that these HTTP statuses are expected."""
+        self._network.allowed.update(map(int, statuses))
+
+    @contextmanager
+    def step(self, name: str, *, budget_s: float | None = None) -> Iterator[None]:
+        """Run the block as a step."""
+        if budget_s is not None:
+            check_budget(budget_s)
+        name = self._redactor.text(str(name))
+        outer = self.current_step, self._headers
+        self._headers = self._channel.ask(StepBegan(name))
+        began = self._network.step_started = time.monotonic()
+        self.current_step = self._network.step = name
+        error = None
+        try:
+            with nullcontext() if budget_s is None else self.budget(f"the step `{name}`", budget_s, wait_s=budget_s):
+                yield
+        except BaseException as problem:
+            error = summarise(problem, self._redactor.text)
+            raise
+        finally:
+            self.current_step, self._headers = outer
+            self._network.step = self.current_step
+            duration_ms, start_ms = (round(span * 1000, 1) for span in (time.monotonic() - began, began - self.started))
+            self._channel.send(StepResult(name, duration_ms, error, start_ms))
+
+    @contextmanager
+    def budget(self, subject: str, budget_s: float, *, wait_s: float | None = None) -> Iterator[None]:
+        """Fail the block if it takes longer than `budget_s`; each of its calls may wait for `wait_s`."""
+        outer_wait_s = self._wait_s
+        with self._watchdog.limit(budget_s, f"{subject} took longer than its budget of {budget_s:g} s") as limit:
+            self._wait_s = wait_s or max(SHORTEST_WAIT_S, budget_s * WAIT_SHARE)
+            self.update_timeouts(always=True)
+            try:
+                yield
+                if self._watchdog.compute_left(limit) < 0:
+                    raise OverBudgetError(limit.message)  # noqa: TRY301 - noted below like any other
+            except BaseException:
+                if self.exhausted is None and time.monotonic() - limit.started >= budget_s:
+                    self.exhausted = limit
+                raise
+            finally:
+                self._wait_s = outer_wait_s
+        self.update_timeouts(always=True)
+
+    def update_timeouts(self, *, always: bool = False) -> None:
+        """Let no call wait beyond a budget. Until that is near, timeouts that the journey has set are left alone."""
+        limit = self._watchdog.find_nearest()
+        if limit is None or self._wait_s == float("inf"):
+            return
+        left_s = min(self._watchdog.compute_left(limit), self._longest_wait_s)
+        if always or left_s < self._wait_s:
+            timeout_ms = max(round(min(left_s, self._wait_s) * 1000), 1)  # 0 would mean none
+            self.context.set_default_timeout(timeout_ms)
+            expect.set_options(timeout=timeout_ms)
+
+    def stop_waiting(self) -> None:
+        """Let the next calls fail soon, because the verdict is certain; they still name what is missing."""
+        self._longest_wait_s = WAIT_ON_ERROR_PAGE_S
+        self.update_timeouts()
+
+    def take_headers(self) -> dict[str, str]:
+        """Return the headers for a request to the target, and count it."""
+        self.traced += 1
+        return self._headers
+
+    def call(self, function: Callable[..., object]) -> None:
+        """Call a journey or a login with what it asks for."""
+        fixtures = {"visit": self, "page": self.page, "context": self.context, "base_url": self.target}
+        function(*(fixtures[name] for name in list_fixtures(function)))

@@ -1,0 +1,181 @@
+"""The runner's side of the workers: starts them, keeps them warm, and kills them."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+from contextlib import contextmanager, suppress
+from multiprocessing.connection import Connection
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import psutil
+
+from sightline_synthetics.journeys.browser import kill_processes
+from sightline_synthetics.journeys.messages import Launched
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+MOST_TRIES = 200
+"""A worker is replaced after this many tries, since the browser and its driver grow."""
+SILENCE_S = 10
+"""A worker reports five times a second. If it does not for this long, it is frozen."""
+START_SILENCE_S = 60
+_SCRATCH_BYTES = 64 * 2**20
+
+
+class WorkerLostError(Exception):
+    """A worker has ended, does not answer, or cannot be started."""
+
+
+class WorkerProcess:
+    """A process with a browser. It is used again only if `reusable` is set after a try."""
+
+    def __init__(self, environ: Mapping[str, str], ca_file: Path | None) -> None:
+        self.ca_file = ca_file
+        self.tries = 0
+        self.reusable = False
+        self._heard = False
+        self._scratch = _make_scratch(environ)
+        ours, theirs = socket.socketpair()
+        # The driver makes the requests of `page.request`, and those with client certificates.
+        trust = {"NODE_EXTRA_CA_CERTS": str(ca_file)} if ca_file else {}
+        with ours, theirs:
+            # -P keeps files of the working directory, such as a journey `queue.py`, from replacing libraries.
+            command = [sys.executable, "-P", "-m", f"{__package__}.worker", str(theirs.fileno()), str(self._scratch)]
+            self._process = subprocess.Popen(  # noqa: S603 - our own module
+                command,
+                env={**environ, **trust, "TMPDIR": str(self._scratch)},
+                stdin=subprocess.DEVNULL,
+                stdout=2,  # standard output is for the result
+                pass_fds=[theirs.fileno()],
+                start_new_session=True,
+            )
+            self._connection = Connection(ours.detach())
+        self._family = [psutil.Process(self._process.pid)]
+
+    def send(self, message: object) -> None:
+        """Send a message.
+
+        Raises:
+            WorkerLostError: the process has ended.
+        """
+        try:
+            self._connection.send(message)
+        except OSError as error:
+            raise WorkerLostError("the browser's process has ended") from error
+
+    def receive(self) -> object:
+        """Return the next message.
+
+        Raises:
+            WorkerLostError: the process has ended, or is silent.
+        """
+        try:
+            # In single seconds, so that a pause of the whole machine counts as one.
+            if not any(self._connection.poll(1) for _ in range(SILENCE_S if self._heard else START_SILENCE_S)):
+                raise WorkerLostError("the browser's process did not respond and was stopped")
+            message = self._connection.recv()
+        except (EOFError, OSError) as error:
+            raise WorkerLostError("the browser's process has ended") from error
+        self._heard = True
+        if isinstance(message, Launched):
+            # The browser is no descendant any more if its driver is killed.
+            with suppress(psutil.Error):
+                self._family.append(psutil.Process(message.pid))
+        return message
+
+    def kill(self) -> None:
+        """Kill the process with its browser, and delete their files; from any thread, any number of times."""
+        kill_processes(self._family)
+        self._process.poll()
+        shutil.rmtree(self._scratch, ignore_errors=True)
+
+    def close(self) -> None:
+        """Kill the process and close the connection."""
+        self.kill()
+        self._connection.close()
+
+
+class WorkerPool:
+    """At most `size` workers, which are started when they are needed."""
+
+    def __init__(self, environ: Mapping[str, str], size: int) -> None:
+        self._environ = environ
+        self._size = size
+        self._turns = threading.Semaphore(size)
+        self._lock = threading.RLock()
+        self._idle: list[WorkerProcess] = []
+        self._busy: set[WorkerProcess] = set()
+        self.closed = False
+
+    @contextmanager
+    def take_turn(self) -> Iterator[None]:
+        """Wait until a worker is free, and keep that place for the block."""
+        with self._turns:
+            yield
+
+    @contextmanager
+    def borrow(self, ca_file: Path | None, *, fresh: bool) -> Iterator[WorkerProcess]:
+        """Lend a worker for a try, within `take_turn`.
+
+        Raises:
+            WorkerLostError: the pool is closed, or no process can be started.
+        """
+        worker = self._take(ca_file, fresh=fresh)
+        worker.reusable = False
+        try:
+            yield worker
+        finally:
+            worker.tries += 1
+            with self._lock:
+                self._busy.discard(worker)
+                kept = worker.reusable and worker.tries < MOST_TRIES and not self.closed
+                if kept:
+                    self._idle.append(worker)
+            if not kept:
+                worker.close()
+
+    def close(self) -> None:
+        """Kill all workers."""
+        with self._lock:
+            self.closed = True
+            idle, self._idle, busy = self._idle, [], list(self._busy)
+        for worker in busy:
+            worker.kill()
+        for worker in idle:
+            worker.close()
+
+    def _take(self, ca_file: Path | None, *, fresh: bool) -> WorkerProcess:
+        with self._lock:
+            if self.closed:
+                raise WorkerLostError("the runner was stopped")
+            fitting = [] if fresh else [worker for worker in self._idle if worker.ca_file == ca_file]
+            if fitting:
+                worker = fitting[-1]
+                self._idle.remove(worker)
+            else:
+                if self._idle and len(self._idle) + len(self._busy) >= self._size:
+                    self._idle.pop().close()
+                try:
+                    worker = WorkerProcess(self._environ, ca_file)
+                except (OSError, psutil.Error) as error:
+                    raise WorkerLostError(f"cannot start a process for the browser: {error}") from error
+            self._busy.add(worker)
+            return worker
+
+
+def _make_scratch(environ: Mapping[str, str]) -> Path:
+    """Create a directory for the browser's profile and traces; in memory if the disk is full or not writable."""
+    places = [environ.get("TMPDIR") or "/tmp", "/tmp", "/dev/shm", "/var/tmp"]  # noqa: S108 - for `mkdtemp`
+    for place in places:
+        with suppress(OSError):
+            if os.access(place, os.W_OK) and shutil.disk_usage(place).free >= _SCRATCH_BYTES:
+                return Path(tempfile.mkdtemp(prefix="sightline-browser-", dir=place))
+    return Path(tempfile.mkdtemp(prefix="sightline-browser-"))
