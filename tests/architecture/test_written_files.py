@@ -61,7 +61,8 @@ WRITTEN = {
 }
 """What is written in one go, and the rest of a command line that writes it."""
 ELSEWHERE = {
-    "load run --ledger": "tests/synthetics/test_ledger.py",
+    "load run --ledger": "tests/synthetics/load/test_ledger.py",
+    "local status-page --out": "needs a server; `atomic` writes it",
     "vault audit-ship --position": "read again by the next run, which a pipe cannot be",
     "vault init --to": "read again by the next run; tests/vault/seal/test_commands.py",
     "vault kms-probe --alive": "touched, never written",

@@ -7,18 +7,23 @@ import os
 import shutil
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
+from urllib.parse import urlencode
 
 import click
 
+from sightline_core import atomic
 from sightline_core.console import Console
 from sightline_core.counts import count_of
 from sightline_core.duration_option import DurationOption
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.http_client import HttpClient, is_http_url, secret_variable
+from sightline_core.http_client import HttpClient, Response, is_http_url, secret_variable
 from sightline_core.loopback import is_loopback
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
 
 DEFAULT_DATA = Path(".run") / "local"
 ADDRESS = "http://127.0.0.1:4280"
@@ -95,13 +100,16 @@ def _find_address() -> str:
     return address if address.startswith("http") and is_loopback(address) else ADDRESS
 
 
-@main.command()
-@click.option(
+_URL = click.option(
     "--url",
     default=_find_address,
     envvar="SIGHTLINE_LOCAL_URL",
     help=f"URL of the backend. Default: DD_HOST if that is on this machine, otherwise {ADDRESS}.",
 )
+
+
+@main.command()
+@_URL
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def status(url: str, *, as_json: bool) -> int:
     """Show received, stored and dropped data by protocol.
@@ -122,6 +130,38 @@ def status(url: str, *, as_json: bool) -> int:
         runs = count_of(evaluator["runs"], "run")
         console.out(f"evaluator: {runs}, every {evaluator['every_s']:g} s, last {evaluator['last_ms']} ms")
     return ExitCode.NO if dropped else ExitCode.OK
+
+
+@main.command("status-page")
+@_URL
+@click.option("--out", type=click.Path(dir_okay=False, path_type=Path), help="HTML file. Default: standard output.")
+@click.option("--title", default="Service status", show_default=True, help="Title of the page.")
+@click.option("--tag", "tags", multiple=True, metavar="TAG", help="Only journeys with this tag. Repeatable.")
+@click.option("--env", default="", metavar="NAME", help="Only journeys of this environment.")
+@click.option("--days", type=click.IntRange(1, 90), default=30, show_default=True, help="Days of history.")
+def export_status_page(url: str, out: Path | None, tags: tuple[str, ...], **options: Any) -> int:
+    """Export the status page of the journeys as one HTML file.
+
+    The file is replaced atomically, and kept if the backend does not answer.
+    """
+    query = urlencode({**options, "tag": ",".join(tags)})
+    page = _get(f"{url.rstrip('/')}/api/local/v1/status.html?{query}", _read_page)
+    if out is None:
+        Console.detect().out(page.rstrip())
+        return ExitCode.OK
+    try:
+        atomic.write_text(out, page)
+    except OSError as error:
+        why = error.strerror or str(error)
+        raise SightlineError("cannot write the status page", where=str(out), why=why, help="check --out") from error
+    return ExitCode.OK
+
+
+def _read_page(answer: Response) -> str:
+    # Another server at this address must not get its page published.
+    if 'name="generator" content="Sightline"' not in answer.text:
+        raise ValueError("not a status page")
+    return answer.text
 
 
 @main.command()
@@ -151,7 +191,7 @@ def reset(data: Path, *, yes: bool) -> int:
     return ExitCode.OK
 
 
-def _get(url: str) -> Any:
+def _get(url: str, read: Callable[[Response], Any] = Response.json) -> Any:
     key = secret_variable(os.environ, "SIGHTLINE_API_KEY")
     if not is_http_url(url):
         raise SightlineError("invalid URL of the backend", where=url, help="use http://HOST:PORT")
@@ -159,8 +199,8 @@ def _get(url: str) -> Any:
     answer = client.request("GET", url, headers={"DD-API-KEY": key} if key else {})
     try:
         if answer.ok:
-            return answer.json()
-        why = f"status {answer.status}"
+            return read(answer)
+        why = f"status {answer.status}" + (f": {answer.text[:200]}" if answer.status == 400 else "")
     except ValueError as error:
         why = str(error)
     raise SightlineError("unexpected response from the backend", where=url, why=why, help="check --url and the API key")

@@ -16,7 +16,7 @@ from sightline_local.reads.logs import COLUMNS, log_row
 from sightline_local.reads.where import ROUTE_TAG, SPAN_ERROR, hex_id
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Mapping
 
     from sightline_local.store import Store
 
@@ -42,7 +42,9 @@ class Symptom:
     min_ns: int = 0
 
 
-class _Span(NamedTuple):
+class Span(NamedTuple):
+    """A stored span; `trace` is the low half of its trace's ID."""
+
     trace: int
     id: int
     parent: int
@@ -54,7 +56,7 @@ class _Span(NamedTuple):
 
 
 _SPAN = "trace_lo, span_id, parent_id, service, resource, start_ns, duration_ns, error"
-_Children = dict[tuple[int, int], list[_Span]]
+Children = dict[tuple[int, int], list[Span]]
 
 
 def find_causes(store: Store, symptoms: Mapping[Symptom, int]) -> dict[Symptom, dict[str, Any]]:
@@ -67,10 +69,10 @@ def find_causes(store: Store, symptoms: Mapping[Symptom, int]) -> dict[Symptom, 
     samples = _sample_requests(store, symptoms) if symptoms else {}
     if not samples:
         return {}
-    children = _load_children(store, [request for requests in samples.values() for request in requests])
+    children = load_children(store, {request.trace for requests in samples.values() for request in requests})
     origins, newest = {}, {}
     for symptom, requests in samples.items():
-        found = [_find_origin(request, children, slow=symptom.min_ns > 0) for request in requests]
+        found = [find_origin(request, children, slow=symptom.min_ns > 0) for request in requests]
         ((service, _),) = Counter(span.service for span in found).most_common(1)
         found = [span for span in found if span.service == service]
         ((resource, _),) = Counter(span.resource for span in found).most_common(1)
@@ -80,7 +82,7 @@ def find_causes(store: Store, symptoms: Mapping[Symptom, int]) -> dict[Symptom, 
     failed = {symptom: origins[symptom] for symptom in newest}
     first = _find_first_errors(store, failed.values())
     origins |= {symptom: first.get((span.service, span.resource), span) for symptom, span in failed.items()}
-    described = _describe(store, {*origins.values(), *newest.values()})
+    described = describe_spans(store, {*origins.values(), *newest.values()})
     causes = {
         symptom: {"kind": "slow" if symptom.min_ns else "error", **described[span], "latest": None}
         for symptom, span in origins.items()
@@ -106,7 +108,7 @@ def _json(value: object) -> str:
     return orjson.dumps(value).decode()
 
 
-def _sample_requests(store: Store, symptoms: Mapping[Symptom, int]) -> dict[Symptom, list[_Span]]:
+def _sample_requests(store: Store, symptoms: Mapping[Symptom, int]) -> dict[Symptom, list[Span]]:
     listed = list(symptoms)
     wanted = [
         {**asdict(symptom), "number": number, "wanted_route": symptom.route, "since_ns": symptoms[symptom] * _NS}
@@ -125,26 +127,27 @@ def _sample_requests(store: Store, symptoms: Mapping[Symptom, int]) -> dict[Symp
         "QUALIFY rank() OVER best = 1 AND row_number() OVER newest <= ? ORDER BY start_ns DESC",
         (min(symptoms.values()) * _NS, fastest, _json(wanted), SAMPLED_TRACES),
     )
-    samples: dict[Symptom, list[_Span]] = defaultdict(list)
+    samples: dict[Symptom, list[Span]] = defaultdict(list)
     for number, *span in rows:
-        samples[listed[number]].append(_Span(*span))
+        samples[listed[number]].append(Span(*span))
     return samples
 
 
-def _list_traces(spans: Iterable[_Span]) -> str:
-    return ", ".join({str(span.trace) for span in spans})
+def _list_traces(traces: Iterable[int]) -> str:
+    return ", ".join(map(str, set(traces)))
 
 
-def _load_children(store: Store, requests: Sequence[_Span]) -> _Children:
-    children: _Children = defaultdict(list)
-    for row in store.rows(f"SELECT DISTINCT {_SPAN} FROM spans WHERE trace_lo IN ({_list_traces(requests)})"):  # noqa: S608 - only integers
-        span = _Span(*row)
+def load_children(store: Store, traces: Iterable[int]) -> Children:
+    """Return the spans of at least one trace, by trace and parent."""
+    children: Children = defaultdict(list)
+    for row in store.rows(f"SELECT DISTINCT {_SPAN} FROM spans WHERE trace_lo IN ({_list_traces(traces)})"):  # noqa: S608 - only integers
+        span = Span(*row)
         children[span.trace, span.parent].append(span)
     return children
 
 
-def _find_origin(request: _Span, children: _Children, *, slow: bool) -> _Span:
-    """Return the deepest failed span under a request, or with `slow` the one with the most self time."""
+def find_origin(request: Span, children: Children, *, slow: bool) -> Span:
+    """Return the deepest failed span of a request (itself if none), or with `slow` the one with the most self time."""
     depths = {request: 0}
     pending = [request]
     while pending:
@@ -155,15 +158,17 @@ def _find_origin(request: _Span, children: _Children, *, slow: bool) -> _Span:
                 depths[child] = depths[parent] + 1
                 pending.append(child)
 
-    def measure_self_time(span: _Span) -> int:
+    def measure_self_time(span: Span) -> int:
         return span.duration_ns - sum(child.duration_ns for child in children[span.trace, span.id])
 
     if slow:
         return max(depths, key=measure_self_time)
-    return max((span for span in depths if span.error), key=lambda span: (depths[span], -span.start_ns))
+    return max(
+        (span for span in depths if span.error), key=lambda span: (depths[span], -span.start_ns), default=request
+    )
 
 
-def _find_first_errors(store: Store, failed: Iterable[_Span]) -> dict[tuple[str, str], _Span]:
+def _find_first_errors(store: Store, failed: Iterable[Span]) -> dict[tuple[str, str], Span]:
     """Return by service and resource the error with which the failure of each span began."""
     latest = {(span.service, span.resource): span.start_ns for span in sorted(failed, key=lambda span: span.start_ns)}
     wanted = [{"service": service, "resource": resource, "until_ns": at} for (service, resource), at in latest.items()]
@@ -174,12 +179,12 @@ def _find_first_errors(store: Store, failed: Iterable[_Span]) -> dict[tuple[str,
         "ORDER BY start_ns",
         (_json(wanted), PAUSE_S * _NS),
     )
-    return {(span.service, span.resource): span for span in map(_Span._make, rows)}
+    return {(span.service, span.resource): span for span in map(Span._make, rows)}
 
 
-def _describe(store: Store, spans: set[_Span]) -> dict[_Span, dict[str, Any]]:
+def describe_spans(store: Store, spans: set[Span]) -> dict[Span, dict[str, Any]]:
     """Return the spans in the format of the API, each with the first error that its service logged in the trace."""
-    traces = _list_traces(spans)
+    traces = _list_traces(span.trace for span in spans)
     records = store.rows(
         f"SELECT DISTINCT ON (trace_lo, service) trace_lo, service, {COLUMNS} FROM logs WHERE trace_lo IN ({traces}) "  # noqa: S608 - only integers
         "AND level IN ('critical', 'error', 'warning', 'warn') ORDER BY level LIKE 'warn%', at_ns"
@@ -188,7 +193,7 @@ def _describe(store: Store, spans: set[_Span]) -> dict[_Span, dict[str, Any]]:
     described = {}
     rows = store.rows(f"SELECT trace_hi, {SPAN_ERROR}, {_SPAN} FROM spans WHERE trace_lo IN ({traces})")  # noqa: S608 - only integers
     for high, error, *fields in rows:
-        span = _Span(*fields)
+        span = Span(*fields)
         if span not in spans:
             continue
         described[span] = {

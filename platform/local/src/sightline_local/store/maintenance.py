@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_local.store.columns import build_table_sql
 
 if TYPE_CHECKING:
+    from sightline_local.store.evidence import Evidence
     from sightline_local.store.retention import Retention
     from sightline_local.store.series import SeriesIndex
 
@@ -29,6 +30,13 @@ def prune(cursor: Any, retention: Retention, now: float) -> None:
     for table in _VALUE_TABLES:
         cursor.execute(f"DELETE FROM {table} WHERE ts < ?", (oldest,))  # noqa: S608 - only constants
     cursor.execute("DELETE FROM cumulatives WHERE seen < ?", (oldest,))
+    cursor.execute("DELETE FROM runs WHERE at_ms < ?", (oldest * 1000,))
+
+
+def prune_evidence(cursor: Any, evidence: Evidence, retention: Retention, now: float) -> None:
+    """Delete the evidence that is as old as the log records that have expired."""
+    (newest_ns,) = cursor.execute("SELECT max(at_ns) FROM logs").fetchone()
+    evidence.prune((now if newest_ns is None else min(newest_ns / 1e9, now)) - retention.logs_s)
 
 
 def prune_series(cursor: Any, index: SeriesIndex, now: float) -> None:

@@ -32,6 +32,10 @@ CREATE TABLE IF NOT EXISTS logs (
     at_ns BIGINT, service VARCHAR, level VARCHAR, message VARCHAR,
     trace_lo UBIGINT, trace_hi UBIGINT, span_id UBIGINT, env VARCHAR, attributes VARCHAR
 );
+CREATE TABLE IF NOT EXISTS runs (
+    at_ms BIGINT, run_id UUID, journey VARCHAR, env VARCHAR, location VARCHAR, cause VARCHAR, duration_ms DOUBLE,
+    reason VARCHAR, error VARCHAR, definition VARCHAR
+);
 CREATE TABLE IF NOT EXISTS series (
     id UINTEGER, name VARCHAR, kind VARCHAR, tags VARCHAR[], interval_s UINTEGER DEFAULT 0
 );

@@ -13,6 +13,7 @@ from sightline_core.errors import SightlineError
 from sightline_local.store import maintenance, schema
 from sightline_local.store.checks import StoreChecks
 from sightline_local.store.events import StoreEvents
+from sightline_local.store.evidence import Evidence
 from sightline_local.store.lock import DirectoryLock
 from sightline_local.store.metrics import MetricBuffer
 from sightline_local.store.operations import OperationWriter
@@ -43,6 +44,7 @@ class Store:
         source: metrics, for the evaluation of monitors and SLOs.
         events: logs and events, for the evaluation of monitors.
         checks: service checks, for the evaluation of monitors.
+        evidence: the files of journey runs.
         clock: returns Unix seconds.
         directory: the data directory.
     """
@@ -74,6 +76,7 @@ class Store:
         self.source = StoreSource(self.index, self.rows)
         self.events = StoreEvents(Records(self.rows))
         self.checks = StoreChecks(Records(self.rows))
+        self.evidence = Evidence(directory / "evidence", retention.evidence_bytes, clock)
         self._closed = threading.Event()
         self._maintenance = threading.Thread(target=self._run_maintenance, name="store-maintenance", daemon=True)
         self._maintenance.start()
@@ -192,6 +195,7 @@ class Store:
         """Apply retention and compaction. A thread does so once a minute."""
         now = self.clock()
         self._writer.run_job(lambda cursor: maintenance.prune(cursor, self._retention, now))
+        self._writer.run_job(lambda cursor: maintenance.prune_evidence(cursor, self.evidence, self._retention, now))
         if now >= self._prune_series_at:
             self._prune_series_at = now + maintenance.SERIES_PERIOD_S
             self._writer.run_job(lambda cursor: maintenance.prune_series(cursor, self.index, now))

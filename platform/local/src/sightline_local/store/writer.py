@@ -18,6 +18,7 @@ from arro3.core import Table
 
 from sightline_core.errors import SightlineError
 from sightline_local.store.metrics import Pending
+from sightline_local.store.runs import copy_runs
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS
 
 if TYPE_CHECKING:
@@ -248,6 +249,7 @@ class Writer:
             if load.logs:
                 cursor.register("logs_in", _join(load.logs))
                 cursor.execute(f"INSERT INTO logs SELECT {_LOGS} FROM logs_in")  # noqa: S608 - only constants
+                copy_runs(cursor)
                 cursor.unregister("logs_in")
             self._slices.save_series(cursor, load.series)
             self._slices.write(cursor, load.metrics)
