@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Literal
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, ConsoleMessage, Locator
 
+    from .journeys import Journeys
     from .world import World
 
 DESKTOP, PHONE, WIDE = (1280, 800), (390, 844), (1920, 1080)
@@ -15,7 +16,7 @@ DESKTOP, PHONE, WIDE = (1280, 800), (390, 844), (1920, 1080)
 class Desk:
     """The page is entered anew at every visit; `trouble` must stay empty unless a test expects it."""
 
-    def __init__(self, browser: Browser, world: World) -> None:
+    def __init__(self, browser: Browser, world: World | Journeys) -> None:
         self.world = world
         self.trouble: list[str] = []
         self._context = browser.new_context(timezone_id="UTC", locale="en-GB")

@@ -35,6 +35,7 @@ PAGES = {
     "monitors": ("monitors", "PaymentFailures"),
     "monitor": ("monitors/{monitor}", "is above 14.4"),
     "metric monitor": ("monitors/{orders}", "alert below 100,000"),
+    "no journeys": ("journeys", "sightline journeys serve"),
     "metrics": ("metrics?query=sum:http.server.requests{{*}} by {{service}}.as_count()", "Numbers"),
     "traces": ("traces?error=true", "POST /checkout"),
     "trace": ("traces/{failing}", "POST /charges"),

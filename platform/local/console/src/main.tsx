@@ -5,15 +5,19 @@ import { place } from "./data/router.ts";
 import { DashboardPage, DashboardsPage } from "./pages/dashboards.tsx";
 import { EventsPage } from "./pages/events.tsx";
 import { IntakePage } from "./pages/intake.tsx";
+import { JourneyPage } from "./pages/journey.tsx";
+import { JourneysPage } from "./pages/journeys.tsx";
 import { LogsPage } from "./pages/logs.tsx";
 import { MapPage } from "./pages/map.tsx";
 import { MetricsPage } from "./pages/metrics.tsx";
 import { MonitorPage } from "./pages/monitor.tsx";
 import { MonitorsPage } from "./pages/monitors.tsx";
 import { OverviewPage } from "./pages/overview.tsx";
+import { RunPage } from "./pages/run.tsx";
 import { ServicePage } from "./pages/service.tsx";
 import { SloPage } from "./pages/slo.tsx";
 import { SlosPage } from "./pages/slos.tsx";
+import { StatusPage } from "./pages/status.tsx";
 import { TracePage } from "./pages/trace.tsx";
 import { TracesPage } from "./pages/traces.tsx";
 import { Empty } from "./ui/parts.tsx";
@@ -28,6 +32,12 @@ function page(): ComponentChildren {
       return id ? <SloPage key={id} id={id} /> : <SlosPage />;
     case "monitors":
       return id ? <MonitorPage key={id} id={id} /> : <MonitorsPage />;
+    case "journeys":
+      return id ? <JourneyPage key={id} name={id} /> : <JourneysPage />;
+    case "runs":
+      return id ? <RunPage key={id} id={id} /> : <JourneysPage />;
+    case "status":
+      return <StatusPage />;
     case "traces":
       return id ? <TracePage key={id} id={id} /> : <TracesPage />;
     case "logs":

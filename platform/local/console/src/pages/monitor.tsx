@@ -6,10 +6,11 @@ import { useLive } from "../data/live.ts";
 import { rangeOf } from "../data/range.ts";
 import { link, place, tracesOf } from "../data/router.ts";
 import type { BurnWindow, Measurement, MonitorPage as Page, Transition } from "../data/types.ts";
+import { findJourney } from "../journey/parts.tsx";
 import { History } from "../monitor/history.tsx";
 import { CauseView } from "../monitor/incident.tsx";
 import { describeState } from "../monitor/sentence.ts";
-import { Badge, Empty, Loaded, Panel, Tags, Time } from "../ui/parts.tsx";
+import { Badge, Empty, Fact, Loaded, Panel, Tags, Time } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
@@ -33,6 +34,7 @@ export function MonitorPage({ id }: { id: string }): JSX.Element {
 function Detail({ page }: { page: Page }): JSX.Element {
   const { measurement, monitor } = page;
   const range = rangeOf(place.value.query, (measurement?.window.length_s ?? 0) > 3600 ? 86_400 : 3600);
+  const journey = findJourney([...page.group, ...monitor.tags]);
   return (
     <>
       <div class="headline">
@@ -63,6 +65,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
               </dd>
             </div>
           )}
+          <Fact name="Journey">{journey && <a href={journey.href}>{journey.name}</a>}</Fact>
         </dl>
       </div>
       <Panel title="Reason" aside={measurement && <RangePicker range={range} />}>

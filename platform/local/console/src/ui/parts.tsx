@@ -1,6 +1,6 @@
 // Small pieces that every page is made of.
 import { useSignal } from "@preact/signals";
-import type { ComponentChildren, JSX } from "preact";
+import { type ComponentChildren, type JSX, toChildArray } from "preact";
 import type { AskError } from "../data/api.ts";
 import { hue } from "../data/contents.ts";
 import { exact, full, moment } from "../data/format.ts";
@@ -8,8 +8,10 @@ import type { Live } from "../data/live.ts";
 import type { SloState, State } from "../data/types.ts";
 
 type Tone = "ok" | "warn" | "bad" | "none" | "odd";
+/** The colour, the word and the sign of a badge. */
+export type Look = [Tone, string, string];
 
-const STATES: Record<State | SloState, [Tone, string, string]> = {
+const STATES: Record<State | SloState, Look> = {
   OK: ["ok", "OK", "✓"],
   WARN: ["warn", "Warn", "!"],
   ALERT: ["bad", "Alert", "▲"],
@@ -24,10 +26,25 @@ const STATES: Record<State | SloState, [Tone, string, string]> = {
 /** A state in colour, sign and word: colour alone says nothing to many. */
 export function Badge({ state, text }: { state: State | SloState; text?: string }): JSX.Element {
   const [tone, word, sign] = STATES[state];
+  return <SignBadge look={[tone, text ?? word, sign]} />;
+}
+
+export function SignBadge({ look: [tone, word, sign] }: { look: Look }): JSX.Element {
   return (
     <span class={`badge ${tone}`}>
-      <span aria-hidden="true">{sign}</span> {text ?? word}
+      <span aria-hidden="true">{sign}</span> {word}
     </span>
+  );
+}
+
+/** An entry of a description list, left out if it has no value. */
+export function Fact({ name, children }: { name: string; children?: ComponentChildren }): JSX.Element | null {
+  if (toChildArray(children).every((child) => child === "")) return null;
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </div>
   );
 }
 

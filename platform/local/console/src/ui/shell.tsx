@@ -13,6 +13,7 @@ const PAGES: [string, string][] = [
   ["", "Overview"],
   ["slos", "SLOs"],
   ["monitors", "Monitors"],
+  ["journeys", "Journeys"],
   ["traces", "Traces"],
   ["logs", "Logs"],
   ["metrics", "Metrics"],
@@ -20,6 +21,8 @@ const PAGES: [string, string][] = [
   ["events", "Events"],
   ["dashboards", "Dashboards"],
 ];
+/** Pages without an entry of their own, and the entry that they belong to. */
+const PARENTS = new Map([["services", ""], ["runs", "journeys"], ["status", "journeys"]]);
 
 export function total(counters: Counters): Counter {
   const sum: Counter = { received: 0, stored: 0, dropped: 0, rejected: 0 };
@@ -31,7 +34,7 @@ export function total(counters: Counters): Counter {
 
 export function Shell({ children }: { children: ComponentChildren }): JSX.Element {
   const first = place.value.path[0] ?? "";
-  const here = first === "services" ? "" : first;
+  const here = PARENTS.get(first) ?? first;
   return (
     <div class="shell">
       <a class="skip" href="#main" onClick={skip}>
