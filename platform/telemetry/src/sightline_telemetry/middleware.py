@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 import flask
 import structlog
 
+from . import load_runs, signals, traffic
 from . import scope as scopes
-from . import signals, traffic
 from .health import is_health
 from .logs import get_logger
 from .metrics import Metrics
@@ -145,6 +145,8 @@ def install(app: flask.Flask, tracing: Tracing, metrics: Metrics, traffic_key: s
         if entry is not None:
             scope.entry, scope.ids = entry, entry.ids
             entry.set_attribute("sightline.traffic", scope.traffic)
+            if run_id := load_runs.read_run_id(flask.request.environ.get("HTTP_BAGGAGE", "")):
+                entry.set_attribute(load_runs.KEY, run_id)
             if rule is not None:
                 entry.set_attribute("http.route", scope.route)
 

@@ -1,4 +1,4 @@
-"""Load tests with a reproducible plan of visits.
+"""Load tests with locust: a team's own users or the shop's, at a rate, against thresholds.
 
-Only `locustfile` imports locust, because importing it patches the sockets of the process.
+Only `plugin`, `locustfile` and `in_locust` import locust, because importing it patches the sockets of the process.
 """

@@ -3,31 +3,57 @@
 from __future__ import annotations
 
 import os
-import secrets
-import sys
-import time
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import Any
 
 import click
+from click.core import ParameterSource
 
 from sightline_core.console import Console
+from sightline_core.counts import count_of
 from sightline_core.duration_option import DurationOption
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.http_client import HttpClient
 from sightline_core.installation import EXTRAS, require_extra
-from sightline_core.loopback import without_vendor_env
 from sightline_core.number_option import FiniteRange
-from sightline_synthetics.load.ledger import Ledger, read_totals
+from sightline_synthetics.load import launch
+from sightline_synthetics.load.launch import LOCUSTFILE, Launch
+from sightline_synthetics.load.ledger import read_totals
 from sightline_synthetics.load.settings import LoadSettings
+from sightline_synthetics.load.shapes import SHAPES
+from sightline_synthetics.load.supervisor import supervise
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+_STDERR = 2
+_DEFAULT = LoadSettings()
 
-STOP_TIMEOUT_S = 20
-LOCUSTFILE = Path(__file__).with_name("locustfile.py")
+
+def _read_address(_context: click.Context, _option: click.Parameter, text: str) -> tuple[str, int]:
+    host, _, port = text.rpartition(":")
+    if not (
+        host and host.isprintable() and port.isascii() and port.isdigit() and len(port) < 6 and 0 < int(port) < 65536
+    ):
+        raise click.BadParameter(f"{text[:60]!r} is not HOST:PORT, such as 10.0.0.5:5557")
+    return host, int(port)
+
+
+def _read_tags(_context: click.Context, _option: click.Parameter, tags: tuple[str, ...]) -> tuple[str, ...]:
+    if any(tag.startswith("-") for tag in tags):
+        raise click.BadParameter("locust would read a tag that begins with `-` as an option")
+    return tags
+
+
+_LOCUSTFILE = click.option(
+    "-f", "--locustfile", type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    help="Your own locustfile. Default: the customers of the shop.",
+)  # fmt: skip
+_PROCESSES = click.option(
+    "--processes", default=1, show_default=True, type=click.IntRange(1, 256), help="Worker processes on this host."
+)
+_LOCUST_OPTION = click.option(
+    "--locust-option", "options", multiple=True, metavar="WORD",
+    help="A word for locust's command line, such as --tenant=acme. Repeatable.",
+)  # fmt: skip
 
 
 @click.group()
@@ -36,137 +62,188 @@ def load() -> None:
 
 
 @load.command()
-@click.option("--target", required=True, metavar="URL", help="URL to test.")
-@click.option("--users", default=8, show_default=True, type=click.IntRange(1, 5000), help="Concurrent users.")
+@_LOCUSTFILE
+@click.option("--target", metavar="URL", help="URL to test. Default: `host` of the user classes.")
+@click.option("--user-class", "user_classes", multiple=True, metavar="NAME", help="Run only this class. Repeatable.")
+@click.option("--tag", "tags", multiple=True, callback=_read_tags, help="Run only tasks with this tag. Repeatable.")
+@click.option("--exclude-tag", "excluded_tags", multiple=True, callback=_read_tags, help="Leave out these tasks.")
+@click.option("--users", default=8, show_default=True, type=click.IntRange(1, 100_000), help="Concurrent users.")
 @click.option(
     "--rate",
-    default=2.0,
-    show_default=True,
     type=FiniteRange(0),
-    help="Visits per second. 0: no limit.",
+    help="Visits (tasks) per second. 0: no limit. Default: 2 for the shop, else the locustfile's or 0.",
+)
+@click.option(
+    "--shape",
+    type=click.Choice(list(SHAPES)),
+    default=_DEFAULT.shape,
+    show_default=True,
+    help="The course of the rate; --rate is its peak.",
 )
 @click.option(
     "--for", "duration", type=DurationOption(0.001), help="Duration, such as 90s or 10m. Default: until interrupted."
 )
 @click.option("--visits", default=0, type=click.IntRange(0), help="Number of visits. 0: no limit.")
-@click.option("--seed", default=1, show_default=True, help="Random seed.")
-@click.option("--run-id", default="", help="Prefix of idempotency keys. Default: random.")
 @click.option(
-    "--ledger", default="load-ledger.jsonl", show_default=True, metavar="FILE", help="File for a record of every order."
+    "--stop-timeout",
+    default="20s",
+    show_default=True,
+    type=DurationOption(0, "day"),
+    help="Time that running visits get at the end.",
 )
 @click.option(
-    "--as", "kind", default="customer", show_default=True, type=click.Choice(["customer", "load", "synthetic"]),
-    help="Traffic type in the metrics. All but customer require SIGHTLINE_TRAFFIC_KEY.",
-)  # fmt: skip
-@click.option(
-    "--declined",
-    default=0.05,
-    show_default=True,
-    type=FiniteRange(0, 1),
-    help="Share of declined cards, 0 to 1.",
+    "--threshold",
+    "thresholds",
+    multiple=True,
+    metavar="RULE",
+    help="Such as 'GET /cart: p99 <= 300ms' or '*: fail_ratio <= 1%'. Repeatable.",
 )
 @click.option(
     "--max-fail-ratio",
-    default=0.01,
+    default=_DEFAULT.max_fail_ratio,
     show_default=True,
     type=FiniteRange(0, 1),
     help="Maximum share of failed requests, 0 to 1.",
 )
 @click.option(
     "--max-p95",
-    default=1500.0,
+    "max_p95_ms",
+    default=_DEFAULT.max_p95_ms,
     show_default=True,
     type=FiniteRange(0),
     metavar="MS",
     help="Maximum 95th percentile of response times.",
 )
-@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+@click.option(
+    "--max-missed-ratio",
+    default=_DEFAULT.max_missed_ratio,
+    show_default=True,
+    type=FiniteRange(0, 1),
+    help="Maximum share of visits that are due but not started, 0 to 1.",
+)
+@_PROCESSES
+@click.option(
+    "--workers",
+    default=0,
+    type=click.IntRange(0, 10_000),
+    help="Wait for so many processes of `sightline load worker`, which make the visits.",
+)
+@click.option(
+    "--listen",
+    default="127.0.0.1:5557",
+    show_default=True,
+    metavar="HOST:PORT",
+    callback=_read_address,
+    help="Where --workers connect.",
+)
+@click.option("--run-id", default="", help="Names the run in traces; prefix of idempotency keys. Default: random.")
+@click.option(
+    "--as",
+    "traffic",
+    default=_DEFAULT.traffic,
+    show_default=True,
+    type=click.Choice(["customer", "load", "synthetic"]),
+    help="Traffic type in the metrics. All but customer require SIGHTLINE_TRAFFIC_KEY.",
+)
+@click.option("--report", type=click.Path(file_okay=False), metavar="DIR", help="Write HTML, JSON and CSV reports.")
+@click.option("--json", "report_json", is_flag=True, help="Print JSON.")
+@_LOCUST_OPTION
+@click.option("--seed", default=_DEFAULT.seed, show_default=True, help="Shop: random seed.")
+@click.option(
+    "--ledger",
+    default=_DEFAULT.ledger,
+    show_default=True,
+    metavar="FILE",
+    help="Shop: file for a record of every order.",
+)
+@click.option(
+    "--declined",
+    default=_DEFAULT.declined,
+    show_default=True,
+    type=FiniteRange(0, 1),
+    help="Shop: share of declined cards, 0 to 1.",
+)
 def run(
     *,
-    target: str,
+    locustfile: Path | None,
+    target: str | None,
     users: int,
-    rate: float,
-    duration: float | None,
-    visits: int,
-    seed: int,
-    run_id: str,
-    ledger: str,
-    kind: str,
-    declined: float,
-    max_fail_ratio: float,
-    max_p95: float,
-    as_json: bool,
-) -> None:
-    """Run a load test against the shop.
+    tags: tuple[str, ...],
+    excluded_tags: tuple[str, ...],
+    processes: int,
+    workers: int,
+    listen: tuple[str, int],
+    options: tuple[str, ...],
+    **values: Any,
+) -> int:
+    """Run a load test with your own locustfile, or against the shop.
 
-    Exit code 0 if it stayed within the thresholds, 1 if not, 2 on errors, 3 if nothing was sent.
+    Exit code 0 if it reached its rate within the thresholds, 1 if not, 2 on errors and if a worker was lost, 3 if
+    nothing was sent, 130 if it was interrupted before its planned end.
     """
     require_extra("load", *EXTRAS["load"], what="`sightline load run`")
-    if kind != "customer" and not os.environ.get("SIGHTLINE_TRAFFIC_KEY"):
-        raise SightlineError(
-            f"cannot mark traffic as `{kind}`",
-            why="the services only accept the mark with a key",
-            help="set SIGHTLINE_TRAFFIC_KEY, or use `--as customer`",
-        )
-    settings = LoadSettings(
-        seed=seed,
-        rate=rate,
-        visits=visits,
-        ledger=str(Path(ledger).absolute()),
-        run_id=run_id or secrets.token_hex(6),
-        traffic=kind,
-        declined=declined,
-        max_fail_ratio=max_fail_ratio,
-        max_p95_ms=max_p95,
-        report_json=as_json,
+    if locustfile is None and not target:
+        raise click.UsageError("Missing option '--target'.")
+    if workers and processes > 1:
+        raise click.UsageError("--workers and --processes exclude each other: give --processes to the workers.")
+    if locustfile is None:
+        values["ledger"] = str(Path(values["ledger"]).absolute())
+    settings, given = _collect_settings(values, always={"ledger"} if locustfile is None else set())
+    launch.require_traffic_key(settings, os.environ)
+    if locustfile is None:
+        launch.require_reachable(target or "")
+        launch.require_writable(settings.ledger_path)
+    elif target and not workers:
+        launch.require_listening(target)
+    address = listen
+    if workers or processes > 1:
+        address = launch.reserve_address(*(listen if workers else ("127.0.0.1", 0)))
+    plan = Launch(
+        locustfile or LOCUSTFILE, target or "", users, tags, excluded_tags, processes, workers, address, options
     )
-    require_reachable(target)
-    require_writable(settings.ledger_path)
-    # Replaces this process, so that there is only one to stop.
-    os.execve(sys.executable, build_command(target, users, duration), build_environment(os.environ, settings))  # noqa: S606 - only our own interpreter, no shell
+    console = Console.detect()
+    if workers:
+        console.note(
+            f"waiting up to {launch.WORKERS_WITHIN_S} s for {count_of(workers, 'worker')} at {listen[0]}:{listen[1]}"
+        )
+    code, report = supervise(
+        launch.build_command(plan, settings.stop_timeout),
+        launch.build_environment(os.environ, settings.as_env(given)),
+        # What a locustfile prints is not part of the result; the shop's ledger may be /dev/stdout.
+        stdout=_STDERR if locustfile else None,
+        worker=False,
+    )
+    if code == ExitCode.INTERRUPTED and not report:
+        raise click.Abort
+    console.out(report, end="")
+    return code
 
 
-def require_reachable(target: str) -> None:
-    """Check that the target responds.
+def _collect_settings(values: dict[str, Any], always: set[str]) -> tuple[LoadSettings, set[str]]:
+    """Return the settings, and the names of those that were given: only they override the locustfile's."""
+    context, settings, given = click.get_current_context(), _DEFAULT, set()
+    for option in context.command.params:
+        name = option.name or ""
+        if name in always or (name in values and context.get_parameter_source(name) is not ParameterSource.DEFAULT):
+            settings = settings.change(name, values[name], where=option.opts[0])
+            given.add(name)
+    return settings, given
 
-    Raises:
-        SightlineError: it does not.
+
+@load.command()
+@_LOCUSTFILE
+@click.option("--master", required=True, metavar="HOST:PORT", callback=_read_address, help="Its --listen address.")
+@_PROCESSES
+@_LOCUST_OPTION
+def worker(*, locustfile: Path | None, master: tuple[str, int], processes: int, options: tuple[str, ...]) -> int:
+    """Make visits for `sightline load run --workers` on another host.
+
+    The master sends the settings, and has the verdict. Exit code 0 if this worker did its share.
     """
-    client = HttpClient("the target", help="start the services, or check --target", timeout_s=5)
-    # Read only the headers, because the body may be endless.
-    client.stream("GET", target)[1].close()
-
-
-def require_writable(path: Path) -> None:
-    """Check that the ledger can be written.
-
-    Raises:
-        SightlineError: it cannot be written.
-    """
-    if path.is_fifo():
-        return  # opening and closing a pipe would end it for its reader
-    try:
-        Ledger(path, time.time).close()
-    except OSError as error:
-        raise SightlineError(
-            "cannot write the ledger", where=str(path), why=str(error), help="use another file with --ledger"
-        ) from error
-
-
-def build_command(target: str, users: int, duration: float | None) -> list[str]:
-    """Return the command line of locust, without its web page and tables."""
-    return [
-        sys.executable, "-P", "-m", "locust", "-f", str(LOCUSTFILE), "--headless",
-        "--users", str(users), "--spawn-rate", str(users),
-        "--host", target, "--stop-timeout", str(STOP_TIMEOUT_S), "--skip-log-setup",
-        *(["--run-time", f"{max(int(duration), 1)}s"] if duration else []),
-    ]  # fmt: skip
-
-
-def build_environment(environ: Mapping[str, str], settings: LoadSettings) -> dict[str, str]:
-    """Return locust's environment: the settings, without LOCUST_* variables and those of vendors."""
-    kept = {name: value for name, value in without_vendor_env(environ).items() if not name.startswith("LOCUST_")}
-    return {**kept, **settings.as_env()}
+    require_extra("load", *EXTRAS["load"], what="`sightline load worker`")
+    plan = Launch(locustfile or LOCUSTFILE, processes=processes, address=master, options=options)
+    environment = launch.build_environment(os.environ, {})
+    return supervise(launch.build_worker_command(plan), environment, stdout=None, worker=True)[0]
 
 
 @load.command()

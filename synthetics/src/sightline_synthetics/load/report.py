@@ -1,41 +1,158 @@
-"""The report of a load test as text and as JSON."""
+"""The report of a load test as JSON, from which the other forms are made, and as text."""
 
 from __future__ import annotations
 
 from dataclasses import asdict
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
+
+from sightline_core.counts import count_of
+from sightline_core.envelope import dumps, envelope
+from sightline_core.outputs import log
+from sightline_synthetics.load.thresholds import Outcome, format_ms
+from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.ledger import Totals
-    from sightline_synthetics.load.settings import LoadSettings
-    from sightline_synthetics.load.thresholds import Outcome
+    from sightline_synthetics.load.timings import Timings
+    from sightline_synthetics.load.verdict import Run, Verdict
+
+_SHOWN_ENDPOINTS = 30
+_SHOWN_ERRORS = 5
 
 
-def as_json(settings: LoadSettings, outcome: Outcome, totals: Totals, reasons: list[str]) -> dict[str, Any]:
+def render(run: Run, verdict: Verdict) -> str:
+    """Return what a run prints: text, or the JSON envelope."""
+    return dumps(envelope(as_json(run, verdict))) if run.settings.report_json else as_text(run, verdict) + "\n"
+
+
+def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
     """Return the report as a JSON object."""
+    settings, tally, visits = run.settings, run.tally, run.tally.visits
     return {
+        "run_id": settings.run_id,
+        "target": run.target,
+        "started_at": datetime.fromtimestamp(run.started_at, UTC).isoformat(timespec="seconds"),
+        "seconds": round(run.seconds, 3),
+        "users": run.users,
         "seed": settings.seed,
         "traffic": settings.traffic,
-        "ledger": settings.ledger,
-        "requests": {**asdict(outcome), "fail_ratio": outcome.fail_ratio},
-        "bought": totals.as_json(),
-        "held": not reasons,
-        "reasons": reasons,
+        "ledger": None if run.bought is None else settings.ledger,
+        "requests": _sum_up(tally.select()),
+        "rate": {"peak": settings.rate, "shape": settings.shape, "reached": verdict.rate_reached},
+        "visits": {name: getattr(visits, name) for name in ("asked", "started", "missed", "unfinished")},
+        "endpoints": [
+            {"method": method, "name": name, **_sum_up(timings)}
+            for (method, name), timings in sorted(tally.endpoints.items())
+        ],
+        "thresholds": [
+            {
+                "threshold": each.limit.text,
+                "endpoint": each.endpoint,
+                "measured": each.measured,
+                "held": not each.reason,
+            }
+            for each in verdict.checks
+        ],
+        "errors": [
+            dict(zip(("endpoint", "error", "count", "trace_id"), row, strict=True)) for row in tally.failures.rank()
+        ],
+        "exceptions": [
+            {"place": place, "error": error, "count": count} for place, error, count, _ in tally.exceptions.rank()
+        ],
+        "workers": [
+            {"name": each.name, "visits": each.visits, "cpu": round(each.cpu, 2), "lost": bool(each.lost)}
+            for each in run.workers
+        ],
+        "bought": None if run.bought is None else run.bought.as_json(),
+        "held": not verdict.reasons,
+        "reasons": list(verdict.reasons),
+        "exit_code": int(verdict.code),
     }
 
 
-def as_text(settings: LoadSettings, outcome: Outcome, totals: Totals, reasons: list[str]) -> str:
+def list_intervals(run: Run) -> list[dict[str, Any]]:
+    """Return the course of a run; rates are per second, and `asked_rate` is None without a rate."""
+    schedule, rows = run.settings.schedule, []
+    intervals = run.tally.timeline.list_intervals(run.seconds)
+    step = run.tally.timeline.step_s
+    for start, counted in intervals:
+        due = [schedule.count_visits(min(at, run.seconds)) for at in (start, start + step)] if schedule else None
+        rows.append(
+            {
+                "second": start,
+                "asked_rate": round((due[1] - due[0]) / step, 3) if due else None,
+                "visit_rate": round(counted.visits / step, 3),
+                "requests": counted.requests,
+                "failures": counted.failures,
+                "mean_ms": round(counted.sum_ms / counted.requests, 2) if counted.requests else None,
+                "max_ms": round(counted.max_ms, 2) if counted.requests else None,
+            }
+        )
+    return rows
+
+
+def describe_load(run: Run) -> str:
+    """Return the load that was asked for and made, in a few words."""
+    settings, started = run.settings, run.tally.visits.started
+    made = f"{count_of(started, 'visit')} started in {run.seconds:.1f} s by {count_of(run.users, 'user')}"
+    if len(run.workers) > 1:
+        made += f" on {len(run.workers)} workers"
+    asked = f"; asked for {run.tally.visits.asked} ({settings.shape}, {settings.rate:g} per second)"
+    return made + (asked if settings.rate else "")
+
+
+def as_text(run: Run, verdict: Verdict) -> str:
     """Return the report as text."""
+    outcome, settings = verdict.outcome, run.settings
+    times = f"p50 {format_ms(outcome.p50_ms)}, p95 {format_ms(outcome.p95_ms)}, p99 {format_ms(outcome.p99_ms)}"
+    lines = [
+        *_tabulate_endpoints(run),
+        f"run        {settings.run_id} (in traces: {load_runs.KEY})",
+        f"load       {describe_load(run)}",
+        f"requests   {outcome.requests}, {outcome.fail_ratio:.2%} failed, {times}",
+        *([] if run.bought is None else [*_describe_purchases(run.bought), f"ledger     {settings.ledger}"]),
+        *(
+            f"error      {count} x {endpoint}: {error}" + (f" (trace {trace})" if trace else "")
+            for endpoint, error, count, trace in run.tally.failures.rank()[:_SHOWN_ERRORS]
+        ),
+        *([f"reports    {settings.report}"] if settings.report else []),
+        *(f"threshold  {reason}" for reason in verdict.reasons),
+        f"result     {name_result(verdict)}",
+    ]
+    return "\n".join(log.line(log.visible(line)) for line in lines)
+
+
+def name_result(verdict: Verdict) -> str:
+    """Return the verdict in a word or two."""
+    return {0: "passed", 1: "failed", 2: "no answer", 3: "nothing sent", 130: "interrupted"}[verdict.code]
+
+
+def _sum_up(timings: Timings) -> dict[str, Any]:
+    outcome = Outcome.of(timings)
+    values = {**asdict(outcome), "mean_ms": timings.mean_ms, "max_ms": timings.max_ms}
+    rounded = {name: round(value, 3) for name, value in values.items()}
+    return {**rounded, "fail_ratio": outcome.fail_ratio, "slowest_trace_id": timings.slowest_trace}
+
+
+def _tabulate_endpoints(run: Run) -> list[str]:
+    endpoints = sorted(run.tally.endpoints.items(), key=lambda item: (-item[1].requests, item[0]))
+    if not endpoints:
+        return []
+    lines = [f"{'requests':>9}{'failed':>8}{'p50 ms':>10}{'p95 ms':>10}{'p99 ms':>10}{'max ms':>10}  endpoint"]
+    for (method, name), timings in endpoints[:_SHOWN_ENDPOINTS]:
+        times = "".join(f"{timings.percentile(percent):>10.1f}" for percent in (50, 95, 99, 100))
+        lines.append(f"{timings.requests:>9}{timings.failures:>8}{times}  {method} {name}")
+    if len(endpoints) > _SHOWN_ENDPOINTS:
+        lines.append(f"and {len(endpoints) - _SHOWN_ENDPOINTS} more; group URLs with `name=`")
+    return [*lines, ""]
+
+
+def _describe_purchases(totals: Totals) -> list[str]:
     revenue = ", ".join(f"{amount / 100:.2f} {currency}" for currency, amount in sorted(totals.revenue.items()))
-    percent = f"{outcome.fail_ratio:.2%} failed"
-    times = f"p50 {outcome.p50_ms:.0f} ms, p95 {outcome.p95_ms:.0f} ms, p99 {outcome.p99_ms:.0f} ms"
     declined, failed = sum(totals.declined.values()), sum(totals.system_failures.values())
     endings = f"{declined} declined, {failed} failed, {totals.unknown} unknown"
-    lines = [
-        f"requests   {outcome.requests}, {percent}, {times}",
+    return [
         f"visits     {totals.visits}: {totals.carts} carts, {totals.emptied} emptied, {totals.left} left behind",
         f"checkouts  {totals.checkouts}: {totals.orders} orders ({revenue or 'nothing'}), {endings}",
-        f"ledger     {settings.ledger}",
-        *(f"threshold  {reason}" for reason in reasons),
     ]
-    return "\n".join(lines)

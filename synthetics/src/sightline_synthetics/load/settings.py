@@ -1,18 +1,29 @@
-"""The settings of a load test, passed to locust as environment variables."""
+"""The settings of a load test, passed to locust and its workers as environment variables."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, fields
+import math
+from dataclasses import dataclass, fields, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, get_args
 
-from sightline_synthetics.load.thresholds import Thresholds
+from sightline_core.durations import Form, parse_duration
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+from sightline_synthetics.load.shapes import SHAPES, Shape
+from sightline_synthetics.load.thresholds import Limit, Thresholds, parse_limit
 from sightline_synthetics.load.visits import Mix
+from sightline_telemetry.traffic import TrafficKind
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Collection, Mapping
 
 PREFIX = "SIGHTLINE_LOAD_"
+MAX_RUN_ID = 100
+_MAX_NUMBER = 10**9
+_DURATION = Form("hms", r"[0-9]{1,9}(?:\.[0-9]*)?", several=True, bare=True)
+_SHARES = frozenset({"declined", "browse", "leave", "empty", "max_fail_ratio", "max_missed_ratio"})
+_CHOICES: dict[str, Collection[str]] = {"shape": SHAPES, "traffic": get_args(TrafficKind)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,31 +31,45 @@ class LoadSettings:
     """The settings of a run.
 
     Args:
-        seed: the random seed of the plan.
-        rate: visits per second of all users; 0 = no limit.
+        rate: visits per second of all users, at the peak of the shape; 0 = no limit.
+        shape: one of `SHAPES`.
+        duration: seconds; 0 = no limit.
         visits: the number of visits; 0 = no limit.
-        ledger: the path of the ledger.
-        run_id: the prefix of idempotency keys, different for each run.
+        stop_timeout: the seconds that visits get to finish at the end.
+        user_classes: the names of the user classes that run; empty = all.
+        run_id: names the run in traces, and is the prefix of idempotency keys; empty = random.
         traffic: customer (without a token), load or synthetic.
-        declined, browse, leave, empty: see `Mix`.
         max_fail_ratio, max_p95_ms: see `Thresholds`.
-        report_json: whether the report is the JSON envelope.
-        think: the pause between two pages, in seconds.
+        max_missed_ratio: the share of the due visits that may be missed.
+        thresholds: see `parse_limit`.
+        report: the directory for the reports; empty = none.
+        report_json: whether the printed report is the JSON envelope.
+        seed: the random seed of the shop's visits.
+        ledger: the path of the shop's ledger.
+        declined, browse, leave, empty: see `Mix`.
+        think: the pause between two pages of the shop, in seconds.
     """
 
-    seed: int = 1
-    rate: float = 2.0
+    rate: float = 0.0
+    shape: str = "steady"
+    duration: float = 0.0
     visits: int = 0
-    ledger: str = "load-ledger.jsonl"
-    run_id: str = "run"
+    stop_timeout: float = 20.0
+    user_classes: tuple[str, ...] = ()
+    run_id: str = ""
     traffic: str = "customer"
+    max_fail_ratio: float = 0.01
+    max_p95_ms: float = 1500.0
+    max_missed_ratio: float = 0.01
+    thresholds: tuple[str, ...] = ()
+    report: str = ""
+    report_json: bool = False
+    seed: int = 1
+    ledger: str = "load-ledger.jsonl"
     declined: float = 0.05
     browse: float = 0.30
     leave: float = 0.06
     empty: float = 0.04
-    max_fail_ratio: float = 0.01
-    max_p95_ms: float = 1500.0
-    report_json: bool = False
     think: float = 0.0
 
     @property
@@ -58,28 +83,93 @@ class LoadSettings:
         return Mix(self.browse, self.leave, self.empty, self.declined)
 
     @property
-    def thresholds(self) -> Thresholds:
-        """The thresholds."""
+    def overall(self) -> Thresholds:
+        """The thresholds that every run has."""
         return Thresholds(self.max_fail_ratio, self.max_p95_ms)
 
-    def as_env(self) -> dict[str, str]:
-        """Return the settings as environment variables."""
-        return {PREFIX + item.name.upper(): str(getattr(self, item.name)) for item in fields(self)}
+    @property
+    def limits(self) -> list[Limit]:
+        """The other thresholds."""
+        return [parse_limit(text) for text in self.thresholds]
+
+    @property
+    def schedule(self) -> Shape | None:
+        """When visits are due; None without a rate."""
+        return Shape.of(self.shape, self.rate, self.duration) if self.rate else None
+
+    def as_env(self, names: Collection[str] | None = None) -> dict[str, str]:
+        """Return all settings, or those named, as environment variables."""
+        chosen = [item.name for item in fields(self) if names is None or item.name in names]
+        return {PREFIX + name.upper(): _write(getattr(self, name)) for name in chosen}
 
     @classmethod
-    def from_env(cls, environ: Mapping[str, str]) -> LoadSettings:
-        """Read the settings from environment variables; missing ones have their defaults.
+    def from_env(cls, environ: Mapping[str, str], defaults: LoadSettings | None = None) -> LoadSettings:
+        """Read the settings from environment variables; missing ones are those of `defaults`.
 
         Raises:
-            ValueError: a variable has a value of the wrong type.
+            SightlineError: a variable has an invalid value.
         """
-        values: dict[str, str | int | float | bool] = {}
+        settings = defaults or cls()
         for item in fields(cls):
-            text = environ.get(PREFIX + item.name.upper())
-            if text is None:
-                continue
-            values[item.name] = text == "True" if item.type == "bool" else _READ[str(item.type)](text)
-        return cls(**values)  # type: ignore[arg-type] # each value has the type of its field
+            variable = PREFIX + item.name.upper()
+            if variable in environ:
+                settings = settings.change(item.name, environ[variable], where=variable)
+        return settings
+
+    def change(self, name: str, value: object, *, where: str) -> LoadSettings:
+        """Return the settings with another value, given as itself or as text. Thresholds are added, not replaced.
+
+        Raises:
+            SightlineError: there is no such setting, or the value is invalid; `where` is its place.
+        """
+        kinds = {item.name: str(item.type) for item in fields(self)}
+        if name not in kinds:
+            raise SightlineError("unknown setting", where=where, help=suggestion(name, kinds, "see docs/load-tests.md"))
+        text = _write(value)
+        try:
+            read = _read(name, kinds[name], text)
+        except ValueError as error:
+            raise SightlineError(
+                "invalid setting", where=where, why=f"{text[:60]!r} is not allowed", help=f"use {error}"
+            ) from None
+        if name == "thresholds":
+            read = tuple(dict.fromkeys((*self.thresholds, *(parse_limit(each).text for each in read))))
+        return replace(self, **{name: read})
 
 
-_READ = {"int": int, "float": float, "str": str}
+def _write(value: object) -> str:
+    return "\n".join(map(str, value)) if isinstance(value, tuple | list) else str(value)
+
+
+def _read(name: str, kind: str, text: str) -> Any:
+    """Return the value of a setting; the message of a `ValueError` is what would be valid."""
+    if kind.startswith("tuple"):
+        return tuple(line.strip() for line in text.split("\n") if line.strip())
+    if kind == "bool":
+        return text.lower() in {"true", "1"}
+    if kind != "str":
+        return _read_number(name, kind, text)
+    if name in _CHOICES and text not in _CHOICES[name]:
+        raise ValueError(f"one of {', '.join(_CHOICES[name])}")
+    if name == "run_id" and (len(text) > MAX_RUN_ID or not text.isprintable()):
+        raise ValueError(f"up to {MAX_RUN_ID} printable characters")
+    return text
+
+
+def _read_number(name: str, kind: str, text: str) -> float:
+    if name in {"duration", "stop_timeout"}:
+        seconds = parse_duration(text, _DURATION)
+        if seconds is None:
+            raise ValueError("a duration such as 90s, 10m or 1h30m")
+        return float(seconds)
+    try:
+        number = int(text) if kind == "int" else float(text)
+    except ValueError:
+        number = math.nan
+    if name == "seed" and isinstance(number, int):
+        return number
+    most = 1 if name in _SHARES else _MAX_NUMBER if name == "rate" else math.inf
+    if not 0 <= number <= most or number == math.inf:
+        bounds = "of 0 or more" if most == math.inf else f"from 0 to {most}"
+        raise ValueError(f"a {'whole ' * (kind == 'int')}number {bounds}")
+    return number

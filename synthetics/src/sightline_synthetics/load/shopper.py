@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_synthetics.load.ledger import Fact
 from sightline_synthetics.load.visits import Card, Intent
@@ -12,7 +12,6 @@ from sightline_synthetics.load.visits import Card, Intent
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from sightline_synthetics.load.ledger import Ledger
     from sightline_synthetics.load.visits import Visit
 
 TRIES = 4
@@ -72,6 +71,14 @@ class Shop(Protocol):
         ...
 
 
+class Books(Protocol):
+    """Where the facts of visits are recorded, such as a `Ledger`."""
+
+    def write(self, fact: Fact, visit: int, **detail: Any) -> None:
+        """Record a fact."""
+        ...
+
+
 WORDS = ("tea", "coffee", "mug", "cup", "pot", "a")
 
 
@@ -88,7 +95,7 @@ class Shopper:
     """
 
     shop: Shop
-    ledger: Ledger
+    ledger: Books
     run_id: str
     sleep: Callable[[float], None]
     think: float = 0.0

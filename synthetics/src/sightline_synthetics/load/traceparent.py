@@ -1,8 +1,17 @@
-"""Creates the trace context of requests."""
+"""Marks the requests of a run: a trace context, the run's ID as baggage, and the traffic token."""
 
 from __future__ import annotations
 
 import secrets
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import TYPE_CHECKING
+from urllib.parse import quote, urlsplit
+
+from sightline_telemetry import load_runs, traffic
+
+if TYPE_CHECKING:
+    from collections.abc import MutableMapping
 
 
 def traceparent() -> str:
@@ -12,3 +21,46 @@ def traceparent() -> str:
     tracers read an ID with zeros in the upper half as a 64-bit ID, which then differs from the ID in logs.
     """
     return f"00-{secrets.token_hex(16)}-{secrets.token_hex(8)}-01"
+
+
+@dataclass(frozen=True, slots=True)
+class Marks:
+    """The headers of a run, which only its `targets` (URLs) get; `token` is empty for customer traffic."""
+
+    run_id: str
+    targets: tuple[str, ...]
+    token: str = ""
+
+    def apply(self, url: str, headers: MutableMapping[str, str]) -> str:
+        """Mark a request to a target, and unmark one that was redirected elsewhere; return its trace ID, if any.
+
+        A `traceparent` and other baggage of the request are kept. `headers` must ignore the case of names.
+        """
+        ours = f"{load_runs.KEY}={quote(self.run_id, safe='')}"
+        baggage = [member for member in str(headers.get("baggage") or "").split(",") if member]
+        origin = _find_origin(url)
+        if origin is None or all(origin != _find_origin(target) for target in self.targets):
+            if ours in baggage:
+                baggage.remove(ours)
+                for name in ("traceparent", "baggage", traffic.HEADER):
+                    headers.pop(name, None)
+                if baggage:
+                    headers["baggage"] = ",".join(baggage)
+            return ""
+        if ours not in baggage:
+            headers["baggage"] = ",".join([*baggage, ours])
+        if self.token:
+            headers[traffic.HEADER] = self.token
+        if "traceparent" not in headers:
+            headers["traceparent"] = traceparent()
+        return str(headers["traceparent"])[3:35]
+
+
+@lru_cache(maxsize=256)
+def _find_origin(url: str) -> tuple[str, str | None, int] | None:
+    try:
+        parts = urlsplit(url)
+        port = parts.port or (443 if parts.scheme == "https" else 80)
+    except ValueError:
+        return None
+    return parts.scheme, parts.hostname, port

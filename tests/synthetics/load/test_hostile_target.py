@@ -5,10 +5,7 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
-import threading
-from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import pytest
 
@@ -17,49 +14,10 @@ from sightline_synthetics.load.ledger import read_totals
 from sightline_synthetics.load.shop import JsonShop, Response
 from sightline_synthetics.load.shopper import CheckoutStatus
 from sightline_synthetics.load.visits import Card
+from tests.synthetics.load.kit import serving
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
     from pathlib import Path
-
-
-class Target(ThreadingHTTPServer):
-    """A server that responds with the result of `answer`: status, headers, body."""
-
-    def __init__(self, answer: Any) -> None:
-        self.asked: list[str] = []
-
-        class Handler(BaseHTTPRequestHandler):
-            def do_GET(self) -> None:
-                target.asked.append(self.path)
-                self.rfile.read(int(self.headers.get("content-length") or 0))
-                status, headers, body = answer(self.path)
-                self.send_response(status)
-                for name, value in headers.items():
-                    self.send_header(name, value)
-                self.send_header("content-length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            def do_POST(self) -> None:
-                self.do_GET()
-
-            def log_message(self, *_: object) -> None:
-                """Stay quiet."""
-
-        target = self
-        super().__init__(("127.0.0.1", 0), Handler)
-
-
-@contextmanager
-def serving(answer: Any) -> Iterator[Target]:
-    """Serve until the block ends."""
-    with Target(answer) as target:
-        thread = threading.Thread(target=target.serve_forever, kwargs={"poll_interval": 0.02})
-        thread.start()
-        yield target
-        target.shutdown()
-        thread.join()
 
 
 @pytest.mark.parametrize("body", ["", "[]", "<html>", '{"id":5}', '{"products":5}', '{"products":[1,{}]}', "[" * 99999])

@@ -6,7 +6,6 @@ from collections import Counter
 
 import pytest
 
-from sightline_synthetics.load.pacing import Pacer
 from sightline_synthetics.load.traceparent import traceparent
 from sightline_synthetics.load.visits import Card, Intent, Mix, visit
 
@@ -49,29 +48,6 @@ def test_invalid_shares_are_refused(shares: dict[str, float]) -> None:
     """Each share must be in [0, 1], and their sum at most 1."""
     with pytest.raises(ValueError, match="invalid shares"):
         Mix(**shares)
-
-
-class TestPacing:
-    def test_visits_start_at_the_rate_over_all_users(self) -> None:
-        """Four visits per second are a quarter of a second apart."""
-        pacer = Pacer(4.0, 0, 100.0)
-        assert [pacer.wait(100.0) for _ in range(4)] == [0.0, 0.25, 0.5, 0.75]
-
-    def test_missed_slots_are_skipped(self) -> None:
-        """After ten seconds without a free user there is no burst of forty visits."""
-        pacer = Pacer(4.0, 0, 100.0)
-        pacer.wait(100.0)
-        assert pacer.wait(110.0) == 0.0
-        assert pacer.wait(110.0) == pytest.approx(0.25)
-
-    def test_rate_0_has_no_limit(self) -> None:
-        """Visits start at once."""
-        assert Pacer(0.0, 0, 0.0).wait(5.0) == 0.0
-
-    def test_the_number_of_visits_is_limited(self) -> None:
-        """After the last visit there is no further number."""
-        pacer = Pacer(0.0, 3, 0.0)
-        assert [pacer.take() for _ in range(5)] == [0, 1, 2, None, None]
 
 
 def test_every_request_has_its_own_trace() -> None:

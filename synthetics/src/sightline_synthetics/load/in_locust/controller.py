@@ -1,0 +1,131 @@
+"""The master's part of a run: it gives each worker its share, adds up their reports, and notices lost ones."""
+
+from __future__ import annotations
+
+import secrets
+import time
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from locust.runners import STATE_MISSING, MasterRunner
+
+from sightline_synthetics.load.in_locust import FINISH, SHARE, START
+from sightline_synthetics.load.launch import hide_password
+from sightline_synthetics.load.tally import Tally
+from sightline_synthetics.load.verdict import Run, Worker
+
+if TYPE_CHECKING:
+    from locust.runners import Runner
+
+    from sightline_synthetics.load.settings import LoadSettings
+
+_SILENT_S = 15.0
+_LOCAL = "local"
+"""The sender of the messages that a single process sends to itself."""
+
+
+def list_workers(runner: Runner) -> list[str]:
+    """Return the IDs of the processes that run users."""
+    if not isinstance(runner, MasterRunner):
+        return [_LOCAL]
+    return sorted(client.id for client in runner.clients.all if client.state != STATE_MISSING)
+
+
+class Controller:
+    """Leads one run.
+
+    Attributes:
+        settings: those of the run, with its ID.
+        finishing: whether the workers were told to finish.
+    """
+
+    def __init__(self, runner: Runner, settings: LoadSettings) -> None:
+        self.settings = replace(settings, run_id=settings.run_id or secrets.token_hex(6))
+        self.finishing = False
+        self._runner = runner
+        self._tally = Tally(frozenset(limit.endpoint for limit in settings.limits))
+        self._workers: dict[str, Worker] = {}
+        self._heard: dict[str, float] = {}
+        """When each worker that is not done was last heard."""
+        self._started_at, self._seconds, self._users = time.time(), 0.0, 0
+        # An ID that is given twice, as by a repeated CI job, must not repeat the idempotency keys.
+        self._nonce = secrets.token_hex(4)
+        environment = runner.environment
+        hosts = [environment.host] if environment.host else [each.host for each in environment.user_classes]
+        self._targets = sorted({hide_password(str(host)) for host in hosts if host})
+
+    @property
+    def ended(self) -> bool:
+        """Whether each worker has sent its last report or is lost."""
+        return not self._heard
+
+    def start(self) -> None:
+        """Give each worker its share."""
+        names = list_workers(self._runner)
+        for name in names:
+            self._order(name, len(names), late_s=None)
+
+    def admit(self, name: str) -> None:
+        """Give a share to a worker that connects during the run, to which locust will move users."""
+        if name in self._workers or self.ended:
+            return
+        workers = len(self._workers) + 1
+        if not self.settings.visits:
+            self._send_all(SHARE, {"workers": workers})
+        self._order(name, workers, late_s=self._seconds)
+        # A number of visits has been shared out already.
+        if self.finishing or self.settings.visits:
+            self._runner.send_message(FINISH, {"patience_s": 0}, name)
+
+    def receive(self, name: str, report: dict[str, Any]) -> None:
+        """Add a worker's report."""
+        if name not in self._heard:
+            return
+        before = self._tally.visits.started
+        self._tally.merge_packed(report["tally"])
+        visits = self._workers[name].visits + self._tally.visits.started - before
+        self._workers[name] = Worker(name, visits, report["cpu"], report["deserted"])
+        self._seconds = max(self._seconds, report["seconds"])
+        self._users = max(self._users, self._runner.target_user_count)
+        self._heard[name] = time.monotonic()
+        if report["last"]:
+            del self._heard[name]
+            # Ctrl-C in a terminal reaches the master and its forked workers at once.
+            if report["left"] and not self.finishing:
+                self._lose(name, report["left"])
+
+    def look_for_lost(self) -> None:
+        """End the run if a worker is lost: its load and its measurements are missing."""
+        if not isinstance(self._runner, MasterRunner):
+            return
+        connected = set(list_workers(self._runner))
+        for name, heard in list(self._heard.items()):
+            if name not in connected:
+                self._lose(name, "it was killed, cut off or blocked; see its log, and run the test again")
+            elif time.monotonic() > heard + _SILENT_S:
+                self._lose(name, "it sends no measurements; start it with `sightline load worker`")
+
+    def finish(self, patience_s: float) -> None:
+        """Tell the workers to start no more visits, and how long to wait for the running ones."""
+        self.finishing = True
+        self._send_all(FINISH, {"patience_s": patience_s})
+
+    def sum_up(self) -> Run:
+        """Return what is known of the run."""
+        workers, target = tuple(self._workers.values()), ", ".join(self._targets)
+        return Run(self.settings, self._tally, target, self._users, self._started_at, self._seconds, workers)
+
+    def _order(self, name: str, workers: int, *, late_s: float | None) -> None:
+        share = {"index": len(self._workers), "workers": workers, "late_s": late_s}
+        self._workers[name], self._heard[name] = Worker(name), time.monotonic()
+        run = {"settings": self.settings.as_env(), "nonce": self._nonce, "targets": self._targets}
+        self._runner.send_message(START, {**run, **share}, name)
+
+    def _send_all(self, kind: str, data: dict[str, Any]) -> None:
+        for name in list(self._heard):
+            self._runner.send_message(kind, data, name)
+
+    def _lose(self, name: str, why: str) -> None:
+        self._heard.pop(name, None)
+        self._workers[name] = replace(self._workers[name], lost=why)
+        self.finish(self.settings.stop_timeout)

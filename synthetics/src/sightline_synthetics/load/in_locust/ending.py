@@ -1,0 +1,183 @@
+"""The end of a locust process: signals, the deadline, the report and the exit code."""
+
+from __future__ import annotations
+
+import os
+import signal
+import sys
+import time
+from contextlib import suppress
+from dataclasses import replace
+from typing import TYPE_CHECKING, NoReturn
+
+import psutil
+from locust import log
+from locust.runners import MasterRunner, WorkerRunner
+
+from sightline_core.console import Console
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_synthetics.load import report, report_files
+from sightline_synthetics.load.in_locust.generator import ON_STOP_S
+from sightline_synthetics.load.in_locust.watchdog import Watchdog
+from sightline_synthetics.load.verdict import Run, judge
+
+if TYPE_CHECKING:
+    from sightline_synthetics.load.in_locust.session import Session
+
+CTRL_C_S = 10.0
+"""The most that visits get to finish after Ctrl-C: somebody is waiting."""
+_SLACK_S = ON_STOP_S + 6.0
+_CLEAN_UP_S = 60.0
+"""What the listeners of a locustfile get after the run, unless there is a signal."""
+_SAME_SIGNAL_S = 0.5
+"""`timeout` signals both its child and the group, which is not a second Ctrl-C."""
+
+
+class Ending:
+    """Ends the process of a session, whatever its users do."""
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+        self._watchdog = Watchdog(self._force, session.channel)
+        self._signals: list[tuple[int, float]] = []
+        self._acted = 0
+        self._interrupted = False
+        self._code: int | None = None
+
+    @property
+    def signalled(self) -> bool:
+        """Whether a signal has been acted on."""
+        return self._acted > 0
+
+    def start(self) -> None:
+        """Take over the signals, and start the watchdog."""
+        self.catch_signals()
+        self._watchdog.start()
+        self._session.channel.send(ready=True)
+
+    def catch_signals(self) -> None:
+        """Take over the signals; locust sets its handler of SIGTERM just before a test starts.
+
+        By default, Ctrl-C is an exception in whichever greenlet runs, and several of locust's own swallow it.
+        """
+        for number in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(number, self._note_signal)
+
+    def expect(self, seconds: float | None) -> None:
+        """Expect the run to have ended in so many seconds; None: it has no planned end."""
+        if not self._signals:
+            self._watchdog.allow(None if seconds is None else seconds + _SLACK_S)
+
+    def act_on_signals(self) -> None:
+        """Finish the run after a signal, and at once after a second one."""
+        if len(self._signals) > self._acted:
+            self._acted, patience = len(self._signals), self._find_patience()
+            self._session.finish(patience, left="it got a signal")
+            if patience and self._session.controller is not None:
+                Console.detect().note(f"stopping: visits get up to {patience:g} s to finish; Ctrl-C ends them now")
+
+    def quit(self) -> None:
+        """Let locust run the listeners of the locustfile, and end."""
+        environment = self._session.environment
+        self.expect(_CLEAN_UP_S)
+        environment.runner.quit()
+        if environment.web_ui is not None:
+            environment.web_ui.stop()
+        elif isinstance(environment.runner, MasterRunner) and self._session.controller is None:
+            self._exit(self.conclude())  # locust would go on waiting for workers
+
+    def conclude(self, fault: str = "") -> int:
+        """Report the run, once; return the exit code."""
+        if self._code is None:
+            self._code = ExitCode.UNANSWERED
+            self.expect(_CLEAN_UP_S)
+            code, output = self._judge(fault)
+            self._code = int(code)
+            if not self._session.channel.send(code=self._code, output=output):
+                Console.detect().out(output, end="")
+        return self._code
+
+    def refuse(self, error: SightlineError) -> NoReturn:
+        """End with an error."""
+        if not self._session.channel.send(error=vars(error)):
+            Console.detect().notes(error.frame())
+        self._exit(ExitCode.UNANSWERED)
+
+    def _note_signal(self, number: int, _frame: object) -> None:
+        # Only this is certain to run if a task never yields, so it sets the deadline.
+        if not self._signals:
+            controller = self._session.controller
+            planned = controller is not None and bool(controller.settings.duration or controller.settings.visits)
+            self._interrupted = controller is None or (planned and not controller.ended)
+        if not self._signals or time.monotonic() > self._signals[-1][1] + _SAME_SIGNAL_S:
+            self._signals.append((number, time.monotonic()))
+        self._watchdog.allow(self._find_patience() + _SLACK_S)
+
+    def _find_patience(self) -> float:
+        leader = self._session.controller or self._session.generator
+        if leader is None or len(self._signals) > 1:
+            return 0.0
+        timeout = leader.settings.stop_timeout
+        return min(timeout, CTRL_C_S) if self._signals[0][0] == signal.SIGINT else timeout
+
+    def _judge(self, fault: str) -> tuple[ExitCode, str]:
+        session = self._session
+        if session.controller is not None:
+            run = self._complete(session.controller.sum_up(), fault)
+            try:
+                report_files.write_reports(run, judge(run))
+            except SightlineError as error:
+                run = replace(run, faults=(*run.faults, f"{error.message}: {error.why}"))
+            verdict = judge(run)
+            if any(worker.lost for worker in run.workers):
+                self._kill_workers()
+            return verdict.code, report.render(run, verdict)
+        if self._signals:
+            return ExitCode.INTERRUPTED, ""
+        if not isinstance(session.environment.runner, WorkerRunner):
+            Console.detect().error("no test was run")
+            return ExitCode.UNANSWERED, ""
+        fault = fault or (session.generator.left if session.generator else "")
+        if fault:
+            Console.detect().error(f"this worker failed: {fault}")
+        return (ExitCode.UNANSWERED if fault else ExitCode.OK), ""
+
+    def _complete(self, run: Run, fault: str) -> Run:
+        ledger, own_code = self._session.ledger, self._session.environment.process_exit_code
+        faults = [fault] if fault else []
+        if ledger is not None and ledger.lost:
+            faults.append(f"{ledger.lost} entries could not be written to the ledger: its totals are too low")
+        if log.unhandled_greenlet_exception and not run.tally.exceptions.found:
+            faults.append("a listener or a constructor in the locustfile raised an exception; see the log above")
+        return replace(
+            run,
+            interrupted=self._interrupted,
+            faults=tuple(faults),
+            objections=(f"the locustfile set the exit code {own_code}",) if own_code else (),
+            bought=None if ledger is None else ledger.totals,
+        )
+
+    def _force(self) -> None:
+        code: int = ExitCode.UNANSWERED
+        try:
+            code = self.conclude(
+                "locust had to be ended by force: a task or listener blocks it; look for an endless loop"
+            )
+        finally:
+            self._exit(code)
+
+    def _exit(self, code: int) -> NoReturn:
+        try:
+            self._kill_workers()
+            sys.stdout.flush()
+        finally:
+            os._exit(code)
+
+    def _kill_workers(self) -> None:
+        """Kill the workers that locust forked; under the command, it kills all that is left."""
+        environment = self._session.environment
+        if environment and environment.parsed_options.processes and self._session.channel.descriptor is None:
+            for child in psutil.Process().children():
+                with suppress(psutil.Error):
+                    child.kill()

@@ -1,0 +1,221 @@
+"""One process's part of a run: it starts the visits, measures them, reports to the controller, and ends them."""
+
+from __future__ import annotations
+
+import math
+import os
+import re
+import time
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any
+from weakref import WeakKeyDictionary
+
+import gevent  # type: ignore[import-untyped] # ships no types
+from gevent.event import Event  # type: ignore[import-untyped] # as above
+from gevent.lock import Semaphore  # type: ignore[import-untyped] # as above
+from locust.exception import StopUser
+from locust.runners import STATE_RUNNING
+
+from sightline_synthetics.load.in_locust import REPORT
+from sightline_synthetics.load.pacing import Pacer
+from sightline_synthetics.load.settings import LoadSettings
+from sightline_synthetics.load.tally import Tally
+from sightline_synthetics.load.traceparent import Marks
+from sightline_telemetry import traffic
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, MutableMapping
+
+    from locust.runners import Runner
+
+WARM_UP_S = 5.0
+"""The clock starts with the first task, so that logging in misses no visits; but it waits no longer than this."""
+ON_STOP_S = 2.0
+_TICK_S = 0.05
+_REPORT_S = 0.5
+_TOKEN_LIFE_S = 24 * 3600
+
+
+@dataclass(slots=True)
+class UserState:
+    """What a user is doing. `visit` is the number of its visit, `since` the start of its last one."""
+
+    visit: int | None = None
+    since: float | None = None
+    requests: int = 0
+    trace: str = ""
+    stopped: bool = False
+    abandoned: bool = False
+
+
+class Generator:
+    """Makes a share of the visits; `order` is the controller's message `START`.
+
+    Attributes:
+        tally: what was measured since the last report.
+        key_prefix: differs from that of every other run and worker.
+        ended: set when the last report has been sent.
+        left: why it ended before the master asked for it; empty if it did not.
+    """
+
+    def __init__(self, runner: Runner, order: dict[str, Any]) -> None:
+        self.settings = settings = LoadSettings.from_env(order["settings"])
+        self.tally = Tally(frozenset(limit.endpoint for limit in settings.limits))
+        # Servers commonly take keys of up to 64 such characters.
+        self.key_prefix = f"{re.sub('[^A-Za-z0-9_.:-]', '_', settings.run_id)[:40]}-{order['nonce']}-{order['index']}"
+        self.ended = Event()
+        self.left = ""
+        self._runner = runner
+        self._users: WeakKeyDictionary[Any, UserState] = WeakKeyDictionary()
+        self._turn, self._closed = Semaphore(), Event()
+        self._deadline, self._seconds, self._deserted = math.inf, 0.0, False
+        self._created, self._cpu = time.monotonic(), time.process_time()
+        self._zero = self._created + WARM_UP_S if order["late_s"] is None else self._created - order["late_s"]
+        self._pacer = Pacer(settings.schedule, settings.duration, settings.visits, order["index"], order["workers"])
+        if order["late_s"] is not None:
+            self.share(order["workers"])
+        self._marks, self._marked_at = Marks(settings.run_id, tuple(order["targets"])), -math.inf
+        if settings.traffic != "customer" and not os.environ.get("SIGHTLINE_TRAFFIC_KEY"):
+            self.close(0, left=f"it has no SIGHTLINE_TRAFFIC_KEY to mark its traffic as `{settings.traffic}`")
+        gevent.spawn(self._run)
+
+    @property
+    def user(self) -> UserState:
+        """The state of the calling user."""
+        return self._users.setdefault(gevent.getcurrent(), UserState())
+
+    def now(self) -> float:
+        """Return the seconds since the start."""
+        return max(time.monotonic() - self._zero, 0.0)
+
+    def share(self, workers: int) -> None:
+        """Share the visits among more workers."""
+        self._pacer.share(workers, self.now())
+
+    @contextmanager
+    def visit(self) -> Iterator[None]:
+        """Wait until a visit is due, and count the block as that visit.
+
+        Raises:
+            StopUser: the run is over.
+        """
+        user = self.user
+        if user.visit is not None:  # a task that runs another one
+            yield
+            return
+        self._release(user)
+        self._zero = min(self._zero, time.monotonic())
+        user.visit, user.since = self._wait_for_visit(), self.now()
+        self.tally.add_visit(user.since)
+        try:
+            yield
+        finally:
+            user.visit = None
+
+    @contextmanager
+    def request(self, url: str, headers: MutableMapping[str, str]) -> Iterator[None]:
+        """Mark the request that the block sends."""
+        user = self.user
+        if user.abandoned:
+            # It has swallowed the exception that should end it, and would swallow another.
+            Event().wait()
+        user.trace = self._refresh_marks().apply(url, headers)
+        user.requests += 1
+        try:
+            yield
+        finally:
+            user.requests -= 1
+
+    def close(self, patience_s: float, *, left: str = "") -> None:
+        """Start no more visits, and give the running ones so many seconds; `left` is why, if the master did not ask."""
+        if not self._closed.is_set():
+            self._pacer.wait(self.now())
+            self._seconds, self.left = min(self.now(), self.settings.duration or math.inf), left
+            self._closed.set()
+        self._deadline = min(self._deadline, time.monotonic() + patience_s)
+
+    def release_caller(self) -> None:
+        """Neither wait for the calling user nor kill it: it is stopping the run, and would be killed half way."""
+        self._users.pop(gevent.getcurrent(), None)
+        self._runner.user_greenlets.discard(gevent.getcurrent())
+
+    def _wait_for_visit(self) -> int:
+        # Only the first in the queue waits for the clock, so no visit is promised to a user that may be gone by then.
+        with self._turn:
+            while not self._closed.is_set():
+                wait = self._pacer.wait(self.now())
+                if wait is None:
+                    self.close(self.settings.stop_timeout)
+                elif wait:
+                    self._closed.wait(min(wait, _REPORT_S))
+                else:
+                    return self._pacer.take()
+        self.user.stopped = True
+        raise StopUser
+
+    def _release(self, user: UserState) -> None:
+        if user.since is not None:
+            seconds, user.since = self.now() - user.since, None
+            self.tally.visits.occupied_s += seconds
+            self.tally.visits.longest_s = max(self.tally.visits.longest_s, seconds)
+
+    def _refresh_marks(self) -> Marks:
+        kind, key = self.settings.traffic, os.environ.get("SIGHTLINE_TRAFFIC_KEY")
+        if kind != "customer" and key and time.time() > self._marked_at + _TOKEN_LIFE_S / 2:
+            self._marked_at = time.time()
+            token = traffic.create_token(
+                "load" if kind == "load" else "synthetic", key, int(time.time()) + _TOKEN_LIFE_S
+            )
+            self._marks = replace(self._marks, token=token)
+        return self._marks
+
+    def _run(self) -> None:
+        reported = -math.inf
+        while not self._closed.is_set() or (self._count_busy() and time.monotonic() < self._deadline):
+            if time.monotonic() > reported + _REPORT_S:
+                reported = time.monotonic()
+                self._report()
+            gevent.sleep(_TICK_S)
+            if not self._closed.is_set():
+                self._close_if_over()
+        self.tally.visits.unfinished += self._count_busy()
+        self._end_users()
+        self._report(last=True)
+        self.ended.set()
+
+    def _close_if_over(self) -> None:
+        runner = self._runner
+        gone = runner.state == STATE_RUNNING and runner.target_user_count and not runner.user_count
+        if self._pacer.wait(self.now()) is None:
+            self.close(self.settings.stop_timeout)
+        elif gone and runner.environment.shape_class is None:
+            self._deserted = True
+            self._pacer.abandon(self.now())
+            self.close(0)
+
+    def _count_busy(self) -> int:
+        return sum(user.visit is not None or user.requests > 0 for user in self._users.values())
+
+    def _end_users(self) -> None:
+        for user in self._users.values():
+            self._release(user)
+        greenlets = list(self._runner.user_greenlets)
+        # A user that was told to stop may be in `on_stop`, which another exception would cut short.
+        running = [each for each in greenlets if not self._users.get(each, UserState()).stopped]
+        gevent.killall(running, block=False)
+        gevent.joinall(greenlets, timeout=ON_STOP_S)
+        for greenlet in greenlets:
+            if not greenlet.dead:
+                # Locust would wait for it forever.
+                self._runner.user_greenlets.discard(greenlet)
+                self._users.setdefault(greenlet, UserState()).abandoned = True
+        gevent.killall([each for each in greenlets if not each.dead], block=False)
+
+    def _report(self, *, last: bool = False) -> None:
+        tally, self.tally = self.tally, Tally(self.tally.named)
+        tally.visits.missed, self._pacer.missed = self._pacer.missed, 0
+        cpu = (time.process_time() - self._cpu) / max(time.monotonic() - self._created, _TICK_S)
+        state = {"last": last, "left": self.left, "deserted": self._deserted, "cpu": cpu}
+        seconds = self._seconds if self._closed.is_set() else self.now()
+        self._runner.send_message(REPORT, {"tally": tally.pack(), "seconds": seconds, **state})

@@ -1,0 +1,221 @@
+"""Connects the controller and the generator of this process to locust's events; importing it is all that is needed."""
+
+from __future__ import annotations
+
+import os
+import sys
+from dataclasses import replace
+from typing import TYPE_CHECKING, NoReturn
+
+import gevent  # type: ignore[import-untyped] # ships no types
+from locust import events
+from locust.exception import CatchResponseError
+from locust.runners import MasterRunner, WorkerRunner
+
+from sightline_core.console import Console
+from sightline_core.errors import SightlineError
+from sightline_synthetics.load.channel import Channel
+from sightline_synthetics.load.in_locust import FINISH, REPORT, SHARE, START, hooks, scenarios
+from sightline_synthetics.load.in_locust.controller import Controller, list_workers
+from sightline_synthetics.load.in_locust.ending import Ending
+from sightline_synthetics.load.in_locust.generator import WARM_UP_S, Generator
+from sightline_synthetics.load.launch import require_traffic_key
+from sightline_synthetics.load.pacing import LATE_S
+from sightline_synthetics.load.report_files import require_folder
+from sightline_synthetics.load.settings import LoadSettings
+
+if TYPE_CHECKING:
+    from types import TracebackType
+
+    from locust.env import Environment
+    from locust.rpc import Message
+
+    from sightline_synthetics.load.ledger import Ledger
+
+_TICK_S = 0.05
+_KEPT_HISTORY = 1000
+
+
+class Session:
+    """The state of this process.
+
+    Attributes:
+        defaults: the settings of the locustfile, which the environment overrides.
+        ledger: the shop's, where the controller is.
+    """
+
+    def __init__(self) -> None:
+        self.channel = Channel.take(os.environ)
+        self.defaults = LoadSettings()
+        self.ledger: Ledger | None = None
+        self.controller: Controller | None = None
+        self.generator: Generator | None = None
+        self._ending = Ending(self)
+        self._stopping = False
+        self.environment: Environment = None
+
+    @property
+    def settings(self) -> LoadSettings:
+        """The settings of the locustfile and the environment; a worker uses the master's instead."""
+        return LoadSettings.from_env(os.environ, self.defaults)
+
+    def listen(self) -> None:
+        """Add the listeners."""
+        hooks.install(lambda: self.generator)
+        for name in ("init", "test_start", "test_stopping", "test_stop", "request", "user_error", "worker_connect"):
+            getattr(events, name).add_listener(getattr(self, f"_on_{name}"))
+        # These listeners run in reverse order, and the verdict must come after those that set an exit code.
+        events.quitting._handlers.insert(0, self._on_quitting)  # noqa: SLF001 - there is no public way
+
+    def refuse(self, error: SightlineError) -> NoReturn:
+        """End the process with an error."""
+        self._ending.refuse(error)
+
+    def finish(self, patience_s: float, *, left: str) -> None:
+        """Begin the end of the run; `left` is what a worker tells its master."""
+        if self.controller is not None:
+            self.controller.finish(patience_s)
+        elif self.generator is not None:
+            self.generator.close(patience_s, left=left)
+
+    def _on_init(self, environment: Environment, **_: object) -> None:
+        self.environment, runner = environment, environment.runner
+        # The workers that a master forks leave the talking to it.
+        self.channel.muted = isinstance(runner, WorkerRunner) and "--worker" not in sys.argv
+        for kind in (START, SHARE, FINISH, REPORT):
+            runner.register_message(kind, self._on_message)
+        try:
+            if not isinstance(runner, WorkerRunner):
+                scenarios.choose_users(environment, self.settings)
+                require_traffic_key(self.settings, os.environ)
+                require_folder(self.settings)
+                if environment.parsed_options.headless:
+                    scenarios.require_feasible(self._plan(), None, 1)
+        except SightlineError as error:
+            self.refuse(error)
+        self._ending.start()
+        gevent.spawn(self._watch)
+
+    def _plan(self) -> LoadSettings:
+        settings, environment = self.settings, self.environment
+        if settings.duration or environment.shape_class is not None:
+            return settings
+        return replace(settings, duration=float(environment.parsed_options.run_time or 0))
+
+    def _on_test_start(self, environment: Environment, **_: object) -> None:
+        runner = environment.runner
+        self._ending.catch_signals()
+        if isinstance(runner, WorkerRunner):
+            if self.generator is None:
+                self.refuse(SightlineError("the master does not run Sightline", help="give it the same locustfile"))
+            return
+        users = None if environment.shape_class else runner.target_user_count
+        try:
+            scenarios.require_feasible(self._plan(), users, len(list_workers(runner)))
+        except SightlineError as error:
+            self.refuse(error)
+        self.controller = Controller(runner, self._plan())
+        Console.detect().note(f"run {self.controller.settings.run_id} has started")
+        self._expect_end(self.controller.settings)
+        self.controller.start()
+
+    def _on_message(self, msg: Message, **_: object) -> None:
+        if msg.type == START:
+            self.generator = Generator(self.environment.runner, msg.data)
+            self._expect_end(self.generator.settings)
+        elif msg.type == REPORT and self.controller is not None:
+            self.controller.receive(msg.node_id, msg.data)
+        elif msg.type == SHARE and self.generator is not None:
+            self.generator.share(**msg.data)
+        elif msg.type == FINISH and self.generator is not None:
+            self.generator.close(**msg.data)
+
+    def _expect_end(self, settings: LoadSettings) -> None:
+        whole = WARM_UP_S + settings.duration + LATE_S + settings.stop_timeout
+        self._ending.expect(whole if settings.duration else None)
+
+    def _on_worker_connect(self, client_id: str, **_: object) -> None:
+        if self.controller is not None:
+            self.controller.admit(client_id)
+
+    def _on_request(
+        self, request_type: object, name: object, response_time: float | None, exception: object = None, **_: object
+    ) -> None:
+        if (generator := self.generator) is not None:
+            user, error = generator.user, _describe(exception) if exception else ""
+            trace, user.trace = user.trace, ""
+            generator.tally.add_request(
+                generator.now(), str(request_type or ""), str(name), response_time, error=error, trace=trace
+            )
+
+    def _on_user_error(self, exception: BaseException, tb: TracebackType | None, **_: object) -> None:
+        if self.generator is not None:
+            self.generator.tally.exceptions.add(scenarios.locate(tb), _describe(exception))
+
+    def _on_test_stopping(self, environment: Environment, **_: object) -> None:
+        """Finish the run before locust stops: it would kill visits, and wait only half a second for last reports."""
+        self._stopping, runner = True, environment.runner
+        leader = self.controller or self.generator
+        if leader is None or self._has_ended():
+            return
+        if self.generator is not None:
+            self.generator.release_caller()
+        self.finish(leader.settings.stop_timeout, left="its locustfile stopped it, or it lost the master")
+        self._ending.expect(leader.settings.stop_timeout)
+        # A listener for messages that stops the run keeps the master from reading the reports.
+        deaf = isinstance(runner, MasterRunner) and getattr(gevent.getcurrent(), "_run", None) == runner.client_listener
+        readers = [gevent.spawn(runner.client_listener)] if deaf else []
+        while not self._has_ended():
+            gevent.sleep(_TICK_S)
+        gevent.killall(readers)
+
+    def _on_test_stop(self, **_: object) -> None:
+        self._stopping = False
+
+    def _on_quitting(self, environment: Environment, **_: object) -> None:
+        self._on_test_stopping(environment)
+        environment.process_exit_code = self._ending.conclude()
+
+    def _has_ended(self) -> bool:
+        if self.controller is not None:
+            return self.controller.ended
+        return self.generator is None or self.generator.ended.is_set()
+
+    def _watch(self) -> None:
+        """Act on signals and lost workers, and stop locust when the run has ended."""
+        environment, runner = self.environment, self.environment.runner
+        stopped = None
+        while True:
+            gevent.sleep(_TICK_S)
+            self._ending.act_on_signals()
+            if self.controller is not None:
+                self.controller.look_for_lost()
+            if self.channel.descriptor is not None:
+                del runner.stats.history[:-_KEPT_HISTORY]  # it grows with the time, for locust's own charts
+            leader = self.controller or self.generator
+            if not self._has_ended() or self._stopping:
+                continue
+            if self._ending.signalled or (self.controller is not None and environment.web_ui is None):
+                self._ending.quit()
+                return
+            if leader is not stopped:
+                # A worker waits for its master, and the web page for the next run.
+                stopped = leader
+                self._ending.expect(None)
+                if self.controller is not None:
+                    gevent.spawn(runner.stop)
+
+
+def _describe(error: object) -> str:
+    if not isinstance(error, BaseException) or isinstance(error, CatchResponseError):
+        return str(error) or "failed"
+    # FastHttpUser has the URL in the text of an error, which would make each one distinct.
+    if isinstance(status := getattr(error, "code", None), int) and hasattr(error, "url"):
+        return f"status {status}"
+    if status := getattr(getattr(error, "response", None), "status_code", None):
+        return f"status {status}"
+    return f"{type(error).__name__}: {error}".removesuffix(": ")
+
+
+SESSION = Session()
+SESSION.listen()

@@ -1,0 +1,87 @@
+"""Writes the reports of a run to a directory: HTML, JSON and CSV."""
+
+from __future__ import annotations
+
+import csv
+import io
+import os
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from sightline_core import atomic
+from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
+from sightline_core.outputs import log
+from sightline_synthetics.load import report
+from sightline_synthetics.load.report_html import as_html
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from sightline_synthetics.load.settings import LoadSettings
+    from sightline_synthetics.load.verdict import Run, Verdict
+
+FILES = ("report.html", "report.json", "endpoints.csv", "timeline.csv")
+_ENDPOINT = (
+    "method", "name", "requests", "failures", "fail_ratio", "p50_ms", "p95_ms", "p99_ms", "mean_ms", "max_ms",
+    "slowest_trace_id",
+)  # fmt: skip
+_INTERVAL = ("second", "asked_rate", "visit_rate", "requests", "failures", "mean_ms", "max_ms")
+
+
+def require_folder(settings: LoadSettings) -> None:
+    """Create the directory of the reports, if any, so that a long run does not end without them.
+
+    Raises:
+        SightlineError: it cannot be written.
+    """
+    if not settings.report:
+        return
+    try:
+        Path(settings.report).mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise _refuse(settings, str(error)) from error
+    if not os.access(settings.report, os.W_OK | os.X_OK):
+        raise _refuse(settings, "permission denied")
+
+
+def write_reports(run: Run, verdict: Verdict) -> None:
+    """Write `FILES`, if the settings name a directory.
+
+    Raises:
+        SightlineError: one cannot be written.
+    """
+    if not run.settings.report:
+        return
+    data = {**report.as_json(run, verdict), "timeline": report.list_intervals(run)}
+    texts = (
+        as_html(run, verdict, data),
+        dumps(envelope(data)),
+        as_csv(_ENDPOINT, data["endpoints"]),
+        as_csv(_INTERVAL, data["timeline"]),
+    )
+    try:
+        for name, text in zip(FILES, texts, strict=True):
+            atomic.write_bytes(Path(run.settings.report, name), text.encode(errors="replace"))
+    except OSError as error:
+        raise _refuse(run.settings, str(error)) from error
+
+
+def as_csv(columns: Sequence[str], rows: Iterable[dict[str, Any]]) -> str:
+    """Return a table with a header. A text that a spreadsheet would run as a formula gets a leading `'`."""
+    text = io.StringIO()
+    writer = csv.writer(text)
+    writer.writerow(columns)
+    writer.writerows([_as_cell(row[column]) for column in columns] for row in rows)
+    return text.getvalue()
+
+
+def _as_cell(value: object) -> object:
+    if not isinstance(value, str):
+        return value
+    text = log.visible(value)
+    return f"'{text}" if text.lstrip().startswith(("=", "+", "-", "@")) else text
+
+
+def _refuse(settings: LoadSettings, why: str) -> SightlineError:
+    return SightlineError("cannot write the reports", where=settings.report, why=why, help="use another directory")

@@ -1,0 +1,141 @@
+"""Everything that a run measures. Each worker sends what is new, and the master adds it up."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import astuple, dataclass, field
+from typing import Any
+
+from sightline_synthetics.load.timeline import Interval, Timeline
+from sightline_synthetics.load.timings import Timings
+
+MAX_ENDPOINTS = 500
+MAX_ERRORS = 100
+MAX_TEXT = 300
+OTHER = "(other)"
+"""The name for endpoints and errors beyond the limits."""
+
+
+@dataclass(slots=True)
+class Visits:
+    """The visits of a run; a visit is one run of a task.
+
+    Attributes:
+        missed: were due, but no user started them in time.
+        unfinished: were cut off at the end.
+        occupied_s: the sum of the times from the start of a visit until its user was free again.
+        longest_s: the longest of these times.
+    """
+
+    started: int = 0
+    missed: int = 0
+    unfinished: int = 0
+    occupied_s: float = 0.0
+    longest_s: float = 0.0
+
+    @property
+    def asked(self) -> int:
+        """The number of visits that were due."""
+        return self.started + self.missed
+
+    def merge(self, other: Visits) -> None:
+        """Count what `other` counted, too."""
+        self.started += other.started
+        self.missed += other.missed
+        self.unfinished += other.unfinished
+        self.occupied_s += other.occupied_s
+        self.longest_s = max(self.longest_s, other.longest_s)
+
+
+@dataclass(slots=True)
+class Errors:
+    """How often each error occurred, with the trace ID of one occurrence, by its place and message."""
+
+    found: dict[tuple[str, str], tuple[int, str]] = field(default_factory=dict)
+
+    def add(self, place: str, message: str, count: int = 1, trace: str = "") -> None:
+        """Count an error."""
+        key = (_clean(place), _clean(message))
+        if key not in self.found and len(self.found) >= MAX_ERRORS:
+            key = (OTHER, OTHER)
+        before, first_trace = self.found.get(key, (0, ""))
+        self.found[key] = (before + count, first_trace or trace)
+
+    def rank(self) -> list[tuple[str, str, int, str]]:
+        """Return place, message, count and trace ID of each error, the most frequent first."""
+        return sorted(((*key, *value) for key, value in self.found.items()), key=lambda row: (-row[2], row))
+
+
+@dataclass(slots=True)
+class Tally:
+    """The measurements of a run, or of a part of it.
+
+    Attributes:
+        named: the endpoints of thresholds, which never count as `OTHER`.
+        endpoints: the requests by method and name.
+        failures: the errors of requests.
+        exceptions: the exceptions that tasks raised.
+    """
+
+    named: frozenset[str] = frozenset()
+    endpoints: dict[tuple[str, str], Timings] = field(default_factory=dict)
+    visits: Visits = field(default_factory=Visits)
+    timeline: Timeline = field(default_factory=Timeline)
+    failures: Errors = field(default_factory=Errors)
+    exceptions: Errors = field(default_factory=Errors)
+
+    def add_request(
+        self, at_s: float, method: str, name: str, ms: float | None, *, error: str = "", trace: str = ""
+    ) -> None:
+        """Count a request, which failed if it has an `error`. A time that is negative or not finite is left out."""
+        ms = float(ms) if ms is not None and math.isfinite(ms) and ms >= 0 else None
+        self._find(_clean(method), _clean(name)).add(ms, failed=bool(error), trace=trace)
+        self.timeline.add(at_s, Interval(0, 1, int(bool(error)), ms or 0.0, ms or 0.0))
+        if error:
+            self.failures.add(f"{method} {name}", error, trace=trace)
+
+    def add_visit(self, at_s: float) -> None:
+        """Count the start of a visit."""
+        self.visits.started += 1
+        self.timeline.add(at_s, Interval(visits=1))
+
+    def select(self, endpoint: str = "") -> Timings:
+        """Return the requests of a name, of a method and name (`GET /cart`), or all."""
+        result = Timings()
+        for (method, name), timings in self.endpoints.items():
+            if endpoint in {"", name, f"{method} {name}"}:
+                result.merge(timings)
+        return result
+
+    def pack(self) -> dict[str, Any]:
+        """Return the values as lists and dictionaries, for a message."""
+        return {
+            "endpoints": [[*key, timings.pack()] for key, timings in self.endpoints.items()],
+            "visits": astuple(self.visits),
+            "timeline": self.timeline.pack(),
+            "failures": self.failures.rank(),
+            "exceptions": self.exceptions.rank(),
+        }
+
+    def merge_packed(self, packed: dict[str, Any]) -> None:
+        """Count what `pack` of another tally returned."""
+        for method, name, timings in packed["endpoints"]:
+            self._find(method, name).merge(Timings.unpack(timings))
+        self.visits.merge(Visits(*packed["visits"]))
+        self.timeline.merge_packed(packed["timeline"])
+        for errors, rows in ((self.failures, packed["failures"]), (self.exceptions, packed["exceptions"])):
+            for row in rows:
+                errors.add(*row)
+
+    def _find(self, method: str, name: str) -> Timings:
+        key = (method, name)
+        if key not in self.endpoints:
+            if len(self.endpoints) >= MAX_ENDPOINTS and self.named.isdisjoint({name, f"{method} {name}"}):
+                key = ("", OTHER)
+            self.endpoints.setdefault(key, Timings())
+        return self.endpoints[key]
+
+
+def _clean(text: str) -> str:
+    # Half of a surrogate pair can be neither sent nor written.
+    return text[:MAX_TEXT].encode(errors="replace").decode()

@@ -1,0 +1,63 @@
+"""The course of a run, in a limited number of intervals."""
+
+from __future__ import annotations
+
+from dataclasses import astuple, dataclass, field
+from typing import Any
+
+MAX_INTERVALS = 240
+
+
+@dataclass(slots=True)
+class Interval:
+    """The visits that started and the requests that ended in an interval."""
+
+    visits: int = 0
+    requests: int = 0
+    failures: int = 0
+    sum_ms: float = 0.0
+    max_ms: float = 0.0
+
+    def merge(self, other: Interval) -> None:
+        """Count what `other` counted, too."""
+        self.visits += other.visits
+        self.requests += other.requests
+        self.failures += other.failures
+        self.sum_ms += other.sum_ms
+        self.max_ms = max(self.max_ms, other.max_ms)
+
+
+@dataclass(slots=True)
+class Timeline:
+    """Intervals of `step_s` seconds by their start; the step doubles whenever there are too many."""
+
+    step_s: int = 1
+    intervals: dict[int, Interval] = field(default_factory=dict)
+
+    def add(self, at_s: float, counted: Interval) -> None:
+        """Count something that happened `at_s` seconds after the start."""
+        self.intervals.setdefault(int(at_s // self.step_s) * self.step_s, Interval()).merge(counted)
+        if len(self.intervals) > MAX_INTERVALS:
+            self._double_step()
+
+    def list_intervals(self, until_s: float) -> list[tuple[int, Interval]]:
+        """Return all intervals with their starts, also the empty ones, at least until `until_s`."""
+        last = max([int(until_s - 1e-9), *self.intervals])
+        while last // self.step_s >= MAX_INTERVALS:
+            self._double_step()
+        return [(start, self.intervals.get(start, Interval())) for start in range(0, last + 1, self.step_s)]
+
+    def pack(self) -> list[Any]:
+        """Return the values as lists, for a message."""
+        return [[start, *astuple(interval)] for start, interval in self.intervals.items()]
+
+    def merge_packed(self, packed: list[Any]) -> None:
+        """Count what `pack` of another timeline returned."""
+        for start, *values in packed:
+            self.add(start, Interval(*values))
+
+    def _double_step(self) -> None:
+        self.step_s *= 2
+        finer, self.intervals = self.intervals, {}
+        for start, interval in finer.items():
+            self.intervals.setdefault(start - start % self.step_s, Interval()).merge(interval)

@@ -1,0 +1,136 @@
+"""Decides whether a run passed, and says why not and what to do."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core.counts import count_of
+from sightline_core.exit_codes import ExitCode
+from sightline_synthetics.load.thresholds import Check, Outcome, check_limits, check_thresholds
+
+if TYPE_CHECKING:
+    from sightline_synthetics.load.ledger import Totals
+    from sightline_synthetics.load.settings import LoadSettings
+    from sightline_synthetics.load.tally import Tally
+
+_BUSY_CPU = 0.85
+_SPARE_USERS = 1.25
+
+
+@dataclass(frozen=True, slots=True)
+class Worker:
+    """A process that made visits.
+
+    Args:
+        name: locust's ID of it, which begins with its host.
+        visits: the number that it started.
+        cpu: the share of one CPU that it used.
+        deserted: whether all its users stopped before the end.
+        lost: why its measurements are incomplete; empty if they are complete.
+    """
+
+    name: str
+    visits: int = 0
+    cpu: float = 0.0
+    deserted: bool = False
+    lost: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Run:
+    """A finished run.
+
+    Args:
+        started_at: Unix seconds.
+        seconds: how long visits were started.
+        interrupted: whether a signal ended it before its planned end.
+        faults: what went wrong in the test itself, so that there is no answer.
+        objections: why the locustfile itself failed the run.
+        bought: the totals of the shop's ledger; None for other users.
+    """
+
+    settings: LoadSettings
+    tally: Tally
+    target: str = ""
+    users: int = 1
+    started_at: float = 0.0
+    seconds: float = 0.0
+    workers: tuple[Worker, ...] = ()
+    interrupted: bool = False
+    faults: tuple[str, ...] = ()
+    objections: tuple[str, ...] = ()
+    bought: Totals | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    """The exit code, all reasons against the run, and the results that they follow from."""
+
+    code: ExitCode
+    reasons: tuple[str, ...]
+    outcome: Outcome
+    checks: tuple[Check, ...]
+    rate_reached: bool
+
+
+def judge(run: Run) -> Verdict:
+    """Judge a run. An interruption comes before a fault of the test, and that before a failure of the target."""
+    tally, visits = run.tally, run.tally.visits
+    outcome = Outcome.of(tally.select())
+    code, exceeded = check_thresholds(outcome, run.settings.overall)
+    checks = check_limits(run.settings.limits, tally)
+    reached = not visits.missed or visits.missed / visits.asked <= run.settings.max_missed_ratio
+    failures = [] if reached else [_explain_shortfall(run)]
+    if visits.unfinished:
+        failures.append(
+            f"{count_of(visits.unfinished, 'visit')} had to be cut off at the end: the target did not answer, or a "
+            "task did not return; if visits take that long, raise --stop-timeout"
+        )
+    raised = [
+        f"the locustfile raised {message} at {place} ({count_of(count, 'time')})"
+        for place, message, count, _ in tally.exceptions.rank()[:5]
+    ]
+    faults = [*run.faults, *(f"worker {each.name} was lost: {each.lost}" for each in run.workers if each.lost)]
+    if outcome.requests:
+        failures += [check.reason for check in checks if check.reason]
+    elif visits.unfinished:
+        exceeded = ["no request was answered"]
+    failures += [*raised, *run.objections]
+    if run.interrupted:
+        code, faults = ExitCode.INTERRUPTED, ["interrupted before the planned end", *faults]
+    elif faults or (raised and not outcome.requests):
+        code = ExitCode.UNANSWERED
+    elif failures:
+        code = ExitCode.NO
+    return Verdict(code, (*faults, *exceeded, *failures), outcome, tuple(checks), reached)
+
+
+def _explain_shortfall(run: Run) -> str:
+    visits = run.tally.visits
+    what = f"the rate of {run.settings.rate:g} per second" if run.settings.rate else "the number of visits"
+    return f"{what} was not reached: {visits.started} of {count_of(visits.asked, 'visit')} started; {_find_cause(run)}"
+
+
+def _find_cause(run: Run) -> str:
+    visits, rate = run.tally.visits, run.settings.rate
+    if any(worker.deserted for worker in run.workers):
+        return "all users of a process had stopped, by StopUser or an exception in on_start; keep them running"
+    if not visits.started:
+        return "no user got to its first task; check what on_start waits for"
+    cpu = max((worker.cpu for worker in run.workers), default=0.0)
+    if cpu >= _BUSY_CPU:
+        return f"the load generator used {cpu:.0%} of a CPU; spread it with --processes or --workers"
+    # Little's law: the users that are busy at once are the rate times the time that each is busy.
+    mean = visits.occupied_s / visits.started
+    needed = math.ceil(rate * mean * _SPARE_USERS)
+    if needed > run.users:
+        return (
+            f"a visit kept its user for {mean:.2f} s on average (with wait_time), which is too long for "
+            f"{count_of(run.users, 'user')}; use --users {needed} or more, or a lower --rate if the target is saturated"
+        )
+    needed = math.ceil(rate * visits.longest_s)
+    if needed > run.users:
+        return f"at times all users were busy, for up to {visits.longest_s:.2f} s; use --users {needed}"
+    return "users were not running yet, or the load generator stood still; start them faster, or use an idle machine"

@@ -1,0 +1,189 @@
+"""Real servers and real processes for the tests of load tests."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import os
+import subprocess
+import sys
+import threading
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from textwrap import dedent
+from typing import TYPE_CHECKING, Any
+
+import psutil
+
+from tests.support.service import wait_for
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+SHOP_FILE = str(Path(__file__).parents[3] / "synthetics/load/locustfile.py")
+SIGHTLINE = (sys.executable, "-P", "-c", "from sightline_core.cli import main; main()", "load")
+LOCUST = (sys.executable, "-P", "-m", "locust")
+PATIENCE_S = 90
+"""For a machine that is heavily loaded; no test takes that long when it passes."""
+LENIENT = {"SIGHTLINE_LOAD_MAX_P95_MS": "60000", "SIGHTLINE_LOAD_MAX_MISSED_RATIO": "1"}
+"""For plain locust in tests that are not about speed."""
+
+
+@dataclass(frozen=True)
+class Asked:
+    path: str
+    headers: dict[str, str]
+
+
+Answer = tuple[int, dict[str, str], bytes]
+
+
+class Target(ThreadingHTTPServer):
+    """A server that responds with the result of `answer`: status, headers, body."""
+
+    request_queue_size = 128
+
+    def __init__(self, answer: Callable[[Asked], Answer]) -> None:
+        self.asked: list[Asked] = []
+
+        class Handler(BaseHTTPRequestHandler):
+            def do_GET(self) -> None:
+                asked = Asked(self.path, {name.lower(): value for name, value in self.headers.items()})
+                target.asked.append(asked)
+                self.rfile.read(int(self.headers.get("content-length") or 0))
+                status, headers, body = answer(asked)
+                self.send_response(status)
+                for name, value in headers.items():
+                    self.send_header(name, value)
+                self.send_header("content-length", str(len(body)))
+                self.end_headers()
+                self.wfile.write(body)
+
+            def do_POST(self) -> None:
+                self.do_GET()
+
+            def do_DELETE(self) -> None:
+                self.do_GET()
+
+            def log_message(self, *_: object) -> None:
+                """Stay quiet."""
+
+        target = self
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+
+    def handle_error(self, *_: object) -> None:
+        """Stay quiet about clients that were killed."""
+
+    def count(self, path: str) -> int:
+        return sum(each.path == path for each in self.asked)
+
+
+@contextmanager
+def serving(answer: Callable[[Asked], Answer] = lambda _: (200, {}, b"{}")) -> Iterator[Target]:
+    """Serve until the block ends."""
+    with Target(answer) as target:
+        thread = threading.Thread(target=target.serve_forever, kwargs={"poll_interval": 0.02})
+        thread.start()
+        try:
+            yield target
+        finally:
+            target.shutdown()
+            thread.join()
+
+
+class SmallShop:
+    """The answers of a shop that, like the real one, refuses an idempotency key that it has seen."""
+
+    def __init__(self) -> None:
+        self.orders: list[str] = []
+        self._carts = itertools.count()
+
+    def __call__(self, asked: Asked) -> Answer:
+        status, body = 200, {"products": [{"id": "tea"}], "id": f"cart-{next(self._carts)}", "total": 100}
+        if key := asked.headers.get("idempotency-key"):
+            if key in self.orders:
+                status, body = 422, {"type": "/problems/key-reused"}
+            else:
+                self.orders.append(key)
+        return status, {}, json.dumps(body).encode()
+
+
+@dataclass
+class Started:
+    """A process whose output goes to files, and which has a mark in its environment that its children inherit."""
+
+    popen: subprocess.Popen[bytes]
+    stem: Path
+
+    @property
+    def out(self) -> str:
+        return self.stem.with_suffix(".out").read_text()
+
+    @property
+    def err(self) -> str:
+        return self.stem.with_suffix(".err").read_text()
+
+    @property
+    def data(self) -> Any:
+        return json.loads(self.out)["data"]
+
+    def wait(self, code: int) -> None:
+        """Wait for its end, with this exit code."""
+        assert self.popen.wait(PATIENCE_S) == code, self.out + self.err
+
+    def wait_until(self, look: Callable[[], object]) -> None:
+        """Wait for something that it does before it ends."""
+        wait_for(lambda: look() or self.popen.poll() is not None, PATIENCE_S)
+        assert look(), self.out + self.err
+
+    def list_processes(self) -> list[psutil.Process]:
+        """Return it and all that it started, also orphans."""
+        found = []
+        for process in psutil.process_iter():
+            with suppress(psutil.Error):
+                if process.environ().get("LOAD_TEST_MARK") == str(self.stem):
+                    found.append(process)
+        return found
+
+    def wait_until_gone(self) -> None:
+        wait_for(lambda: not self.list_processes(), 30)
+
+
+class Desk:
+    """A folder in which commands are started."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self._started: list[Started] = []
+
+    def write(self, text: str) -> str:
+        """Write a locustfile; return its name."""
+        (self.folder / "team.py").write_text(dedent(text).lstrip())
+        return "team.py"
+
+    def start(self, *argv: str, **env: str) -> Started:
+        stem = self.folder / f"process-{len(self._started)}"
+        kept = {name: value for name, value in os.environ.items() if not name.startswith(("SIGHTLINE_", "LOCUST_"))}
+        with stem.with_suffix(".out").open("wb") as out, stem.with_suffix(".err").open("wb") as err:
+            environ = {**kept, **env, "LOAD_TEST_MARK": str(stem)}
+            popen = subprocess.Popen(
+                argv, cwd=self.folder, env=environ, stdin=subprocess.DEVNULL, stdout=out, stderr=err
+            )
+        self._started.append(Started(popen, stem))
+        return self._started[-1]
+
+    def run(self, *options: str, **env: str) -> Started:
+        """Start `sightline load run --json`, which by default does not mind a slow machine."""
+        return self.start(*SIGHTLINE, "run", "--json", "--max-p95=60000", *options, **env)
+
+    def close(self) -> None:
+        """Kill what a failed test has left."""
+        for started in self._started:
+            for process in started.list_processes():
+                with suppress(psutil.Error):
+                    process.kill()
+            started.popen.kill()
+            started.popen.wait()
