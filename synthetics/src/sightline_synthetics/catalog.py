@@ -12,6 +12,7 @@ from sightline_core.suggest import suggestion
 from sightline_synthetics.checks import Catalog, Check
 from sightline_synthetics.codes import UNUSABLE
 from sightline_synthetics.journeys.discovery import JourneyFiles
+from sightline_synthetics.probes.loading import load_probes
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -42,7 +43,9 @@ def load_catalog(directory: Path) -> Catalog:
     files = JourneyFiles(directory)
     with files.importing():
         journeys, findings = files.find_journeys()
-    found: list[Check] = [*journeys]
+    loaded = load_probes(directory)
+    findings += loaded.findings
+    found: list[Check] = [*journeys, *loaded.probes]
     checks: dict[str, Check] = {}
     for check in found:
         first = checks.setdefault(check.name, check)
@@ -50,7 +53,7 @@ def load_catalog(directory: Path) -> Catalog:
             message = f"duplicate name `{check.name}`, also in {first.span}"
             fix = "rename one; until then, only the first one runs"
             findings.append(Diagnostic(UNUSABLE, Severity.ERROR, message, check.span, help=fix, url=page(UNUSABLE)))
-    return Catalog(checks, tuple(ordered(findings)), files.sources)
+    return Catalog(checks, tuple(ordered(findings)), {**files.sources, **loaded.sources})
 
 
 def select_checks(catalog: Catalog, names: Sequence[str] = (), tags: Sequence[str] = ()) -> list[Check]:

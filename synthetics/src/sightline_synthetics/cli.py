@@ -2,8 +2,10 @@
 
 import click
 
+from sightline_synthetics.commands.compile import compile_tests
 from sightline_synthetics.commands.listing import list_checks
 from sightline_synthetics.commands.monitors import monitors
+from sightline_synthetics.commands.record import record
 from sightline_synthetics.commands.run import run
 from sightline_synthetics.load.command import load
 
@@ -15,6 +17,8 @@ def journeys() -> None:
     """Run browser journeys and probes, once or around the clock."""
 
 
+journeys.add_command(compile_tests)
 journeys.add_command(list_checks)
 journeys.add_command(monitors)
+journeys.add_command(record)
 journeys.add_command(run)

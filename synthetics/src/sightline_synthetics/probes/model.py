@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 SECRET = re.compile(r"\$\{secret:([A-Za-z_][A-Za-z0-9_]*)\}")
-"""A reference to a secret in a header, a body or what is sent by TCP: `${secret:API_TOKEN}`."""
+"""A reference to a secret in a URL, a header, a body or what is sent by TCP: `${secret:API_TOKEN}`."""
 
 JsonScalar = str | int | float | bool | None
 
@@ -52,7 +52,7 @@ class HttpProbe(Probe):
         body_matches: a regular expression that is found in the body.
         json_values: the expected values by their paths, such as `items[0].name` (without `$.`).
         header_values: texts that the response's headers contain, by their names.
-        ca_file: the certificates (PEM) of a private CA, which are trusted in addition to the system's.
+        ca_file: the certificates (PEM) of a private CA, which replace the system's.
         client_certificate: the files of a certificate and of its key (PEM).
     """
 

@@ -1,0 +1,100 @@
+"""Compares the headers and the body of a response with what a probe expects."""
+
+from __future__ import annotations
+
+import json
+import signal
+import subprocess
+import sys
+from email.message import Message
+from typing import TYPE_CHECKING
+
+from sightline_synthetics.probes.failures import blame_probe, blame_runner, blame_target
+from sightline_synthetics.probes.json_paths import MISSING, find_value
+from sightline_synthetics.results import Reason
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from sightline_core.http_client import Response
+    from sightline_synthetics.probes.model import HttpProbe
+
+PATTERN_CPU_S = 1
+_PATTERN_WAIT_S = 20
+_SEARCH = f"""
+import re, signal, sys
+size = int(sys.stdin.buffer.readline())
+text = sys.stdin.buffer.read().decode(errors="surrogatepass")
+signal.setitimer(signal.ITIMER_VIRTUAL, {PATTERN_CPU_S})
+print(re.search(text[:size], text[size:]) is not None)
+"""
+
+
+def check_headers(probe: HttpProbe, headers: Mapping[str, str], quote: Callable[[str], str]) -> None:
+    """Raise a `ProbeError` unless each expected header is there and contains its text."""
+    for name, wanted in probe.header_values.items():
+        found = headers.get(name.lower())
+        if found is None:
+            raise blame_target(Reason.CONTENT, f"the response has no header {name}")
+        if wanted not in found:
+            raise blame_target(Reason.CONTENT, f"the header {name} lacks `{wanted}`: {quote(found)}")
+
+
+def check_body(probe: HttpProbe, response: Response, quote: Callable[[str], str]) -> None:
+    """Raise a `ProbeError` unless the body is as expected. `quote` makes a part of it safe to show."""
+    text = _decode(response)
+    for wanted in probe.body_contains:
+        if wanted not in text:
+            raise blame_target(Reason.CONTENT, f"the body lacks `{wanted}`: {quote(text) or 'it is empty'}")
+    if probe.json_values:
+        _check_json(probe, response, quote)
+    if probe.body_matches and not _search(probe.body_matches, text):
+        message = f"the body does not match `{probe.body_matches}`: {quote(text) or 'it is empty'}"
+        raise blame_target(Reason.CONTENT, message)
+
+
+def _check_json(probe: HttpProbe, response: Response, quote: Callable[[str], str]) -> None:
+    try:
+        document = response.json()
+    except ValueError:
+        raise blame_target(Reason.CONTENT, f"the body is not JSON: {quote(response.text) or 'it is empty'}") from None
+    for path, wanted in probe.json_values.items():
+        found = find_value(document, path)
+        # In Python, True equals 1.
+        if found == wanted and isinstance(found, bool) == isinstance(wanted, bool):
+            continue
+        shown = "missing" if found is MISSING else {dict: "an object", list: "a list"}.get(type(found))
+        shown = shown or quote(json.dumps(found, ensure_ascii=False))
+        expected = json.dumps(wanted, ensure_ascii=False)
+        raise blame_target(Reason.CONTENT, f"`{path or '$'}` in the JSON is {shown}; expected {expected}")
+
+
+def _decode(response: Response) -> str:
+    message = Message()
+    message["content-type"] = response.headers.get("content-type", "")
+    try:
+        return response.data.decode(message.get_content_charset("utf-8"), "replace")
+    except (LookupError, ValueError):
+        return response.text
+
+
+def _search(pattern: str, text: str) -> bool:
+    """Search in a process of its own: `re` can take years, and stops all threads while it does."""
+    data = f"{len(pattern)}\n{pattern}{text}".encode(errors="surrogatepass")
+    try:
+        done = subprocess.run(  # noqa: S603 - our own code; the pattern and the text are its input
+            [sys.executable, "-I", "-S", "-c", _SEARCH],
+            input=data,
+            capture_output=True,
+            timeout=_PATTERN_WAIT_S,
+            check=False,
+            start_new_session=True,
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise blame_runner(f"cannot search the body: {getattr(error, 'strerror', 'timeout')}") from None
+    if done.returncode == -signal.SIGVTALRM:
+        message = f"`{pattern}` needs more than {PATTERN_CPU_S} s of CPU time; avoid nested repetitions such as (a+)+"
+        raise blame_probe(message)
+    if done.returncode:
+        raise blame_runner(f"cannot search the body: exit code {done.returncode}")
+    return done.stdout.strip() == b"True"

@@ -1,0 +1,1 @@
+"""Records a journey with Playwright's recorder, and converts what that wrote."""

@@ -1,0 +1,128 @@
+"""Runs Playwright's recorder, `playwright codegen`."""
+
+from __future__ import annotations
+
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+import psutil
+
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+from sightline_synthetics.journeys import browser
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+    from pathlib import Path
+
+_ELSEWHERE = "or record on another machine with `playwright codegen --target python -o FILE URL`, and use --from FILE"
+_WITH_WINDOWS = ("chromium", "chromium-browser", "google-chrome")
+_WRITE_DELAY_S = 0.6
+"""The recorder writes its file 250 ms after an action."""
+_STOP_WITHIN_S = 10
+
+
+@dataclass(frozen=True, slots=True)
+class Ending:
+    """How the recorder ended. `error` is its message if it failed."""
+
+    interrupted: bool
+    error: str
+
+
+def find_browser(environ: Mapping[str, str], device: str, which: Callable[[str], str | None] = shutil.which) -> str:
+    """Return the path of a Chromium that can open a window.
+
+    Raises:
+        SightlineError: there is none, there is no display, or the device is unknown.
+    """
+    headless = bool(environ.get("PWTEST_CLI_HEADLESS"))
+    if sys.platform == "linux" and not (headless or environ.get("DISPLAY") or environ.get("WAYLAND_DISPLAY")):
+        raise SightlineError(
+            "the recorder needs a display",
+            why="neither DISPLAY nor WAYLAND_DISPLAY is set",
+            help=f"run it on a desktop, {_ELSEWHERE}",
+        )
+    candidates = [browser.find_executable(environ, which), *map(which, _WITH_WINDOWS), _ask_playwright(device)]
+    for path in candidates:
+        if path and which(path) and (headless or "headless" not in path.rpartition("/")[2]):
+            return path
+    install = f"{shlex.quote(sys.executable)} -m playwright install chromium"
+    raise SightlineError(
+        "the recorder needs a full Chromium",
+        why="none was found; the headless shell cannot open a window",
+        help=f"set {browser.VARIABLE} to Chromium or Chrome, run `{install}`, {_ELSEWHERE}",
+    )
+
+
+def run_recorder(url: str, output: Path, *, executable: str, device: str, environ: Mapping[str, str]) -> Ending:
+    """Let the user record into `output`, until the window is closed or a signal such as Ctrl-C arrives."""
+    options = [f"--output={output}", "--target=python", *([f"--device={device}"] if device else [])]
+    log = output.with_suffix(".log")
+    with _catch_signals() as signals, log.open("wb") as errors:
+        process = subprocess.Popen(  # noqa: S603 - no shell
+            [sys.executable, "-m", "playwright", "codegen", *options, "--", url],
+            # `codegen` has no option for the path of the browser.
+            env={**environ, "PWTEST_CLI_EXECUTABLE_PATH": executable},
+            stdin=subprocess.DEVNULL,
+            stdout=errors,
+            stderr=errors,
+            # Ctrl-C must not reach it before it has written the last action.
+            start_new_session=True,
+        )
+        while process.poll() is None and not signals:
+            time.sleep(0.1)
+        if signals:
+            time.sleep(_WRITE_DELAY_S)
+            _stop(process)
+    if signals or not process.returncode:
+        return Ending(bool(signals), "")
+    lines = log.read_text(encoding="utf-8", errors="replace").strip().splitlines()
+    return Ending(interrupted=False, error="\n".join(lines[:8]) or f"exit code {process.returncode}")
+
+
+def _ask_playwright(device: str) -> str:
+    """Check the device, and return the path that Playwright's own Chromium has if it is installed."""
+    from playwright.sync_api import sync_playwright
+
+    with sync_playwright() as playwright:
+        devices, path = list(playwright.devices), playwright.chromium.executable_path
+    if device and device not in devices:
+        fix = suggestion(device, devices, "use one of Playwright's devices, such as `Pixel 7`")
+        raise SightlineError(f"unknown device `{device}`", help=fix)
+    return path
+
+
+def _stop(process: subprocess.Popen[bytes]) -> None:
+    family: list[psutil.Process] = []
+    with suppress(psutil.Error):
+        wrapper = psutil.Process(process.pid)
+        family = [wrapper, *wrapper.children(recursive=True)]
+        # Only the driver, which closes its browsers; Python around it would kill it too soon.
+        for driver in wrapper.children() or [wrapper]:
+            driver.send_signal(signal.SIGINT)
+    with suppress(subprocess.TimeoutExpired):
+        process.wait(_STOP_WITHIN_S)
+    for member in family:
+        with suppress(psutil.Error):
+            member.kill()
+    process.wait()
+
+
+@contextmanager
+def _catch_signals() -> Iterator[list[int]]:
+    caught: list[int] = []
+    numbers = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+    before = {number: signal.signal(number, lambda arrived, _: caught.append(arrived)) for number in numbers}
+    try:
+        yield caught
+    finally:
+        for number, handler in before.items():
+            signal.signal(number, handler)

@@ -1,0 +1,140 @@
+"""Converts a script of `playwright codegen` to the file of a journey."""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import io
+import json
+import keyword
+import sys
+import tokenize
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+from urllib.parse import urlsplit
+
+from sightline_core.errors import SightlineError
+from sightline_core.http_client import is_http_url, without_credentials
+from sightline_synthetics.recording.hiding import hide_secrets
+from sightline_synthetics.recording.script import read_script, read_text, split_call
+from sightline_synthetics.recording.steps import group_steps, is_assertion
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sightline_synthetics.recording.hiding import HiddenField
+    from sightline_synthetics.recording.script import Script
+    from sightline_synthetics.recording.steps import Step
+
+_URL_METHODS = frozenset({"goto", "to_have_url", "wait_for_url"})
+_TAKEN = frozenset({"expect", "journey", "quote", "quote_plus", "playwright", "conftest", *sys.stdlib_module_names})
+"""A file with one of these names would hide a module, and a function an import."""
+
+
+@dataclass(frozen=True, slots=True)
+class Conversion:
+    """The text of a journey's file, the names of its steps, its secrets, and what the user should know."""
+
+    text: str
+    steps: tuple[str, ...]
+    secrets: tuple[HiddenField, ...]
+    notes: tuple[str, ...]
+
+
+def name_function(name: str) -> str:
+    """Return the name of the function and of the file of a journey."""
+    word = name.replace("-", "_")
+    return f"{word}_journey" if word in _TAKEN or keyword.iskeyword(word) or hasattr(builtins, word) else word
+
+
+def convert_script(text: str, file: str, *, name: str, target: str = "", device: str = "") -> Conversion | None:
+    """Return the journey for a script; None if nothing was recorded. The default target is the first site in it.
+
+    Raises:
+        SightlineError: it is not a script of the recorder.
+    """
+    script = read_script(text, file)
+    if not script.statements:
+        return None
+    try:
+        origin = _make_relative(script, _find_origin(target))
+        secrets = hide_secrets(script.statements, name.upper().replace("-", "_"))
+        steps = group_steps(script.statements)
+        options = {"target": origin, "device": device or script.device, "context": script.options}
+        written = _write_journey(name, {key: value for key, value in options.items() if value}, steps, script)
+    except RecursionError:
+        raise SightlineError("the script is nested too deeply", where=file) from None
+    if not any(is_assertion(statement) for statement in script.statements):
+        script.notes.append("the journey asserts nothing; add `expect(…)` for what a visitor must see at its end")
+    if "set_input_files" in written:
+        script.notes.append("the recorder wrote only the names of uploaded files; replace them by paths")
+    return Conversion(written, tuple(step.name for step in steps), tuple(secrets), tuple(script.notes))
+
+
+def _find_origin(url: str) -> str:
+    """Return `scheme://host[:port]` as a browser writes it; empty for another kind of URL."""
+    if not is_http_url(url):
+        return ""
+    parts = urlsplit(url)
+    host = parts.netloc.rpartition("@")[2].lower()
+    return f"{parts.scheme}://{host.removesuffix(':443' if parts.scheme == 'https' else ':80')}"
+
+
+def _make_relative(script: Script, origin: str) -> str:
+    """Replace the URLs at the site by paths; return the origin of the journey."""
+    calls = [
+        (parts[2], url)
+        for statement in script.statements
+        for node in ast.walk(statement)
+        if isinstance(node, ast.Call) and (parts := split_call(node)) and parts[1] in _URL_METHODS and node.args
+        if is_http_url(url := read_text(node.args[0]) or "")
+    ]
+    origins = [_find_origin(url) for _, url in calls]
+    site = origin if origin in origins or not origins else origins[0]
+    if origin and site != origin:
+        script.notes.append(f"the recording was made at {site}; its URLs are now paths at {origin}")
+    for (call, url), found in zip(calls, origins, strict=True):
+        parts = urlsplit(url)
+        path = parts._replace(scheme="", netloc="", path=parts.path or "/").geturl()
+        call.args[0] = ast.parse(f"visit.url({path!r})" if found == site else repr(found + path), mode="eval").body
+        if "@" in parts.netloc:
+            script.notes.append(f"the credentials in a URL at {found} were left out")
+        if without_credentials(path) != path:
+            script.notes.append(f"the URL {without_credentials(path)} may have a secret; check the file")
+    return origin or site
+
+
+def _write_journey(name: str, options: dict[str, Any], steps: Sequence[Step], script: Script) -> str:
+    used = {node.id for each in script.statements for node in ast.walk(each) if isinstance(node, ast.Name)}
+    quoting = ", ".join(sorted(used & {"quote", "quote_plus"}))
+    standard = ["import re"] * ("re" in used) + [f"from urllib.parse import {quoting}"] * bool(quoting)
+    imports = (
+        "\n".join([*standard, *map(ast.unparse, script.imports)]),
+        "from playwright.sync_api import expect" if "expect" in used else "",
+        "from sightline_synthetics.journeys.model import Visit, journey",
+    )
+    arguments = ", ".join([repr(name), *(f"{key}={value!r}" for key, value in options.items())])
+    lines = [
+        "\n\n".join(filter(None, imports)),
+        "\n",
+        f"@journey({arguments})",
+        f"def {name_function(name)}(visit: Visit) -> None:",
+        f'    """{name.replace("-", " ").capitalize().strip()}."""',
+        *(f"    {fixture} = visit.{fixture}" for fixture in ("page", "context") if fixture in used),
+    ]
+    for step in steps:
+        lines.append(f"    with visit.step({step.name!r}):")
+        lines += [f"        {line}" for each in step.statements for line in ast.unparse(each).split("\n")]
+    return use_double_quotes("\n".join(lines) + "\n")
+
+
+def use_double_quotes(code: str) -> str:
+    """Return code of `ast.unparse` with the quotes that the recorder and most formatters use."""
+    lines = code.split("\n")
+    for token in reversed(list(tokenize.generate_tokens(io.StringIO(code).readline))):
+        if token.type == tokenize.STRING and token.string[0] == "'" and token.start[0] == token.end[0]:
+            value = ast.literal_eval(token.string)
+            if '"' not in value and value.replace("\n", "").isprintable():
+                (row, start), line = token.start, lines[token.start[0] - 1]
+                lines[row - 1] = line[:start] + json.dumps(value, ensure_ascii=False) + line[token.end[1] :]
+    return "\n".join(lines)

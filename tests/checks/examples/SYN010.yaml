@@ -1,0 +1,5 @@
+version: sightline/v1
+probes:
+  - name: health
+    http:
+      url: healthz

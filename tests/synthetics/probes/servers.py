@@ -1,0 +1,133 @@
+"""Real servers on free ports of this machine."""
+
+from __future__ import annotations
+
+import socket
+import socketserver
+import ssl
+import threading
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from http.server import BaseHTTPRequestHandler
+from typing import TYPE_CHECKING, Any
+
+import dns.flags
+import dns.message
+import dns.rcode
+import dns.rdatatype
+import dns.rrset
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+    from pathlib import Path
+
+Answer = tuple[int, dict[str, str], bytes]
+
+
+@contextmanager
+def _serving(server: socketserver.BaseServer) -> Iterator[int]:
+    server.daemon_threads = True
+    threading.Thread(target=server.serve_forever, args=(0.005,), daemon=True).start()
+    try:
+        yield server.server_address[1]
+    finally:
+        server.shutdown()
+        server.server_close()
+
+
+@contextmanager
+def serve_tcp(talk: Callable[[socket.socket], object], tls: ssl.SSLContext | None = None) -> Iterator[int]:
+    def handle(connection: socket.socket, *_: object) -> None:
+        with suppress(OSError), tls.wrap_socket(connection, server_side=True) if tls else connection as opened:
+            talk(opened)
+
+    with _serving(socketserver.ThreadingTCPServer(("127.0.0.1", 0), handle)) as port:
+        yield port
+
+
+@dataclass
+class Site:
+    url: str = ""
+    seen: list[tuple[str, str, dict[str, str], bytes]] = field(default_factory=list)
+
+
+@contextmanager
+def serve_http(
+    routes: Mapping[str, Answer | Callable[[], Answer]], tls: ssl.SSLContext | None = None
+) -> Iterator[Site]:
+    site = Site()
+
+    class Handler(BaseHTTPRequestHandler):
+        def answer(self) -> None:
+            body = self.rfile.read(int(self.headers.get("content-length", 0)))
+            site.seen.append((self.command, self.path, {k.lower(): v for k, v in self.headers.items()}, body))
+            route = routes.get(self.path.partition("?")[0], (404, {}, b""))
+            status, headers, content = route() if callable(route) else route
+            self.send_response(status)
+            for name, value in {"Content-Length": str(len(content)), **headers}.items():
+                self.send_header(name, value)
+            self.end_headers()
+            self.wfile.write(b"" if self.command == "HEAD" else content)
+
+        do_GET = do_POST = do_HEAD = answer  # noqa: N815 - the names of the base class
+
+        def log_message(self, *_: Any) -> None:
+            pass
+
+    with serve_tcp(lambda connection: Handler(connection, ("", 0), None), tls) as port:
+        site.url = f"{'https' if tls else 'http'}://127.0.0.1:{port}"
+        yield site
+
+
+@contextmanager
+def serve_dns(zone: Mapping[tuple[str, str], list[str] | int], *, drop: int = 0) -> Iterator[int]:
+    """Answer with the records or the code of `(name, type)`; by TCP if the answer is too large for UDP."""
+    dropped = []
+
+    def respond(wire: bytes) -> dns.message.Message:
+        query = dns.message.from_wire(wire)
+        response = dns.message.make_response(query)
+        name, kind = query.question[0].name.to_text(), dns.rdatatype.to_text(query.question[0].rdtype)
+        if alias := zone.get((name, "CNAME")):
+            response.answer.append(dns.rrset.from_text(name, 60, "IN", "CNAME", *alias))
+            name = alias[0]
+        found = zone.get((name, kind), [] if any(name == known for known, _ in zone) else dns.rcode.NXDOMAIN)
+        if isinstance(found, int):
+            response.set_rcode(found)
+        elif found:
+            response.answer.append(dns.rrset.from_text(name, 60, "IN", kind, *found))
+        return response
+
+    def by_udp(request: tuple[bytes, socket.socket], client: Any, _: object) -> None:
+        if len(dropped) < drop:
+            dropped.append(client)
+        else:
+            request[1].sendto(respond(request[0]).to_wire(max_size=512, prefer_truncation=True), client)
+
+    def by_tcp(connection: socket.socket, *_: object) -> None:
+        with connection.makefile("rb") as file:
+            response = respond(file.read(int.from_bytes(file.read(2))))
+        connection.sendall(response.to_wire(max_size=65535, prepend_length=True))
+
+    with (
+        _serving(socketserver.ThreadingTCPServer(("127.0.0.1", 0), by_tcp)) as port,
+        _serving(socketserver.UDPServer(("127.0.0.1", port), by_udp)),
+    ):
+        yield port
+
+
+@contextmanager
+def closed_port() -> Iterator[int]:
+    """Return a port of our own at which nothing listens."""
+    with socket.socket() as held:
+        held.bind(("127.0.0.1", 0))
+        yield held.getsockname()[1]
+
+
+def create_tls(files: tuple[Path, Path], clients: Path | None = None) -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(*files)
+    if clients:
+        context.verify_mode = ssl.CERT_REQUIRED
+        context.load_verify_locations(clients)
+    return context
