@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -46,7 +46,7 @@ def build_metrics(result: RunResult, origin: Origin, spool_id: str) -> Iterator[
     """Yield the counts and the duration of a run, at the time of its end."""
     ended = result.started_at + result.duration_ms / 1000
     for name, attributes in list_counters(result):
-        yield _count(name, attributes, ended, origin, spool_id, result.run_id)
+        yield replace(_count(name, attributes, ended, origin, spool_id), runs=result.run_id)
     if result.verdict is not Verdict.BROKEN:
         tags = origin.tag(label_run(result.journey, result.location, outcome=result.verdict.value))
         points = [[int(ended), [result.duration_ms / 1000]]]
@@ -56,7 +56,7 @@ def build_metrics(result: RunResult, origin: Origin, spool_id: str) -> Iterator[
 
 def build_skipped(check: Check, location: str, slot: tuple[float, str], origin: Origin, spool_id: str) -> Item:
     """Return the count of a slot without a result; `slot` is its time and state."""
-    return _count(JOURNEY_SKIPPED.name, label_run(check.name, location, state=slot[1]), slot[0], origin, spool_id, "")
+    return _count(JOURNEY_SKIPPED.name, label_run(check.name, location, state=slot[1]), slot[0], origin, spool_id)
 
 
 def build_log(check: Check, result: RunResult, origin: Origin) -> Item:
@@ -127,14 +127,12 @@ def floor_to_bucket(moment: float) -> int:
     return int(moment // BUCKET_S) * BUCKET_S
 
 
-def _count(name: str, attributes: Mapping[str, str], moment: float, origin: Origin, spool_id: str, run: str) -> Item:
+def _count(name: str, attributes: Mapping[str, str], moment: float, origin: Origin, spool_id: str) -> Item:
     # A point replaces that of the same series and time. So each spool has series of its own, and sends totals.
     tags = origin.tag({**attributes, "spool": spool_id})
     at = floor_to_bucket(moment)
     body = json.dumps({"metric": name, "type": _COUNT, "interval": BUCKET_S, "tags": tags})
-    return Item(
-        Kind.COUNT, f"{name}:{at}:{','.join(tags)}", at, body, attributes["journey"], attributes["location"], run
-    )
+    return Item(Kind.COUNT, f"{name}:{at}:{','.join(tags)}", at, body, attributes["journey"], attributes["location"])
 
 
 def _item(kind: Kind, result: RunResult, at: float, body: Mapping[str, Any], part: str = "") -> Item:

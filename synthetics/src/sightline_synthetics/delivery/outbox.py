@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
     History = Callable[[str, str], Sequence[Cause] | None]
 
+_FINAL_TURN_S = 5
 _UNSENT = frozenset({State.WAITING, State.SENDING})
 
 
@@ -42,7 +43,14 @@ class Outbox:
     """
 
     def __init__(
-        self, storage: Storage, intake: Intake, origin: bodies.Origin, clock: Callable[[], float], *, metrics: bool
+        self,
+        storage: Storage,
+        intake: Intake,
+        origin: bodies.Origin,
+        clock: Callable[[], float],
+        *,
+        metrics: bool,
+        gauges: bool,
     ) -> None:
         self.history: History | None = None
         self._storage = storage
@@ -50,6 +58,7 @@ class Outbox:
         self._origin = origin
         self._clock = clock
         self._metrics = metrics
+        self._gauges = gauges
         self._sender = Sender(intake, clock)
         self._flushing = threading.Lock()
         self._gauged: object = None
@@ -63,6 +72,7 @@ class Outbox:
         environ: Mapping[str, str],
         *,
         metrics: bool = True,
+        gauges: bool | None = None,
         clock: Callable[[], float] = time.time,
         max_bytes: int = MAX_BYTES,
     ) -> Iterator[Outbox]:
@@ -72,6 +82,8 @@ class Outbox:
             path: the file; if it cannot be written, results are sent from memory.
             environ: DD_SITE or DD_HOST, DD_API_KEY, and the variables for the tags `env` and `version`.
             metrics: False for logs, events and evidence only.
+            gauges: whether to send what only the outbox knows and the monitors need: the gauges of health, and the
+                counts of skipped slots. Default: as `metrics`.
             clock: returns Unix seconds.
             max_bytes: the size above which the oldest items are deleted.
 
@@ -82,7 +94,7 @@ class Outbox:
         origin = bodies.Origin(settings.env, settings.version, settings.tags)
         intake = Intake(resolve(environ, both_keys=False), clock)
         with closing(intake), closing(Storage(path, max_bytes)) as storage:
-            yield cls(storage, intake, origin, clock, metrics=metrics)
+            yield cls(storage, intake, origin, clock, metrics=metrics, gauges=metrics if gauges is None else gauges)
 
     def add(self, check: Check, result: RunResult, *, earlier: Sequence[Cause] | None = None) -> None:
         """Store a result, without network I/O and without raising for the file. A run that is known is ignored.
@@ -109,7 +121,7 @@ class Outbox:
 
         `slot_time` is in Unix seconds. A slot that is already too old for the intake is only in the schedule's table.
         """
-        if not self._metrics or slot_time < self._clock() - Kind.COUNT.max_age_s:
+        if not self._gauges or slot_time < self._clock() - Kind.COUNT.max_age_s:
             return
         slot = (slot_time, str(state))
         with self._storage.lock:
@@ -124,12 +136,12 @@ class Outbox:
         storage = self._storage
         with self._flushing:
             self._sender.begin(final=final)
-            if self._metrics:
+            if self._gauges:
                 self._send_gauges()
             self._sender.drain(storage.memory)
             storage.memory.expire(self._clock())
             storage.restore()
-            with storage.taking_turn() as spool, storage.guarding():
+            with storage.taking_turn(_FINAL_TURN_S if final else 0) as spool, storage.guarding():
                 if spool:
                     spool.recover()
                     self._sender.drain(spool)
@@ -150,13 +162,23 @@ class Outbox:
         state = (bodies.floor_to_bucket(now), standings)
         if state == self._gauged:
             return
-        series = []
+        series: list[dict[str, object]] = []
+        shared = self._read_history(standings)
         for each in standings:
-            shared = self.history(each.journey, each.location) if self.history else None
-            health = Health.of(shared) if shared else each.health
+            health = shared.get((each.journey, each.location), each.health)
             series += bodies.build_gauges(each.env, each.journey, each.location, health, now)
         if self._sender.send_gauges(series):
             self._gauged = state
+
+    def _read_history(self, standings: Sequence[Standing]) -> dict[tuple[str, str], Health]:
+        found = {}
+        for each in standings:
+            causes = self.history(each.journey, each.location) if self.history else None
+            if causes is None:  # each further call would wait for the same timeout
+                break
+            if causes:
+                found[each.journey, each.location] = Health.of(causes)
+        return found
 
     def _count(self) -> list[Tally]:
         tallies: dict[tuple[State, Kind, str], Tally] = {}

@@ -18,7 +18,7 @@ _TABLES = (
     """CREATE TABLE items (
         kind TEXT NOT NULL, key TEXT NOT NULL UNIQUE, at REAL NOT NULL, body TEXT NOT NULL, journey TEXT NOT NULL,
         location TEXT NOT NULL, runs TEXT NOT NULL, total INTEGER NOT NULL, state TEXT NOT NULL, why TEXT NOT NULL)""",
-    "CREATE INDEX items_by_state ON items (state, kind, at)",
+    "CREATE INDEX items_by_state ON items (state, kind, at, journey, total)",
     """CREATE TABLE standings (
         env TEXT, journey TEXT, location TEXT, failures TEXT NOT NULL, unanswered INTEGER NOT NULL,
         updated REAL NOT NULL, until REAL NOT NULL, PRIMARY KEY (env, journey, location))""",

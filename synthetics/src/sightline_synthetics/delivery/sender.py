@@ -45,6 +45,7 @@ class Sender:
         self._routes = {kind: _Route() for kind in Kind}
         self._reachable: dict[str, bool] = {}
         self._has_console = False
+        self._gauge_problem = ""
         self._final = False
         self._deadline = 0.0
         self.sent = 0
@@ -53,7 +54,7 @@ class Sender:
     def problems(self) -> list[str]:
         """Why items wait."""
         found = dict.fromkeys(route.problem for route in self._routes.values() if route.problem)
-        return [f"results wait in the spool: {problem}" for problem in found]
+        return [*(f"results wait in the spool: {problem}" for problem in found), *filter(None, [self._gauge_problem])]
 
     def begin(self, *, final: bool) -> None:
         """Start a flush. The final one does not wait for a backoff, and has more time."""
@@ -68,10 +69,14 @@ class Sender:
             if not self._is_open(Kind.COUNT):
                 return False
             answer = self._intake.send_series(series[start : start + size])
+            if answer.outcome is Outcome.REFUSED:  # no backoff, which would hold back the counts, too
+                self._gauge_problem = f"the gauges for the monitors are rejected: {answer.why}"
+                return False
             if answer.outcome is not Outcome.TAKEN:
                 self._note_failure(Kind.COUNT, answer)
                 return False
             self._note_success(Kind.COUNT)
+        self._gauge_problem = ""
         return True
 
     def drain(self, spool: Spool) -> None:
@@ -88,8 +93,7 @@ class Sender:
         limit = 1 if self._routes[kind].failures and kind is not Kind.COUNT else _BATCHES[kind]
         items = spool.list_due(kind, self._clock(), limit, newest=newest)
         if not items:
-            if kind is not Kind.COUNT:
-                self._routes[kind].problem = ""
+            self._routes[kind].problem = ""
             return False
         sizes = accumulate(len(item.body) for item in items)
         items = [item for item, size in zip(items, sizes, strict=True) if size <= _BATCH_BYTES] or items[:1]

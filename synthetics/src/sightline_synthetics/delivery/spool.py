@@ -30,6 +30,12 @@ _INSERT = """INSERT INTO items VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT
 _MARK = """UPDATE items SET state = :state, why = :why, body = CASE :state WHEN 'sent' THEN '' ELSE body END
     WHERE key = :key AND total = :total"""
 
+_SIZE = """SELECT (page_count - freelist_count) * page_size
+    FROM pragma_page_count, pragma_freelist_count, pragma_page_size"""
+# Counts that were sent stay, because the next run may add to their totals.
+_OLDEST = """rowid IN (
+    SELECT rowid FROM items WHERE state = ? AND (state, kind) != ('sent', 'count') ORDER BY rowid LIMIT ?)"""
+
 
 class Spool:
     """A spool in a file, or in memory if `path` is None. Thread-safe; several processes may open one file.
@@ -142,10 +148,8 @@ class Spool:
                     del self._unsaved[item.key]
 
     def _make_room(self) -> None:
-        size = "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size"
-        oldest = "rowid IN (SELECT rowid FROM items WHERE state = ? ORDER BY rowid LIMIT ?)"
         for state in (*KEPT, State.SENT, State.WAITING):
-            while self._read(size)[0][0] > self._max_bytes and self._delete(oldest, state, _DROP_AT_ONCE):
+            while self._read(_SIZE)[0][0] > self._max_bytes and self._delete(_OLDEST, state, _DROP_AT_ONCE):
                 pass
 
     def _delete(self, condition: str, *values: object) -> int:

@@ -6,6 +6,7 @@ import fcntl
 import os
 import sqlite3
 import threading
+import time
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
@@ -59,7 +60,7 @@ class Storage:
             yield
         except (sqlite3.Error, OSError) as error:
             why = error.strerror if isinstance(error, OSError) else error
-            self.problem = f"cannot use the spool {self._path} ({why}): results are sent from memory, and lost at exit"
+            self.problem = f"cannot use the spool {self._path} ({why}): results wait in memory, not beyond the exit"
 
     def add(self, build: Callable[[str], Sequence[Item]], standings: Sequence[Standing]) -> None:
         """Store the items that `build` returns for the ID of a spool."""
@@ -73,9 +74,10 @@ class Storage:
 
     def has(self, key: str) -> bool:
         """Whether an item is known."""
+        known = False
         with self.lock, self.guarding():
-            return any(spool.has(key) for spool in self.spools)
-        return False
+            known = any(spool.has(key) for spool in self.spools)
+        return known
 
     def find_standings(self, read: Callable[[Spool], Iterable[Standing]]) -> list[Standing]:
         """Return what `read` finds in the spools; of each check and location the newest."""
@@ -101,11 +103,11 @@ class Storage:
                 self.memory, self.problem = Spool(None, min(self._max_bytes, _MEMORY_BYTES)), ""
 
     @contextmanager
-    def taking_turn(self) -> Iterator[Spool | None]:
+    def taking_turn(self, wait_s: float) -> Iterator[Spool | None]:
         """Yield the file's spool, unless another process is sending from it. A killed one's turn ends at once."""
         if self.file and self._turn is None:
             with self.guarding(), suppress(BlockingIOError):
-                self._turn = _lock_file(self._path.with_name(f"{self._path.name}.lock"))
+                self._turn = _lock_file(self._path.with_name(f"{self._path.name}.lock"), wait_s)
         try:
             yield self.file if self._turn is not None else None
         finally:
@@ -120,9 +122,15 @@ class Storage:
             self._turn = None
 
 
-def _lock_file(path: Path) -> int:
+def _lock_file(path: Path, wait_s: float) -> int:
     descriptor = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
+    deadline = time.monotonic() + wait_s
     try:
+        while time.monotonic() < deadline:
+            with suppress(BlockingIOError):
+                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                return descriptor
+            time.sleep(0.05)
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError:
         os.close(descriptor)

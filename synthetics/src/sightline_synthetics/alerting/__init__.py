@@ -1,0 +1,1 @@
+"""Monitors and SLOs for journeys and probes."""

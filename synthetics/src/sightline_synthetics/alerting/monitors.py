@@ -1,0 +1,142 @@
+"""The monitors of a check.
+
+A window of time cannot say "the last three runs", so the runners count and send the outcome as gauges. Only silence is
+measured in time, because a dead runner cannot report it.
+"""
+
+from __future__ import annotations
+
+import math
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.documents import Document, Kind
+from sightline_datadog.naming import normalize_tag
+from sightline_slo.windows import spell
+from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
+from sightline_synthetics.counting import BLIND_AFTER, FAILURES, OUT_OF, find_longest_silence
+from sightline_telemetry import signals
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_synthetics.alerting.policy import Policy
+    from sightline_synthetics.checks import Check
+
+# `max` alerts with the first point. The window only delays the recovery, and bridges points that arrive late.
+_GAUGE_WINDOW = "max(last_2m)"
+_SHORTEST_SILENCE_S = 120
+
+
+def build_monitors(check: Check, policy: Policy) -> Iterator[Document]:
+    """Yield the monitors of a check: for the target, for runs without an answer, and for each location's silence."""
+    locations = policy.list_locations(check)
+    bodies = {"failing": _watch_target(check, policy, locations), "blind": _watch_answers(check, policy, locations)}
+    for location in locations or [""]:
+        bodies[f"silent.{location}".rstrip(".")] = _watch_silence(check, policy, location)
+    for key, body in bodies.items():
+        # Names have no dots, so the keys of two checks never collide.
+        yield Document(Kind.MONITOR, f"journey.{check.name}.{key}", body, check.span)
+
+
+def _watch_target(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
+    needed = max(1, min(policy.min_locations, len(locations)))
+    series = f"sum:{signals.JOURNEY_FAILING.name}{{{_filter(check, policy, locations)}}}"
+    where = f" at {needed} or more of the locations {', '.join(locations)}" if len(locations) > 1 else ""
+    return {
+        "name": f"{check.name} is failing in {policy.env}",
+        "query": f"{_GAUGE_WINDOW}:{series} >= {needed}",
+        "message": _write_message(
+            check,
+            policy,
+            f"{check.name} failed in {FAILURES} of its last {OUT_OF} runs{where}. "
+            "Faults of the runner and errors in the script are not counted.",
+            f"The runs, with step, error and trace: {_point_to_runs(check, policy, 'cause:failed')}",
+            f"{check.name} is no longer failing{where}.",
+        ),
+        **_describe(check, policy, "failing", needed),
+    }
+
+
+def _watch_answers(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
+    series = f"max:{signals.JOURNEY_BLIND.name}{{{_filter(check, policy, locations)}}} by {{location}}"
+    return {
+        "name": f"Monitoring is blind: {check.name} has no answer in {policy.env}",
+        "query": f"{_GAUGE_WINDOW}:{series} >= 1",
+        "message": _write_message(
+            check,
+            policy,
+            f"The last {BLIND_AFTER} runs of {check.name} at {{{{location.name}}}} ended with `runner_fault` or "
+            "`script_error`. This says nothing about the target, but an outage would not be seen from there.",
+            f"The runs, with their errors: {_point_to_runs(check, policy, 'status:warn')}",
+            f"{check.name} has answers again at {{{{location.name}}}}.",
+        ),
+        **_describe(check, policy, "blind", 1, new_group_delay=0),
+    }
+
+
+def _watch_silence(check: Check, policy: Policy, location: str) -> dict[str, Any]:
+    scope = _filter(check, policy, [location] if location else [])
+    counts = (
+        (signals.JOURNEY_RUNS, scope),
+        (signals.JOURNEY_UNANSWERED, scope),
+        (signals.JOURNEY_SKIPPED, f"{scope} AND state:maintenance"),
+    )
+    # Without `default_zero`, a runner that has never started would never be missed.
+    total = " + ".join(f"default_zero(sum:{metric.name}{{{where}}}.as_count())" for metric, where in counts)
+    window = spell.datadog(math.ceil(max(find_longest_silence(check), _SHORTEST_SILENCE_S) / 60) * 60)
+    place = f" from {location}" if location else ""
+    return {
+        "name": f"Monitoring is blind: {check.name} has no results{place} in {policy.env}",
+        "query": f"sum(last_{window}):{total} < 1",
+        "message": _write_message(
+            check,
+            policy,
+            f"No result of {check.name} has arrived{place} for {window}. The runner is down or overloaded, cannot "
+            "load the file, or cannot reach the intake. This says nothing about the target.",
+            "Look at the output of `sightline journeys serve`, and run `sightline journeys spool` on its host.",
+            f"Results of {check.name} arrive again{place}.",
+        ),
+        **_describe(check, policy, "blind", 1),
+    }
+
+
+def _filter(check: Check, policy: Policy, locations: Sequence[str]) -> str:
+    terms = [f"env:{policy.env}", f"journey:{check.name}"]
+    if locations:
+        terms.append(f"location IN ({', '.join(locations)})" if len(locations) > 1 else f"location:{locations[0]}")
+    return " AND ".join(terms)
+
+
+def _point_to_runs(check: Check, policy: Policy, term: str) -> str:
+    search = f"service:journeys env:{policy.env} journey:{check.name} {term}"
+    return f"search the logs for `{search}`, or open Journeys in Sightline's console."
+
+
+def _write_message(check: Check, policy: Policy, alert: str, where_to_look: str, recovery: str) -> str:
+    lines = ["{{#is_alert}}", alert, where_to_look, "{{/is_alert}}"]
+    lines.append(f"{{{{#is_recovery}}}}{recovery}{{{{/is_recovery}}}}")
+    facts = {
+        "checks": escape_text(check.summary),
+        "owner": check.owner[1:] if HANDLE.fullmatch(check.owner) else escape_text(check.owner),
+        "runbook": escape_url(check.runbook),
+    }
+    lines += [f"{name}: {value}" for name, value in facts.items() if value]
+    return "\n".join(filter(None, (*lines, " ".join(policy.list_handles(check)))))
+
+
+def _describe(check: Check, policy: Policy, alert: str, threshold: int, **options: int) -> dict[str, Any]:
+    tags = {"service:journeys", f"env:{policy.env}", f"journey:{check.name}", f"alert:{alert}", "severity:page"}
+    if check.owner:
+        tags.add(normalize_tag(f"owner:{check.owner.removeprefix('@')}"))
+    return {
+        "type": "query alert",
+        "tags": sorted({*tags, *check.tags}),
+        "priority": 1 if alert == "failing" else 2,
+        "options": {
+            "thresholds": {"critical": threshold},
+            "require_full_window": False,
+            "include_tags": True,
+            "notify_audit": False,
+            **options,
+        },
+    }

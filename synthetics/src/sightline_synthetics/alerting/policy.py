@@ -1,0 +1,58 @@
+"""Where checks are watched, and who is told."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+from urllib.parse import quote
+
+from sightline_core.outputs.markdown import flat
+
+if TYPE_CHECKING:
+    from sightline_synthetics.checks import Check
+
+HANDLE = re.compile(r"@[A-Za-z0-9][\w.+/@-]*")
+_ACTIVE = re.compile(r"[@{]|\$(?=\{)")
+_LONGEST_TEXT = 500
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Policy:
+    """The settings of the monitors.
+
+    Args:
+        env: the tag `env` of the runners.
+        locations: the locations that have runners; empty = unknown.
+        min_locations: at how many locations a check must fail to page, if it has that many.
+        notify: the handles that all monitors notify.
+        objective: the percentage of good runs; None = no SLOs.
+    """
+
+    env: str
+    locations: tuple[str, ...] = ()
+    min_locations: int = 2
+    notify: tuple[str, ...] = ()
+    objective: float | None = 99.0
+
+    def covers(self, check: Check) -> bool:
+        """Whether a runner runs the check."""
+        return not self.locations or any(map(check.runs_at, self.locations))
+
+    def list_locations(self, check: Check) -> list[str]:
+        """Return where a check runs; none if that is unknown."""
+        return sorted({each for each in self.locations or check.locations if check.runs_at(each)})
+
+    def list_handles(self, check: Check) -> list[str]:
+        """Return who is notified about a check."""
+        return list(dict.fromkeys((*([check.owner] if HANDLE.fullmatch(check.owner) else ()), *self.notify)))
+
+
+def escape_text(text: str) -> str:
+    """Return a text in which Datadog sees no handle and no template, and a plan no reference."""
+    return _ACTIVE.sub("\\g<0>\N{ZERO WIDTH SPACE}", flat(text, _LONGEST_TEXT))
+
+
+def escape_url(url: str) -> str:
+    """Return the same URL without the characters of handles and templates."""
+    return quote(url, safe="%/:?#[]!$&'()*+,;=", errors="replace")

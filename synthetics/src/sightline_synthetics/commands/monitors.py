@@ -1,0 +1,189 @@
+"""`sightline journeys monitors`."""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.diagnostics import has_errors
+from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_datadog.options import hide_options, plan_options, push_options
+from sightline_synthetics.alerting.policy import HANDLE, Policy
+from sightline_synthetics.checks import NAME, NAME_HELP
+from sightline_synthetics.commands import options
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from sightline_datadog.options import Command
+    from sightline_datadog.push_request import PushRequest
+    from sightline_synthetics.alerting.compile import Alerts
+
+_ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
+_NOTHING = "no journeys or probes found, or none runs at these locations"
+
+
+def _require(pattern: re.Pattern[str], fix: str) -> Callable[[click.Context, click.Parameter, Any], Any]:
+    def check(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> tuple[str, ...]:
+        for value in values:
+            if not pattern.fullmatch(value):
+                raise click.BadParameter(f"{value!r}: {fix}")
+        return values
+
+    return check
+
+
+def _policy_options(command: Command) -> Command:
+    for option in (
+        click.option("--no-slo", is_flag=True, help="Only monitors, no SLOs."),
+        click.option(
+            "--objective",
+            type=click.FloatRange(0, 100, min_open=True, max_open=True),
+            default=99.0,
+            show_default=True,
+            help="Percentage of runs that must pass.",
+        ),
+        click.option(
+            "--notify",
+            multiple=True,
+            metavar="HANDLE",
+            callback=_require(HANDLE, "use one handle, such as @pagerduty-web"),
+            help="Notify this handle, besides an owner that is one; repeatable.",
+        ),
+        click.option("--env", metavar="NAME", help="Tag `env` of the runners. Default: SIGHTLINE_ENV, DD_ENV, demo."),
+        click.option(
+            "--min-locations-failed",
+            type=click.IntRange(min=1),
+            default=2,
+            show_default=True,
+            help="Page if this many locations fail, or all of fewer.",
+        ),
+        click.option(
+            "--location",
+            "locations",
+            multiple=True,
+            metavar="NAME",
+            callback=_require(NAME, NAME_HELP),
+            help="A location that has a runner; repeatable. Default: those of each check.",
+        ),
+        options.directory_option,
+    ):
+        command = option(command)
+    return command
+
+
+@click.group(invoke_without_command=True)
+@_policy_options
+@click.option(
+    "-o",
+    "--out",
+    type=click.Path(file_okay=False, path_type=Path),
+    help="Write files to this directory, for `sightline datadog`.",
+)
+@options.json_option
+@click.pass_context
+def monitors(context: click.Context, /, out: Path | None, *, as_json: bool, **flags: Any) -> int | None:
+    """Print the monitors and SLOs of journeys and probes as JSON, or write them to files.
+
+    Exit code 2 if a file has errors, 3 if there are no checks; then nothing is written.
+    """
+    if context.invoked_subcommand:
+        if any(context.get_parameter_source(name) is click.core.ParameterSource.COMMANDLINE for name in context.params):
+            raise click.UsageError(f"put the options after `{context.invoked_subcommand}`")
+        return None
+    console = Console.detect()
+    alerts = _compile(flags, console)
+    if not as_json:
+        console.findings(alerts.findings, alerts.sources)
+    if out is not None and alerts.documents:
+        from sightline_slo.files.output import write
+
+        written, deleted = write(out, "journeys", alerts.list_files())
+        console.note(f"wrote {len(written)} files to {out}" + (f", deleted {len(deleted)}" if deleted else ""))
+    if as_json or (alerts.documents and out is None):
+        data = [{"kind": each.kind, "key": each.key, "body": each.body} for each in alerts.documents]
+        console.out(dumps(envelope(data, alerts.findings if as_json else ())), end="")
+    if has_errors(alerts.findings):
+        return ExitCode.UNANSWERED
+    if not alerts.documents:
+        console.error(_NOTHING)
+        return ExitCode.NOTHING
+    return ExitCode.OK
+
+
+@monitors.command()
+@_policy_options
+@hide_options("--no-cache")
+@plan_options
+def plan(**flags: Any) -> int:
+    """Show what a push would change. Exit code 1 if there are changes."""
+    from sightline_datadog.push import run_plan
+
+    return _run_with_documents(flags, run_plan)
+
+
+@monitors.command()
+@_policy_options
+@hide_options("--no-cache")
+@push_options
+def push(**flags: Any) -> int:
+    """Create, update and delete the project's monitors and SLOs to match the journeys and probes."""
+    from sightline_datadog.push import run_push
+
+    return _run_with_documents(flags, run_push)
+
+
+def _run_with_documents(flags: dict[str, Any], run: Callable[[PushRequest, Console], int]) -> int:
+    from sightline_datadog.documents import Kind
+    from sightline_datadog.push_request import PushRequest
+    from sightline_datadog.reporting.forms import reject_documents
+
+    console, project = Console.detect(), flags["project"]
+    alerts = _compile(flags, console)
+    if has_errors(alerts.findings):
+        return reject_documents(alerts.findings, alerts.sources, project, flags, console)
+    kinds = (Kind.SLO, Kind.MONITOR)
+    request = PushRequest.of(
+        alerts.documents, kinds, project, alerts.sources, flags, findings=alerts.findings, nothing=_NOTHING
+    )
+    return run(request, console)
+
+
+def _compile(flags: dict[str, Any], console: Console) -> Alerts:
+    from sightline_synthetics.alerting.compile import compile_alerts
+
+    policy = Policy(
+        env=_read_env(flags["env"]),
+        locations=flags["locations"],
+        min_locations=flags["min_locations_failed"],
+        notify=flags["notify"],
+        objective=None if flags["no_slo"] else flags["objective"],
+    )
+    alerts = compile_alerts(options.read_catalog(flags["directory"]), policy)
+    if unheard := [check.name for check in alerts.checks if not policy.list_handles(check)]:
+        names = ", ".join(unheard[:5]) + (", …" if len(unheard) > 5 else "")
+        console.warn(f"the monitors of {names} notify nobody: use --notify, or an owner such as @slack-web")
+    return alerts
+
+
+def _read_env(given: str | None) -> str:
+    """Return the value of the tag `env` as the intake stores it."""
+    from sightline_datadog.naming import normalize_tag
+    from sightline_telemetry.settings import from_env
+
+    name = from_env("journeys", os.environ).env if given is None else given
+    stored = normalize_tag(f"env:{name}").partition(":")[2]
+    if not _ENV.fullmatch(stored):
+        raise SightlineError(
+            "invalid name of an environment",
+            where=f"--env {name}",
+            help="use at most 100 letters, digits and _ . / -, as in the runners' SIGHTLINE_ENV",
+        )
+    return stored

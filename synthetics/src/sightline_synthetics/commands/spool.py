@@ -1,0 +1,51 @@
+"""`sightline journeys spool`."""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_synthetics.commands import options
+from sightline_synthetics.schedule.options import state_option
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+
+@click.command("spool")
+@state_option
+@click.option("--flush", is_flag=True, help="First send what waits, to DD_SITE or DD_HOST.")
+@click.option("--limit", type=click.IntRange(0, 10**9), default=20, show_default=True, help="Items to list; 0 for all.")
+@options.json_option
+def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
+    """Show the results that wait for the intake, and those that stay local.
+
+    Exit code 1 if there are any.
+    """
+    from sightline_synthetics.delivery import Outbox, contents
+    from sightline_synthetics.schedule.state import SPOOL
+
+    path, console = state / SPOOL, Console.detect()
+    if not path.is_file():
+        raise SightlineError("spool not found", where=str(path), help="use the --state of `sightline journeys serve`")
+    if flush:
+        with Outbox.open(path, os.environ, gauges=False) as outbox:
+            report = outbox.flush(final=True)
+            while report.sent and report.waiting:
+                report = outbox.flush(final=True)
+        for problem in report.problems:
+            console.warn(problem)
+    found = contents.read_contents(path, limit or None)
+    if as_json:
+        console.out(dumps(envelope(found.as_json())), end="")
+    elif found.tallies:
+        console.out_lines("\n".join(found.describe()))
+    else:
+        console.note("everything was sent")
+    return ExitCode.NO if found.tallies else ExitCode.OK

@@ -1,0 +1,76 @@
+"""What a spool has not sent, for the operator."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+import sqlite3
+from contextlib import closing
+from dataclasses import asdict, dataclass
+from itertools import groupby
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.errors import SightlineError
+from sightline_synthetics.delivery.items import KEPT, Item, State
+from sightline_synthetics.delivery.report import MEANINGS, Tally, describe_kinds
+from sightline_synthetics.delivery.spool import Spool
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+_HEADINGS = {State.WAITING: "waiting for the intake", State.SENDING: "being sent", **MEANINGS}
+
+
+@dataclass(frozen=True, slots=True)
+class Contents:
+    """The numbers of all items that were not sent, and the latest of those that stay local."""
+
+    tallies: tuple[Tally, ...]
+    items: tuple[Item, ...]
+    more: bool
+
+    def as_json(self) -> dict[str, Any]:
+        """Return the contents as a JSON object; times are Unix seconds."""
+        items = [
+            {name: getattr(item, name) for name in ("state", "kind", "journey", "location", "at", "total", "why")}
+            | {"run_ids": item.runs.split(), "body": json.loads(item.body, parse_constant=str)}
+            for item in self.items
+        ]
+        return {"totals": [asdict(each) for each in self.tallies], "items": items, "more_items": self.more}
+
+    def describe(self) -> Iterator[str]:
+        """Yield the lines of the text."""
+        for state, heading in _HEADINGS.items():
+            if tallies := [each for each in self.tallies if each.state is state]:
+                yield f"{state}: {heading}"
+            for journey, group in groupby(tallies, lambda each: each.journey):
+                own = list(group)
+                first, last = min(each.first for each in own), max(each.last for each in own)
+                yield f"  {journey}: {describe_kinds(own)}, from {_format_time(first)} to {_format_time(last)}"
+        if self.items:
+            yield ""
+        for item in self.items:
+            subject = f"{item.kind} of {item.journey} at {item.location}" + (f", run {item.runs}" if item.runs else "")
+            yield f"{_format_time(item.at)}  {item.state:<11}  {subject}: {item.why}"
+        if self.more:
+            yield "--limit 0 lists all"
+
+
+def read_contents(path: Path, limit: int | None) -> Contents:
+    """Return the contents of a spool, with at most `limit` items.
+
+    Raises:
+        SightlineError: the file cannot be read, or a later release has written it.
+    """
+    try:
+        with closing(Spool(path)) as spool:
+            items = spool.list_items(KEPT, -1 if limit is None else limit + 1)
+            return Contents(tuple(spool.count()), tuple(items[:limit]), limit is not None and len(items) > limit)
+    except (sqlite3.Error, OSError) as error:
+        fix = "if the file is damaged, move it away; the runner creates a new one"
+        raise SightlineError("cannot read the spool", where=str(path), why=str(error), help=fix) from None
+
+
+def _format_time(moment: float) -> str:
+    return f"{dt.datetime.fromtimestamp(moment, dt.UTC):%Y-%m-%dT%H:%M:%SZ}"

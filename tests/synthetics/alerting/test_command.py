@@ -1,0 +1,145 @@
+"""`sightline journeys monitors`, and its monitors on the real local backend."""
+
+from __future__ import annotations
+
+import json
+import time
+from typing import TYPE_CHECKING
+
+import pytest
+
+from sightline_core.cli import run
+from sightline_datadog.evaluate.message_handles import handles
+from sightline_synthetics.alerting.compile import compile_alerts
+from sightline_synthetics.alerting.policy import Policy
+from sightline_synthetics.checks import Catalog, Check
+from sightline_synthetics.delivery import Outbox
+from sightline_synthetics.results import Cause
+from tests.synthetics.delivery.kit import BUY, Clock, make_result
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from sightline_local.evaluator.message import Notification
+
+JOURNEY = """\
+from sightline_synthetics.journeys import journey
+
+@journey("{name}", owner="@slack-web", runbook="https://wiki.example/buy")
+def visit(visit):
+    pass
+"""
+
+
+@pytest.fixture
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Give a directory with the journey `buy`, below the working directory."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("SIGHTLINE_ENV", "staging")
+    (tmp_path / "checks").mkdir()
+    (tmp_path / "checks" / "buy.py").write_text(JOURNEY.format(name="buy"))
+    return tmp_path / "checks"
+
+
+def call(line: str) -> int:
+    """Run a command, and return its exit code."""
+    return run(line.split())
+
+
+def test_the_files_are_valid_and_follow_the_journeys(folder: Path) -> None:
+    """Those of a removed journey are deleted, but not while its file is only broken."""
+    out, command = folder.parent / "out", "journeys monitors --dir checks --location eu --location us --out out"
+    (folder / "other.py").write_text(JOURNEY.format(name="other"))
+    assert (call(command), call("datadog check out"), call("slo validate out/slo")) == (0, 0, 0)
+    before = sorted(out.iterdir())
+    (folder / "other.py").write_text("def (")
+    assert (call(command), sorted(out.iterdir())) == (2, before)
+    (folder / "other.py").unlink()
+    assert call(command) == 0
+    assert sorted(path.name for path in out.glob("*.json")) == [
+        *(f"monitor.journey.buy.{key}.json" for key in ("blind", "failing", "silent.eu", "silent.us")),
+        "monitor.journeys-buy-ticket-slow.json",
+        "slo.journeys-buy.json",
+    ]
+
+
+@pytest.mark.usefixtures("folder")
+@pytest.mark.parametrize(
+    "options", ["--location EU}", "--notify web", "--notify @a{{b}}", "--env }", "--objective 100", "push --project p"]
+)
+def test_invalid_options_are_refused(options: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert call(f"journeys monitors --dir checks {options}") == 2
+    assert options.split(maxsplit=1)[0] in capsys.readouterr().err
+
+
+def test_a_directory_without_checks_has_nothing(folder: Path) -> None:
+    (folder / "buy.py").unlink()
+    assert call("journeys monitors --dir checks --out out") == 3
+    assert not (folder.parent / "out").exists()
+
+
+def test_a_check_is_watched_where_it_runs() -> None:
+    checks = [Check(name="all"), Check(name="one", locations=("eu", "ap")), Check(name="none", locations=("ap",))]
+    policy = Policy(env="prod", locations=("eu", "us"), objective=None)
+    documents = compile_alerts(Catalog({check.name: check for check in checks}), policy).documents
+    failing = "max(last_2m):sum:sightline.journey.failing{env:prod AND journey:"
+    assert [each.body["query"] for each in documents if each.key.endswith("failing")] == [
+        failing + "all AND location IN (eu, us)} >= 2",
+        failing + "one AND location:eu} >= 1",
+    ]
+
+
+@pytest.mark.parametrize("every_s", [10, 61, 3600, 86_400])
+def test_the_texts_of_a_check_stay_text(every_s: int) -> None:
+    text = "@all {{#is_alert}} ${monitor:x}\n${x}"
+    check = Check(name="a-", summary=text, owner=text, runbook=f"https://wiki.example/?q={text}", every_s=every_s)
+    alerts = compile_alerts(Catalog({check.name: check}), Policy(env="prod", notify=("@me@example.com",)))
+    assert alerts.findings == ()
+    for message in (each.body["message"] for each in alerts.documents if "message" in each.body):
+        assert {each.text for each in handles(message)} <= {"@me@example.com"}
+        assert "${" not in message
+        assert message.count("{{#is_alert}}") == message.count("{{/is_alert}}")
+
+
+@pytest.mark.slow
+def test_the_local_backend_pages_and_recovers(
+    folder: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    """Half an hour of runs goes through its intake and store; its evaluator runs by the test's clock."""
+    from sightline_local.evaluator.loop import Evaluator, Runs
+    from tests.local.kit import running, total
+
+    start = int(time.time()) // 60 * 60 - 40 * 60
+    clock, told = Clock(start), list["Notification"]()
+    causes = {"P": Cause.PASSED, "F": Cause.FAILED, "R": Cause.RUNNER_FAULT}
+    with running(folder.parent / "data") as local:
+        environ = {"DD_HOST": local.addresses["api"], "SIGHTLINE_ENV": "staging"}
+        monkeypatch.setenv("DD_HOST", environ["DD_HOST"])
+        assert call("journeys monitors push --dir checks --location local --project web --yes") == 0
+        assert call("journeys monitors --dir checks --location local --out out") == 0
+        assert call("datadog plan out --project web") == 0, capsys.readouterr()
+        backend = local.backend
+        evaluator = Evaluator(backend.objects, backend.group_states, local.store.source, told.append, clock, Runs(60))
+        with Outbox.open(folder.parent / "spool.db", environ, clock=clock) as outbox:
+            for minute, letter in enumerate("PPFFFPPPPP" + "RRRRRRPPPP" + "-------PP"):
+                clock.now = start + minute * 60
+                if letter != "-":
+                    outbox.add(BUY, make_result(causes[letter], clock.now))
+                    assert outbox.flush(final=True).describe() == []
+                local.store.flush()
+                clock.now += 10
+                evaluator.run_once()
+        pages = [each for each in told if "severity:page" in each.tags]
+        assert [((each.at - start) // 60, each.title) for each in pages] == [
+            (3, "[Triggered] buy is failing in staging"),
+            (7, "[Recovered] buy is failing in staging"),
+            (14, "[Triggered on {location:local}] Monitoring is blind: buy has no answer in staging"),
+            (17, "[Recovered on {location:local}] Monitoring is blind: buy has no answer in staging"),
+            (24, "[Triggered] Monitoring is blind: buy has no results from local in staging"),
+            (27, "[Recovered] Monitoring is blind: buy has no results from local in staging"),
+        ]
+        assert all("https://wiki.example/buy" in each.text and each.handles == ("@slack-web",) for each in pages)
+        slo = json.loads((folder.parent / "out" / "slo.journeys-buy.json").read_text())
+        queries = [each["query"] for each in slo["sli_specification"]["count"]["queries"]]
+        assert [total(local.store, each) for each in queries] == [13, 16]
+        assert local.count("logs", "attributes LIKE '%journey_run%'") == 22
