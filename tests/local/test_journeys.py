@@ -31,6 +31,13 @@ def test_without_runs_the_list_is_empty(backend):
     assert backend.api("GET", f"{API}/journeys")["journeys"] == []
 
 
+def test_other_logs_are_stored_and_are_no_runs(backend):
+    """A batch without any record of a run takes another way through the writer."""
+    send(backend, {"service": "journeys", "message": "started"}, {**record("other", time.time()), "service": "web"})
+    assert (backend.count("logs", "message IN ('started', 'other: passed')"), backend.store.lost) == (2, 0)
+    assert backend.count("runs", "journey = 'other'") == 0
+
+
 def test_runs_without_an_answer_are_not_in_the_availability(backend):
     now = time.time()
     causes = ["passed", "passed", "flaky", "failed", "runner_fault", "script_error"]

@@ -181,7 +181,7 @@ def _describe(key: Key, check: Mapping[str, Any], runs: Sequence[dict[str, Any]]
     places: dict[str, list[dict[str, Any]]] = {name: [] for name in check["locations"]}
     for run in runs:
         places.setdefault(run["location"], []).append(run)
-    locations = [
+    locations: list[dict[str, Any]] = [
         {
             "name": name,
             "state": _judge_location([run["cause"] for run in own if run["at"] >= recent_ms]),

@@ -35,7 +35,7 @@ def prune(cursor: Any, retention: Retention, now: float) -> None:
 
 def prune_evidence(cursor: Any, evidence: Evidence, retention: Retention, now: float) -> None:
     """Delete the evidence that is as old as the log records that have expired."""
-    (newest_ns,) = cursor.execute("SELECT max(at_ns) FROM logs").fetchone()
+    ((newest_ns,),) = cursor.execute("SELECT max(at_ns) FROM logs").fetchall()
     evidence.prune((now if newest_ns is None else min(newest_ns / 1e9, now)) - retention.logs_s)
 
 

@@ -38,6 +38,7 @@ ORDER BY at_ms
 
 def copy_runs(cursor: Any) -> None:
     """Copy the runs among the records of the view `logs_in`. A record that is sent again has the same timestamp."""
-    first, last = cursor.execute(f"SELECT min(at_ns), max(at_ns) FROM logs_in WHERE {IS_RECORD}").fetchone()  # noqa: S608 - only constants
+    # `fetchone` would leave the result unfinished, and the view could not be unregistered.
+    ((first, last),) = cursor.execute(f"SELECT min(at_ns), max(at_ns) FROM logs_in WHERE {IS_RECORD}").fetchall()  # noqa: S608 - only constants
     if first is not None:
         cursor.execute(_COPY, (first // 1_000_000, last // 1_000_000))
