@@ -65,6 +65,8 @@ def test_the_key_is_required_and_a_failed_write_is_reported(tmp_path):
     path = path_of("try-1/trace.zip")
     with running(tmp_path, api_key="secret") as backend:
         assert [backend.send("api", method, path, b"x").status for method in ("PUT", "GET")] == [403, 403]
+        # The runner recognises the local backend by this answer, also before any run.
+        assert backend.send("api", "GET", "/api/local/v1/journeys", dd_api_key="secret").json()["journeys"] == []
         (tmp_path / "evidence").touch()
         assert backend.send("api", "PUT", path, b"x", dd_api_key="secret").status == 507
         (tmp_path / "evidence").unlink()

@@ -26,11 +26,6 @@ def find(backend, name):
     return next(row for row in backend.api("GET", f"{API}/journeys?window=3600")["journeys"] if row["name"] == name)
 
 
-def test_without_runs_the_list_is_empty(backend):
-    """The runner recognises the local backend by this answer."""
-    assert backend.api("GET", f"{API}/journeys")["journeys"] == []
-
-
 def test_other_logs_are_stored_and_are_no_runs(backend):
     """A batch without any record of a run takes another way through the writer."""
     send(backend, {"service": "journeys", "message": "started"}, {**record("other", time.time()), "service": "web"})

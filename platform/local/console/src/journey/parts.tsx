@@ -37,11 +37,11 @@ export function availability(share: number | null): string {
 }
 
 /** A link for a web address. Any other text, such as a `javascript:` URL, stays text. */
-export function Runbook({ url }: { url: string }): JSX.Element {
+export function Runbook({ url, label = "Open" }: { url: string; label?: string }): JSX.Element {
   if (!/^https?:\/\/\S+$/i.test(url)) return <span class="muted">{url || NONE}</span>;
   return (
     <a href={url} target="_blank" rel="noopener noreferrer">
-      Runbook
+      {label}
     </a>
   );
 }

@@ -20,7 +20,7 @@ export function Steps({ page, details }: { page: RunPage; details: RunDetails })
             {shown.map((step, at) => (
               <li key={at} class={step.error ? "failing" : ""}>
                 <span>
-                  <span class="sign" role="img" aria-label={step.error ? "Failed" : "Passed"}>{step.error ? "▲" : "✓"}</span>
+                  <span class="outcome" role="img" aria-label={step.error ? "Failed" : "Passed"}>{step.error ? "▲" : "✓"}</span>
                   {step.name}
                 </span>
                 <span class="track" role="img" aria-label={`Starts after ${ms(step.start_ms)}`}>

@@ -94,7 +94,7 @@ function Locations({ page }: { page: JourneyDetail }): JSX.Element {
             <StateBadge state={each.state} />
             <div>
               <span class="strong">{each.name}</span>
-              {each.last ? <a class="detail" href={link(["runs", each.last.run_id])}>last run {ago(each.last.at)} ago</a> : <span class="detail">no runs</span>}
+              {each.last ? <a class="sub" href={link(["runs", each.last.run_id])}>last run {ago(each.last.at)} ago</a> : <span class="sub">no runs</span>}
             </div>
             <Timeline bars={each.timeline} period={page} pick={(from, to) => link(["journeys", name], { env, location: each.name, from, to })} />
             <span class={each.bad ? "num bad-text" : "num"}>{availability(each.availability)}</span>

@@ -87,7 +87,7 @@ function Row({ journey, data, range, showEnv }: { journey: Journey; data: Journe
     <li class="journey-row">
       <div>
         <StateBadge state={state} />
-        <a class="detail" href={link(["runs", last.run_id])}>
+        <a class="sub" href={link(["runs", last.run_id])}>
           last run {ago(last.at)} ago
         </a>
       </div>
@@ -95,24 +95,24 @@ function Row({ journey, data, range, showEnv }: { journey: Journey; data: Journe
         <a class="strong" href={link(["journeys", name], { env, ...rangeQuery(range) })} title={journey.summary}>
           {name}
         </a>
-        <span class="detail">{facts.filter(Boolean).join(" · ")}</span>
+        <span class="sub">{facts.filter(Boolean).join(" · ")}</span>
       </div>
       <Timeline bars={journey.timeline} period={data} pick={(from, to) => link(["journeys", name], { env, from, to })} />
       <div class="num">
         <span class="label">Availability </span>
         <span class={bad ? "bad-text" : ""}>{availability(journey.availability)}</span>
-        <span class="detail">{exact(good)} of {plural(good + bad, "run")}</span>
-        {journey.no_answer > 0 && <span class="detail">{exact(journey.no_answer)} without an answer</span>}
+        <span class="sub">{exact(good)} of {plural(good + bad, "run")}</span>
+        {journey.no_answer > 0 && <span class="sub">{exact(journey.no_answer)} without an answer</span>}
       </div>
       <div class="num">
         <span class="label">Median </span>
         {ms(journey.p50_ms)}
-        <span class="detail">p95 {ms(journey.p95_ms)}</span>
+        <span class="sub">p95 {ms(journey.p95_ms)}</span>
       </div>
       <div>
         <span class="label">Owner </span>
         {journey.owner || <span class="muted">{NONE}</span>}
-        {journey.runbook && <span class="detail"><Runbook url={journey.runbook} /></span>}
+        {journey.runbook && <span class="sub"><Runbook url={journey.runbook} label="Runbook" /></span>}
       </div>
     </li>
   );

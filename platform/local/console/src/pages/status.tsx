@@ -46,7 +46,7 @@ export function StatusPage(): JSX.Element {
       <Panel title="Publish it" class="status">
         <p class="muted">
           The export is one file without scripts or requests. It has the names and figures above and nothing else. To keep a copy up to date, let a cron
-          job fetch this URL, or run <code>sightline local status-page --out index.html</code>.
+          job fetch this URL, or run <code>sightline local status-page</code> with the same title and filters.
         </p>
         <pre class="code excerpt command">{location.origin + file}</pre>
       </Panel>
