@@ -3,10 +3,15 @@
 import click
 
 from sightline_synthetics.commands.compile import compile_tests
+from sightline_synthetics.commands.kubernetes import kubernetes
 from sightline_synthetics.commands.listing import list_checks
+from sightline_synthetics.commands.maintenance import maintenance
 from sightline_synthetics.commands.monitors import monitors
 from sightline_synthetics.commands.record import record
 from sightline_synthetics.commands.run import run
+from sightline_synthetics.commands.serve import serve
+from sightline_synthetics.commands.slots import slots
+from sightline_synthetics.commands.spool import spool
 from sightline_synthetics.load.command import load
 
 __all__ = ["journeys", "load"]
@@ -18,7 +23,12 @@ def journeys() -> None:
 
 
 journeys.add_command(compile_tests)
+journeys.add_command(kubernetes)
 journeys.add_command(list_checks)
+journeys.add_command(maintenance)
 journeys.add_command(monitors)
+journeys.add_command(spool)
 journeys.add_command(record)
 journeys.add_command(run)
+journeys.add_command(serve)
+journeys.add_command(slots)

@@ -1,0 +1,1 @@
+"""Compiles journeys and probes to tests of Datadog Synthetics."""

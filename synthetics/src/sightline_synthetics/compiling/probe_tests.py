@@ -1,0 +1,130 @@
+"""Makes an API test of a probe. The probe is not run: it says all that it does."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
+
+from sightline_synthetics.compiling.common_fields import complete
+from sightline_synthetics.compiling.model import Compiled, Item, StepReport, UnsupportedError, approximated, unsupported
+from sightline_synthetics.compiling.requests import SUCCESS, write_assertion, write_json_assertion
+from sightline_synthetics.compiling.values import check_plain, name_variable, refer_to
+from sightline_synthetics.probes.model import SECRET, DnsProbe, HttpProbe, TcpProbe, TlsProbe, join_address
+
+if TYPE_CHECKING:
+    from sightline_synthetics.compiling.model import Destination, Json
+    from sightline_synthetics.probes.model import Probe
+
+RECORD_TYPES = ("A", "AAAA", "CNAME", "MX", "NS", "TXT")
+LONGEST_TIMEOUT_S = 60
+
+
+@dataclass(slots=True)
+class _Test:
+    subtype: str
+    request: Json = field(default_factory=dict)
+    assertions: list[Json] = field(default_factory=list)
+    options: Json = field(default_factory=dict)
+    items: list[Item] = field(default_factory=list)
+    secrets: set[str] = field(default_factory=set)
+
+    def fill(self, text: str) -> str:
+        """Return a text with global variables for its secrets."""
+        check_plain(text)
+        self.secrets.update(map(name_variable, SECRET.findall(text)))
+        return SECRET.sub(lambda found: refer_to(name_variable(found[1])), text)
+
+
+def compile_probe(probe: Probe, target: str, destination: Destination) -> Compiled:
+    """Return the test of a probe; `target` is the address that it asks."""
+    try:
+        test = _describe(probe, target)
+    except UnsupportedError as error:
+        step = StepReport(probe.kind, (unsupported(probe.kind, str(error)),))
+        return Compiled(name=probe.name, steps=(step,))
+    limit_s = probe.max_latency_s or probe.budget_s
+    test.assertions.append(write_assertion("responseTime", "lessThan", max(1, round(limit_s * 1000))))
+    test.request["timeout"] = min(probe.budget_s, LONGEST_TIMEOUT_S)
+    if probe.budget_s > LONGEST_TIMEOUT_S:
+        test.items.append(approximated("budget", f"Datadog waits at most {LONGEST_TIMEOUT_S} s"))
+    if isinstance(probe, HttpProbe | TlsProbe) and probe.ca_file:
+        test.items.append(unsupported("ca_file", "only a private location can trust a private CA", needed=True))
+    if isinstance(probe, HttpProbe | TlsProbe) and probe.client_certificate:
+        test.items.append(unsupported("client_certificate", "a private key is never written to a test", needed=True))
+    config = {"request": test.request, "assertions": test.assertions}
+    request = Item(what=probe.kind, compiled=tuple(each["type"] for each in test.assertions))
+    compiled = Compiled(
+        name=probe.name,
+        body={"type": "api", "subtype": test.subtype, "config": config, "options": test.options},
+        steps=(StepReport(probe.kind, (request, *test.items)),),
+        secrets=tuple(sorted(test.secrets)),
+    )
+    host = test.request.get("dnsServer", "") if test.subtype == "dns" else test.request.get("host", "")
+    return complete(probe, compiled, destination, address=test.request.get("url") or f"//{join_address(host, 0)}")
+
+
+def _describe(probe: Probe, target: str) -> _Test:
+    if isinstance(probe, HttpProbe):
+        return _describe_http(probe, target)
+    parts = urlsplit(target)
+    if isinstance(probe, DnsProbe):
+        return _describe_dns(probe, probe.host or parts.hostname or "")
+    port = parts.port or (80 if parts.scheme == "http" else 443)
+    if isinstance(probe, TlsProbe):
+        test = _Test("ssl", {"host": probe.host or parts.hostname, "port": probe.port if probe.host else port})
+        test.request |= {"servername": probe.server_name} if probe.server_name else {}
+        test.assertions.append(write_assertion("certificate", "isInMoreThan", probe.min_days))
+        test.items.append(approximated("min_days", "Datadog counts the days of the server's own certificate only"))
+        return test
+    if isinstance(probe, TcpProbe):
+        test = _Test("tcp", {"host": probe.host or parts.hostname, "port": probe.port or port})
+        test.assertions.append(write_assertion("connection", "is", "established"))
+        if probe.send or probe.contains:
+            test.items.append(unsupported("send, contains", "Datadog's TCP test only connects"))
+        return test
+    raise UnsupportedError("Datadog's tests ask a target; none waits for a beat. Keep it on `sightline journeys serve`")
+
+
+def _describe_http(probe: HttpProbe, target: str) -> _Test:
+    test = _Test("http", options={"follow_redirects": probe.follow_redirects})
+    url = probe.find_url(target)
+    if urlsplit(url).password is not None:
+        raise UnsupportedError("the URL has a password; send it in a header, as `${secret:NAME}`")
+    test.request = {"method": probe.method, "url": test.fill(url)}
+    if probe.headers:
+        test.request["headers"] = {name: test.fill(value) for name, value in probe.headers.items()}
+    if probe.body is not None:
+        test.request["body"] = test.fill(probe.body)
+    if len(probe.statuses) == 1:
+        test.assertions.append(write_assertion("statusCode", "is", probe.statuses[0]))
+    else:
+        pattern = f"^({'|'.join(map(str, probe.statuses))})$" if probe.statuses else SUCCESS
+        test.assertions.append(write_assertion("statusCode", "matches", pattern))
+    for text in (*probe.body_contains, probe.body_matches, *probe.header_values.values()):
+        check_plain(text)
+    test.assertions += [write_assertion("body", "contains", text) for text in probe.body_contains]
+    if probe.body_matches:
+        test.assertions.append(write_assertion("body", "matches", probe.body_matches))
+        test.items.append(approximated("body_matches", "Datadog reads the regular expression as one of JavaScript"))
+    for path, value in probe.json_values.items():
+        text = value if isinstance(value, str) else json.dumps(value)
+        check_plain(text)
+        test.assertions.append(write_json_assertion(f"${path}" if path.startswith("[") else f"$.{path}", "is", text))
+    for name, text in probe.header_values.items():
+        test.assertions.append(write_assertion("header", "contains", text, property=name.lower()))
+    return test
+
+
+def _describe_dns(probe: DnsProbe, host: str) -> _Test:
+    if probe.record_type not in RECORD_TYPES:
+        raise UnsupportedError(f"Datadog checks only the records {', '.join(RECORD_TYPES)}")
+    test = _Test("dns", {"host": host})
+    if probe.resolver:
+        test.request |= {"dnsServer": probe.resolver, "dnsServerPort": probe.resolver_port}
+    expected = [("is", value) for value in probe.values] or [("matches", ".+")]
+    test.assertions += [write_assertion("recordSome", *each, property=probe.record_type) for each in expected]
+    if probe.values and probe.record_type != "A":
+        test.items.append(approximated("values", "Datadog compares records as text, in its own notation"))
+    return test
