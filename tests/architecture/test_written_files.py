@@ -71,7 +71,7 @@ ELSEWHERE = {
 }
 READ = {
     "--backtest", "--ca-file", "--certificate", "--declared", "--file", "--incidents", "--key", "--login-token",
-    "--policy", "--program", "--public-key", "--token-file",
+    "--from", "--policy", "--program", "--public-key", "--token-file",
 }  # fmt: skip
 """Options whose files are read. One that is neither here nor above is new, and has to be tried."""
 
@@ -94,6 +94,7 @@ def options(command: click.Command, words: tuple[str, ...] = ()) -> Iterator[str
 def test_each_option_that_writes_a_file_is_tried() -> None:
     """A new option is tried below, or said to be read."""
     folders = {"demo --dir", "journeys list --dir", "journeys run --dir", "journeys run --evidence"}
+    folders |= {"journeys record --dir"}
     sockets = {"local serve --dogstatsd-socket"}
     found = {each for each in options(sightline) if each.rpartition(" ")[2] not in READ} - folders - sockets
     # Sloth's command line is parsed as Sloth's, not by click.
@@ -145,6 +146,7 @@ def test_a_pipe_is_written_to_and_a_link_followed(option: str, inputs: Path) -> 
 
 
 OWN_FILES = {
+    "sightline_synthetics/recording/": "a new journey, never over a file; the log of the recorder",
     "sightline_core/atomic.py": "writes for all others",
     "sightline_core/cli.py": "closed streams, and the traceback of a crash in a new file",
     "sightline_demo/supervisor.py": "the logs of the run's own folder",

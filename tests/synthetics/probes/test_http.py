@@ -12,6 +12,8 @@ from sightline_synthetics.results import Cause, Reason
 from tests.synthetics.probes.servers import closed_port, create_tls, serve_http, serve_tcp
 
 if TYPE_CHECKING:
+    import socket
+
     from tests.support.servers.tls import Authority
     from tests.synthetics.probes.conftest import Run
 
@@ -56,6 +58,17 @@ def test_bodies_are_decompressed_and_decoded(run: Run) -> None:
     headers = {"Content-Encoding": "gzip", "Content-Type": "text/html; charset=iso-8859-1"}
     with serve_http({"/": (200, headers, gzip.compress("Größe".encode("latin-1")))}) as site:
         assert run("http: {url: /, expect: {contains: Größe}}", site.url).cause is Cause.PASSED
+
+
+def test_a_chunked_body_and_a_redirect_that_is_not_ascii(run: Run) -> None:
+    def talk(client: socket.socket) -> None:
+        if client.recv(9999).startswith(b"GET /%C3%A4%FF "):
+            client.sendall(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nmu\r\n1\r\ng\r\n0\r\n\r\n")
+        else:
+            client.sendall(b"HTTP/1.1 302 Found\r\nLocation: /\xc3\xa4\xff\r\n\r\n")
+
+    with serve_tcp(talk) as port:
+        assert run("http: {url: /, expect: {contains: mug}}", f"http://localhost:{port}").cause is Cause.PASSED
 
 
 def test_its_own_url_is_not_replaced_by_the_target(run: Run) -> None:

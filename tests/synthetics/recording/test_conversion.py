@@ -141,5 +141,5 @@ def test_a_file_that_appears_while_recording_is_kept(tmp_path: Path) -> None:
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems always have a display")
 def test_without_a_display_it_names_the_other_way() -> None:
     with pytest.raises(SightlineError, match="needs a display") as raised:
-        find_browser({}, "")
+        find_browser({})
     assert "--from FILE" in raised.value.help

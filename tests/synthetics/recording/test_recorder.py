@@ -17,7 +17,7 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.browser import find_executable
-from sightline_synthetics.recording.codegen import find_browser
+from sightline_synthetics.recording.codegen import check_device, find_browser
 from tests.synthetics.probes.servers import closed_port, serve_http
 
 if TYPE_CHECKING:
@@ -169,6 +169,6 @@ def test_the_headless_shell_and_an_unknown_device_are_refused() -> None:
         return "/opt/chromium-headless-shell" if name.endswith("chromium-headless-shell") else None
 
     with pytest.raises(SightlineError, match="needs a full Chromium"):
-        find_browser({"DISPLAY": ":99"}, "", which)
+        find_browser({"DISPLAY": ":99"}, which)
     with pytest.raises(SightlineError, match="unknown device"):
-        find_browser({"DISPLAY": ":99"}, "Pixel7", which)
+        check_device("Pixel7")

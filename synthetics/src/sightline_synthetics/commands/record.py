@@ -15,6 +15,8 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.files import read_text
+from sightline_core.http_client import is_http_url, without_credentials
 from sightline_core.installation import require_extra
 from sightline_synthetics import checks
 from sightline_synthetics.commands import options
@@ -34,23 +36,25 @@ if TYPE_CHECKING:
 def record(name: str, target: str, directory: Path | None, device: str, source: Path | None) -> int:
     """Record a journey in a browser, and save it as NAME. Exit code 3 if nothing was recorded."""
     require_extra("browser", "playwright", what="a journey")
-    from sightline_core.http_client import is_http_url, without_credentials
-    from sightline_synthetics.recording import codegen, saving
-
     if not checks.NAME.fullmatch(name):
         raise SightlineError(f"invalid name of a journey `{name}`", help=checks.NAME_HELP)
     if source is None and not (target := target or os.environ.get("SIGHTLINE_TARGET", "")):
         raise SightlineError("no target to record at", help="use --target URL, or --from FILE")
     if target and not is_http_url(target):
         raise SightlineError("invalid URL of the target", where=without_credentials(target), help="use https://HOST")
-    executable = "" if source else codegen.find_browser(os.environ, device)
+    text = read_text(source) if source else ""
+    from sightline_synthetics.recording import codegen, saving
+
+    executable = "" if source else codegen.find_browser(os.environ)
+    if device:
+        codegen.check_device(device)
     save = partial(
         _save, path=saving.prepare_file(name, directory, os.environ), name=name, target=target, device=device
     )
-    return save(source) if source else _record(target, executable, device, save)
+    return save(text, source) if source else _record(target, executable, device, save)
 
 
-def _record(target: str, executable: str, device: str, save: Callable[[Path], int]) -> int:
+def _record(target: str, executable: str, device: str, save: Callable[[str, Path], int]) -> int:
     from sightline_synthetics.recording.codegen import run_recorder
 
     console = Console.detect()
@@ -64,7 +68,7 @@ def _record(target: str, executable: str, device: str, save: Callable[[Path], in
         shutil.rmtree(script.parent)
         raise SightlineError("the recorder failed", why=ending.error, help="check that the target answers")
     try:
-        code = save(script) if written else _report_nothing()
+        code = save(written, script) if written else _report_nothing()
     except BaseException:
         console.warn(f"the recording is kept in {script}, with any passwords in it; convert it with --from")
         raise
@@ -74,13 +78,12 @@ def _record(target: str, executable: str, device: str, save: Callable[[Path], in
     return ExitCode.INTERRUPTED if ending.interrupted else code
 
 
-def _save(source: Path, *, path: Path, name: str, target: str, device: str) -> int:
-    from sightline_core.files import read_text
+def _save(text: str, source: Path, *, path: Path, name: str, target: str, device: str) -> int:
     from sightline_synthetics.recording.conversion import convert_script, use_double_quotes
     from sightline_synthetics.recording.saving import save_journey
 
     console = Console.detect()
-    conversion = convert_script(read_text(source), str(source), name=name, target=target, device=device)
+    conversion = convert_script(text, str(source), name=name, target=target, device=device)
     if conversion is None:
         return _report_nothing()
     saved = save_journey(path, conversion.text)

@@ -57,6 +57,7 @@ class Attempt:
         """Return the start of a text from the target, for a message."""
         # Redacted first: the half of a secret would not be recognised.
         shown = " ".join(self.redact(text)[: 10 * _LONGEST_QUOTE].split())
+        shown = "".join(char if char.isprintable() else "\ufffd" for char in shown)
         return shown if len(shown) <= _LONGEST_QUOTE else shown[:_LONGEST_QUOTE] + "…"
 
     @contextmanager

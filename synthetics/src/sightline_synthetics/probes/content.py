@@ -63,8 +63,10 @@ def _check_json(probe: HttpProbe, response: Response, quote: Callable[[str], str
         # In Python, True equals 1.
         if found == wanted and isinstance(found, bool) == isinstance(wanted, bool):
             continue
-        shown = "missing" if found is MISSING else {dict: "an object", list: "a list"}.get(type(found))
-        shown = shown or quote(json.dumps(found, ensure_ascii=False))
+        if isinstance(found, dict | list):
+            shown = "an object" if isinstance(found, dict) else "a list"
+        else:
+            shown = "missing" if found is MISSING else quote(json.dumps(found, ensure_ascii=False))
         expected = json.dumps(wanted, ensure_ascii=False)
         raise blame_target(Reason.CONTENT, f"`{path or '$'}` in the JSON is {shown}; expected {expected}")
 

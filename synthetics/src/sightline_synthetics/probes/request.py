@@ -74,7 +74,8 @@ def follow_redirect(first: Request, request: Request, status: int, location: str
         ProbeError: the redirect cannot be followed.
     """
     try:
-        url = urljoin(request.url, location)
+        # A header is read as Latin-1, so this keeps its bytes.
+        url = urljoin(request.url, quote(location.strip(), _KEPT_IN_URLS + "#", encoding="latin-1"))
     except ValueError:
         url = ""
     if not is_http_url(url):

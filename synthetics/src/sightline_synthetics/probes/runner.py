@@ -49,12 +49,12 @@ class ProbeRunner:
         self._clock = clock
         self._lock = threading.Lock()
         self._running: set[Deadline] = set()
-        self._closed = False
+        self._closed = threading.Event()
 
     def close(self) -> None:
         """Cut the connections. Runs in progress end as `runner_fault`."""
         with self._lock:
-            self._closed = True
+            self._closed.set()
             for deadline in self._running:
                 deadline.cut()
 
@@ -72,7 +72,7 @@ class ProbeRunner:
                 if again is None:
                     attempt, cause = second, Cause.FLAKY
                 # Trouble of the runner in the second try does not take back what the first one saw.
-                elif again.cause is Cause.FAILED or self._closed:
+                elif again.cause is Cause.FAILED or self._closed.is_set():
                     attempt, failed, failure, cause = second, second, again, again.cause
             span.set_attribute("journey.cause", cause.value)
             if failure and cause is not Cause.FLAKY:
@@ -106,7 +106,7 @@ class ProbeRunner:
         deadline = Deadline(probe.budget_s)
         attempt = Attempt(deadline, self.recorder, self.settings.environ, on_step)
         with self._lock:
-            if self._closed:
+            if self._closed.is_set():
                 return attempt, blame_runner(_STOPPED)
             self._running.add(deadline)
         try:
@@ -114,7 +114,7 @@ class ProbeRunner:
             failure = _judge_latency(probe, deadline)
         except ProbeError as error:
             failure = error
-            if error.reason is Reason.SLOWNESS and self._closed:
+            if error.reason is Reason.SLOWNESS and self._closed.is_set():
                 failure = blame_runner(_STOPPED)
             elif error.reason is Reason.SLOWNESS and deadline.expired and deadline.was_paused():
                 failure = _blame_pause(deadline)

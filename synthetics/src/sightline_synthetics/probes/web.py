@@ -7,11 +7,11 @@ the status before the body has arrived, and must be able to end a response whose
 from __future__ import annotations
 
 from contextlib import ExitStack, closing, contextmanager
-from http.client import HTTPException
+from http.client import HTTPConnection, HTTPException
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from urllib3.connection import HTTPConnection
+from urllib3 import HTTPHeaderDict, HTTPResponse
 from urllib3.exceptions import DecodeError, HTTPError
 
 from sightline_core.files import LARGEST
@@ -27,8 +27,6 @@ if TYPE_CHECKING:
     import socket
     import ssl
     from collections.abc import Iterator
-
-    from urllib3 import BaseHTTPResponse
 
     from sightline_synthetics.probes.attempt import Attempt
     from sightline_synthetics.probes.model import HttpProbe
@@ -71,9 +69,7 @@ def _fetch(probe: HttpProbe, first: Request, context: ssl.SSLContext | None, att
             if follows and "location" in headers:
                 if redirects == MOST_REDIRECTS:
                     raise blame_target(Reason.STATUS, f"{action}: more than {MOST_REDIRECTS} redirects")
-                # Headers are read as Latin-1, but servers write UTF-8.
-                location = headers["location"].encode("latin-1").decode(errors="surrogateescape")
-                request, redirects = follow_redirect(first, request, status, location), redirects + 1
+                request, redirects = follow_redirect(first, request, status, headers["location"]), redirects + 1
                 continue
             if status not in (probe.statuses or range(200, 300)):
                 expected = " or ".join(map(str, probe.statuses)) or "2xx"
@@ -100,23 +96,28 @@ def _open(
         yield connection
 
 
-def _send(request: Request, connection: socket.socket, attempt: Attempt) -> BaseHTTPResponse:
+def _send(request: Request, connection: socket.socket, attempt: Attempt) -> HTTPResponse:
     headers = dict(_DEFAULT_HEADERS)
     if request.own:
         context = attempt.recorder.headers(valid_s=attempt.deadline.budget_s)
         attempt.secrets += [value for name, value in context.items() if name == traffic.HEADER]
         headers |= {name.lower(): value for name, value in context.items()}
         attempt.requests += 1
-    # As bytes, because a header that is text must be Latin-1.
+    # `http.client` writes Latin-1; this makes it write UTF-8.
     headers |= {name: value.encode().decode("latin-1") for name, value in request.headers.items()}
-    http = HTTPConnection(*split_address(request.url), timeout=attempt.deadline.require_time())
-    http.default_port = 443 if urlsplit(request.url).scheme == "https" else 80  # type: ignore[misc] # for the header Host
+    http = HTTPConnection(*split_address(request.url))
+    http.default_port = 443 if urlsplit(request.url).scheme == "https" else 80  # for the header Host
     http.sock = connection
-    http.request(request.method, request.path, request.body, headers, preload_content=False)
-    return http.getresponse()
+    http.request(request.method, request.path, request.body, headers)
+    raw = http.getresponse()
+    # Only for its decompression: urllib3's own connections log URLs and headers, which may have secrets.
+    received = HTTPHeaderDict(raw.getheaders())
+    return HTTPResponse(
+        raw, received, raw.status, preload_content=False, original_response=raw, request_method=request.method
+    )
 
 
-def _read_body(response: BaseHTTPResponse, attempt: Attempt) -> bytes:
+def _read_body(response: HTTPResponse, attempt: Attempt) -> bytes:
     """Return the body; of one that is larger than `LARGEST`, a little more than that."""
     data = bytearray()
     while len(data) <= LARGEST and (piece := response.read1(_PIECE)):

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import psutil
+from playwright.sync_api import sync_playwright
 
 from sightline_core.errors import SightlineError
 from sightline_core.suggest import suggestion
@@ -37,11 +38,11 @@ class Ending:
     error: str
 
 
-def find_browser(environ: Mapping[str, str], device: str, which: Callable[[str], str | None] = shutil.which) -> str:
+def find_browser(environ: Mapping[str, str], which: Callable[[str], str | None] = shutil.which) -> str:
     """Return the path of a Chromium that can open a window.
 
     Raises:
-        SightlineError: there is none, there is no display, or the device is unknown.
+        SightlineError: there is none, or no display.
     """
     headless = bool(environ.get("PWTEST_CLI_HEADLESS"))
     if sys.platform == "linux" and not (headless or environ.get("DISPLAY") or environ.get("WAYLAND_DISPLAY")):
@@ -50,9 +51,8 @@ def find_browser(environ: Mapping[str, str], device: str, which: Callable[[str],
             why="neither DISPLAY nor WAYLAND_DISPLAY is set",
             help=f"run it on a desktop, {_ELSEWHERE}",
         )
-    candidates = [browser.find_executable(environ, which), *map(which, _WITH_WINDOWS), _ask_playwright(device)]
-    for path in candidates:
-        if path and which(path) and (headless or "headless" not in path.rpartition("/")[2]):
+    for path in _list_browsers(environ, which):
+        if path and (headless or "headless" not in path.rpartition("/")[2]):
             return path
     install = f"{shlex.quote(sys.executable)} -m playwright install chromium"
     raise SightlineError(
@@ -88,16 +88,21 @@ def run_recorder(url: str, output: Path, *, executable: str, device: str, enviro
     return Ending(interrupted=False, error="\n".join(lines[:8]) or f"exit code {process.returncode}")
 
 
-def _ask_playwright(device: str) -> str:
-    """Check the device, and return the path that Playwright's own Chromium has if it is installed."""
-    from playwright.sync_api import sync_playwright
-
+def check_device(device: str) -> None:
+    """Raise a `SightlineError` unless it is one of Playwright's devices."""
     with sync_playwright() as playwright:
-        devices, path = list(playwright.devices), playwright.chromium.executable_path
-    if device and device not in devices:
+        devices = list(playwright.devices)
+    if device not in devices:
         fix = suggestion(device, devices, "use one of Playwright's devices, such as `Pixel 7`")
         raise SightlineError(f"unknown device `{device}`", help=fix)
-    return path
+
+
+def _list_browsers(environ: Mapping[str, str], which: Callable[[str], str | None]) -> Iterator[str | None]:
+    yield browser.find_executable(environ, which)
+    yield from map(which, _WITH_WINDOWS)
+    with sync_playwright() as playwright:
+        downloaded = playwright.chromium.executable_path
+    yield which(downloaded)
 
 
 def _stop(process: subprocess.Popen[bytes]) -> None:

@@ -94,10 +94,10 @@ def _make_relative(script: Script, origin: str) -> str:
     if origin and site != origin:
         script.notes.append(f"the recording was made at {site}; its URLs are now paths at {origin}")
     for (call, url), found in zip(calls, origins, strict=True):
-        parts = urlsplit(url)
-        path = parts._replace(scheme="", netloc="", path=parts.path or "/").geturl()
+        address = urlsplit(url)
+        path = address._replace(scheme="", netloc="", path=address.path or "/").geturl()
         call.args[0] = ast.parse(f"visit.url({path!r})" if found == site else repr(found + path), mode="eval").body
-        if "@" in parts.netloc:
+        if "@" in address.netloc:
             script.notes.append(f"the credentials in a URL at {found} were left out")
         if without_credentials(path) != path:
             script.notes.append(f"the URL {without_credentials(path)} may have a secret; check the file")
