@@ -94,6 +94,7 @@ def options(command: click.Command, words: tuple[str, ...] = ()) -> Iterator[str
 def test_each_option_that_writes_a_file_is_tried() -> None:
     """A new option is tried below, or said to be read."""
     folders = {"demo --dir", "journeys list --dir", "journeys run --dir", "journeys run --evidence"}
+    folders |= {"journeys monitors --dir"}
     folders |= {"journeys record --dir"}
     sockets = {"local serve --dogstatsd-socket"}
     found = {each for each in options(sightline) if each.rpartition(" ")[2] not in READ} - folders - sockets

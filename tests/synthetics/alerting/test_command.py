@@ -65,7 +65,7 @@ def test_the_files_are_valid_and_follow_the_journeys(folder: Path) -> None:
 
 @pytest.mark.usefixtures("folder")
 @pytest.mark.parametrize(
-    "options", ["--location EU}", "--notify web", "--notify @a{{b}}", "--env }", "--objective 100", "push --project p"]
+    "options", ["--location EU}", "--notify web", "--notify @a{{b}}", "--env }", "--objective 100"]
 )
 def test_invalid_options_are_refused(options: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert call(f"journeys monitors --dir checks {options}") == 2
@@ -115,8 +115,8 @@ def test_the_local_backend_pages_and_recovers(
     with running(folder.parent / "data") as local:
         environ = {"DD_HOST": local.addresses["api"], "SIGHTLINE_ENV": "staging"}
         monkeypatch.setenv("DD_HOST", environ["DD_HOST"])
-        assert call("journeys monitors push --dir checks --location local --project web --yes") == 0
         assert call("journeys monitors --dir checks --location local --out out") == 0
+        assert call("datadog push out --project web --yes") == 0
         assert call("datadog plan out --project web") == 0, capsys.readouterr()
         backend = local.backend
         evaluator = Evaluator(backend.objects, backend.group_states, local.store.source, told.append, clock, Runs(60))

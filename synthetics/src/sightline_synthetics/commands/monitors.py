@@ -14,7 +14,6 @@ from sightline_core.diagnostics import has_errors
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_datadog.options import hide_options, plan_options, push_options
 from sightline_synthetics.alerting.policy import HANDLE, Policy
 from sightline_synthetics.checks import NAME, NAME_HELP
 from sightline_synthetics.commands import options
@@ -22,12 +21,9 @@ from sightline_synthetics.commands import options
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_datadog.options import Command
-    from sightline_datadog.push_request import PushRequest
     from sightline_synthetics.alerting.compile import Alerts
 
 _ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
-_NOTHING = "no journeys or probes found, or none runs at these locations"
 
 
 def _require(pattern: re.Pattern[str], fix: str) -> Callable[[click.Context, click.Parameter, Any], Any]:
@@ -40,64 +36,51 @@ def _require(pattern: re.Pattern[str], fix: str) -> Callable[[click.Context, cli
     return check
 
 
-def _policy_options(command: Command) -> Command:
-    for option in (
-        click.option("--no-slo", is_flag=True, help="Only monitors, no SLOs."),
-        click.option(
-            "--objective",
-            type=click.FloatRange(0, 100, min_open=True, max_open=True),
-            default=99.0,
-            show_default=True,
-            help="Percentage of runs that must pass.",
-        ),
-        click.option(
-            "--notify",
-            multiple=True,
-            metavar="HANDLE",
-            callback=_require(HANDLE, "use one handle, such as @pagerduty-web"),
-            help="Notify this handle, besides an owner that is one; repeatable.",
-        ),
-        click.option("--env", metavar="NAME", help="Tag `env` of the runners. Default: SIGHTLINE_ENV, DD_ENV, demo."),
-        click.option(
-            "--min-locations-failed",
-            type=click.IntRange(min=1),
-            default=2,
-            show_default=True,
-            help="Page if this many locations fail, or all of fewer.",
-        ),
-        click.option(
-            "--location",
-            "locations",
-            multiple=True,
-            metavar="NAME",
-            callback=_require(NAME, NAME_HELP),
-            help="A location that has a runner; repeatable. Default: those of each check.",
-        ),
-        options.directory_option,
-    ):
-        command = option(command)
-    return command
-
-
-@click.group(invoke_without_command=True)
-@_policy_options
+@click.command("monitors")
+@options.directory_option
+@click.option(
+    "--location",
+    "locations",
+    multiple=True,
+    metavar="NAME",
+    callback=_require(NAME, NAME_HELP),
+    help="A location that has a runner; repeatable. Default: those of each check.",
+)
+@click.option(
+    "--min-locations-failed",
+    type=click.IntRange(min=1),
+    default=2,
+    show_default=True,
+    help="Page if this many locations fail, or all of fewer.",
+)
+@click.option("--env", metavar="NAME", help="Tag `env` of the runners. Default: SIGHTLINE_ENV, DD_ENV, demo.")
+@click.option(
+    "--notify",
+    multiple=True,
+    metavar="HANDLE",
+    callback=_require(HANDLE, "use one handle, such as @pagerduty-web"),
+    help="Notify this handle, besides an owner that is one; repeatable.",
+)
+@click.option(
+    "--objective",
+    type=click.FloatRange(0, 100, min_open=True, max_open=True),
+    default=99.0,
+    show_default=True,
+    help="Percentage of runs that must pass.",
+)
+@click.option("--no-slo", is_flag=True, help="Only monitors, no SLOs.")
 @click.option(
     "-o",
     "--out",
     type=click.Path(file_okay=False, path_type=Path),
-    help="Write files to this directory, for `sightline datadog`.",
+    help="Write files to this directory, for `sightline datadog plan` and `push`.",
 )
 @options.json_option
-@click.pass_context
-def monitors(context: click.Context, /, out: Path | None, *, as_json: bool, **flags: Any) -> int | None:
+def monitors(out: Path | None, *, as_json: bool, **flags: Any) -> int:
     """Print the monitors and SLOs of journeys and probes as JSON, or write them to files.
 
     Exit code 2 if a file has errors, 3 if there are no checks; then nothing is written.
     """
-    if context.invoked_subcommand:
-        if any(context.get_parameter_source(name) is click.core.ParameterSource.COMMANDLINE for name in context.params):
-            raise click.UsageError(f"put the options after `{context.invoked_subcommand}`")
-        return None
     console = Console.detect()
     alerts = _compile(flags, console)
     if not as_json:
@@ -113,47 +96,9 @@ def monitors(context: click.Context, /, out: Path | None, *, as_json: bool, **fl
     if has_errors(alerts.findings):
         return ExitCode.UNANSWERED
     if not alerts.documents:
-        console.error(_NOTHING)
+        console.error("no journeys or probes found, or none runs at these locations")
         return ExitCode.NOTHING
     return ExitCode.OK
-
-
-@monitors.command()
-@_policy_options
-@hide_options("--no-cache")
-@plan_options
-def plan(**flags: Any) -> int:
-    """Show what a push would change. Exit code 1 if there are changes."""
-    from sightline_datadog.push import run_plan
-
-    return _run_with_documents(flags, run_plan)
-
-
-@monitors.command()
-@_policy_options
-@hide_options("--no-cache")
-@push_options
-def push(**flags: Any) -> int:
-    """Create, update and delete the project's monitors and SLOs to match the journeys and probes."""
-    from sightline_datadog.push import run_push
-
-    return _run_with_documents(flags, run_push)
-
-
-def _run_with_documents(flags: dict[str, Any], run: Callable[[PushRequest, Console], int]) -> int:
-    from sightline_datadog.documents import Kind
-    from sightline_datadog.push_request import PushRequest
-    from sightline_datadog.reporting.forms import reject_documents
-
-    console, project = Console.detect(), flags["project"]
-    alerts = _compile(flags, console)
-    if has_errors(alerts.findings):
-        return reject_documents(alerts.findings, alerts.sources, project, flags, console)
-    kinds = (Kind.SLO, Kind.MONITOR)
-    request = PushRequest.of(
-        alerts.documents, kinds, project, alerts.sources, flags, findings=alerts.findings, nothing=_NOTHING
-    )
-    return run(request, console)
 
 
 def _compile(flags: dict[str, Any], console: Console) -> Alerts:

@@ -74,10 +74,10 @@ class Storage:
 
     def has(self, key: str) -> bool:
         """Whether an item is known."""
-        known = False
         with self.lock, self.guarding():
-            known = any(spool.has(key) for spool in self.spools)
-        return known
+            if any(spool.has(key) for spool in self.spools):
+                return True
+        return False
 
     def find_standings(self, read: Callable[[Spool], Iterable[Standing]]) -> list[Standing]:
         """Return what `read` finds in the spools; of each check and location the newest."""
