@@ -3,6 +3,7 @@
 #   docker-compose up --build                      the console is at http://127.0.0.1:4280 (key: local), the shop at :4300
 #   docker-compose --env-file services/datadog.env --profile datadog up      to Datadog, by the vendor's agent (set DD_API_KEY)
 #   docker-compose --env-file services/collector.env --profile otel up       to the local backend, by a collector
+#   docker-compose --profile journeys up --build                             with the shop's journeys, around the clock
 #
 # Every port is published on loopback only. The agent protocols have no keys, so the backend opens them with an explicit
 # flag, on the network that only these containers share.
@@ -119,6 +120,34 @@ services:
     ports: ["127.0.0.1:${CONSOLE_PORT:-4280}:4280"]
     volumes: ["logs:/var/log/sightline", "backend:/data"]
 
+  journeys:
+    profiles: [journeys]
+    build:
+      context: .
+      dockerfile: synthetics/Dockerfile
+      network: ${BUILD_NETWORK:-default}
+      args: {BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}
+    image: sightline/journeys
+    restart: unless-stopped
+    mem_limit: 1792m
+    stop_grace_period: 60s
+    command: ["serve", "--dir", "/journeys", "--target", "http://storefront:4300", "--listen", "127.0.0.1:4290"]
+    # An API key is sent without TLS only to loopback, so the runner shares the backend's network.
+    network_mode: service:backend
+    environment:
+      <<: *environment
+      DD_HOST: http://127.0.0.1:4280
+      DD_API_KEY: ${SIGHTLINE_API_KEY:-local}
+    volumes: ["./synthetics/journeys:/journeys:ro", "journeys:/state"]
+    healthcheck:
+      test: ["CMD", "python", "-ISc", "import urllib.request as r; r.urlopen('http://127.0.0.1:4290/healthz', timeout=4)"]
+      interval: 30s
+      timeout: 5s
+      start_period: 60s
+    depends_on:
+      backend: {condition: service_healthy}
+      storefront: {condition: service_healthy}
+
   postgres:
     image: ${POSTGRES_IMAGE:-postgres:17-alpine}
     restart: unless-stopped
@@ -167,5 +196,6 @@ services:
 volumes:
   logs:
   backend:
+  journeys:
   postgres:
   redis:

@@ -1,0 +1,95 @@
+"""`sightline journeys serve`."""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.duration_option import DurationOption
+from sightline_core.installation import require_extra
+from sightline_synthetics.commands import options
+from sightline_synthetics.schedule import options as schedule
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+
+@click.command("serve")
+@click.argument("names", nargs=-1)
+@options.directory_option
+@options.tag_option
+@options.target_option
+@options.location_option
+@schedule.state_option
+@schedule.database_option
+@schedule.browsers_option
+@click.option("--listen", default="", metavar="HOST:PORT", help="Serve /healthz and /heartbeats/NAME. Default: off.")
+@click.option(
+    "--metrics",
+    type=click.Choice(["api", "telemetry"]),
+    default="api",
+    show_default=True,
+    help="Send metrics by the spool to Datadog's API, or as SIGHTLINE_TELEMETRY says, such as by OTLP.",
+)
+@click.option(
+    "--grace-period",
+    "grace_s",
+    type=DurationOption(longest="day"),
+    default="30s",
+    show_default=True,
+    help="Time for runs to finish after SIGTERM or Ctrl-C.",
+)
+@options.keep_option
+@click.option(
+    "--keep-slots",
+    "keep_slots_s",
+    type=DurationOption(least_s=3600),
+    default="7d",
+    show_default=True,
+    help="Delete slots after this time.",
+)
+@click.option("--json", "as_json", is_flag=True, help="Print a line of JSON for each slot.")
+def serve(
+    *,
+    names: tuple[str, ...],
+    directory: Path | None,
+    tags: tuple[str, ...],
+    target: str,
+    location: str,
+    state: Path,
+    database: str,
+    browsers: int,
+    listen: str,
+    metrics: str,
+    grace_s: float,
+    keep_evidence_s: float,
+    keep_slots_s: float,
+    as_json: bool,
+) -> int:
+    """Run journeys and probes on their schedules, until stopped.
+
+    NAMES are those to run; default: all. Edits to the directory apply without a restart.
+    """
+    require_extra("browser", "playwright", "apscheduler", "sqlalchemy", what="a schedule")
+    from sightline_synthetics.catalog import find_directory
+    from sightline_synthetics.schedule import serving
+    from sightline_synthetics.schedule.listener import parse_address
+    from sightline_synthetics.schedule.selection import Selection
+    from sightline_synthetics.settings import RunSettings
+
+    schedule.check_location(location)
+    settings = serving.ServeSettings(
+        selection=Selection(find_directory(os.environ, directory), names, tags),
+        run=RunSettings(target=target, location=location, keep_evidence_s=keep_evidence_s, browsers=browsers),
+        state=state.absolute(),
+        database=database,
+        listen=parse_address(listen) if listen else None,
+        telemetry=metrics == "telemetry",
+        grace_s=grace_s,
+        keep_slots_s=keep_slots_s,
+        as_json=as_json,
+    )
+    return serving.serve(settings, Console.detect())

@@ -1,0 +1,81 @@
+"""`sightline journeys slots`."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from contextlib import closing
+from pathlib import Path
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.counts import count_of
+from sightline_core.duration_option import DurationOption
+from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_core.installation import require_extra
+from sightline_synthetics.commands import options
+from sightline_synthetics.schedule import lines
+from sightline_synthetics.schedule import options as schedule
+from sightline_synthetics.schedule.slots import State
+
+
+@click.command("slots")
+@click.argument("names", nargs=-1)
+@schedule.state_option
+@schedule.database_option
+@click.option("--location", "locations", multiple=True, help="Only slots of this location; repeatable.")
+@click.option(
+    "--only",
+    "states",
+    multiple=True,
+    type=click.Choice([state.value for state in State]),
+    help="Only slots in this state; repeatable.",
+)
+@click.option("--since", "since_s", type=DurationOption(), help="Only slots of this time until now, such as 2h.")
+@click.option(
+    "--limit", type=click.IntRange(0, 10**9), default=100, show_default=True, help="Only the latest slots; 0 for all."
+)
+@options.json_option
+def slots(
+    *,
+    names: tuple[str, ...],
+    state: Path,
+    database: str,
+    locations: tuple[str, ...],
+    states: tuple[str, ...],
+    since_s: float | None,
+    limit: int,
+    as_json: bool,
+) -> int:
+    """Show what became of each slot of the schedule.
+
+    NAMES are journeys and probes; default: all. Exit code 3 if there are no slots.
+    """
+    require_extra("browser", "sqlalchemy", what="a schedule")
+    from sightline_synthetics.schedule.ledger import Ledger
+    from sightline_synthetics.schedule.storage import Storage, parse_url
+
+    url = parse_url(database, state)
+    if url.drivername == "sqlite" and not Path(url.database or "").is_file():
+        fix = "use the --state or --database of `sightline journeys serve`"
+        raise SightlineError("schedule not found", where=url.database or "", help=fix)
+    since = 0.0 if since_s is None else time.time() - since_s
+    found = []
+    with closing(Storage(url)) as storage:
+        if storage.check_version():
+            found = Ledger(storage).list_slots(
+                journeys=names, locations=locations, states=states, since=since, limit=limit or None
+            )
+    console = Console.detect()
+    if as_json:
+        console.out(dumps(envelope([lines.describe_slot(slot) for slot in found])), end="")
+    elif found:
+        console.out_lines("\n".join(lines.format_table(found)))
+        counts = ", ".join(f"{count} {word}" for word, count in Counter(slot.state for slot in found).most_common())
+        console.note(f"{count_of(len(found), 'slot')}: {counts}" + ("; --limit 0 shows all" * (len(found) == limit)))
+    else:
+        console.note("no slots")
+    return ExitCode.OK if found else ExitCode.NOTHING

@@ -1,0 +1,1 @@
+"""Runs journeys and probes around the clock: `sightline journeys serve`."""

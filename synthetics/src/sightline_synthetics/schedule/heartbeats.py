@@ -1,0 +1,47 @@
+"""The beats of heartbeat probes, in the database of the schedule."""
+
+from __future__ import annotations
+
+import time
+from typing import TYPE_CHECKING
+
+import sqlalchemy as sql
+
+from sightline_synthetics.schedule.storage import HEARTBEATS
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from sightline_synthetics.schedule.storage import Storage
+
+
+class StoredHeartbeats:
+    """The `Heartbeats` of all runners of a database. Every method may raise `UnavailableError`."""
+
+    def __init__(self, storage: Storage, clock: Callable[[], float] = time.time) -> None:
+        self._storage = storage
+        self._clock = clock
+
+    def record_beat(self, name: str) -> None:
+        """Record that the job has reported now."""
+        with self._storage.write(f"heartbeat {name}") as connection:
+            self._watch(connection, name)
+            connection.execute(HEARTBEATS.update().where(HEARTBEATS.c.name == name).values(last_beat=self._clock()))
+
+    def last_beat(self, name: str) -> float | None:
+        """Return the Unix time of the latest beat; None if there was none."""
+        with self._storage.read() as connection:
+            found: float | None = connection.scalar(sql.select(HEARTBEATS.c.last_beat).where(HEARTBEATS.c.name == name))
+            return found
+
+    def watched_since(self, name: str) -> float:
+        """Return the Unix time at which any runner first asked for this heartbeat."""
+        with self._storage.write(f"heartbeat {name}") as connection:
+            return self._watch(connection, name)
+
+    def _watch(self, connection: sql.Connection, name: str) -> float:
+        since = connection.scalar(sql.select(HEARTBEATS.c.watched_since).where(HEARTBEATS.c.name == name))
+        if since is None:
+            since = self._clock()
+            connection.execute(HEARTBEATS.insert().values(name=name, watched_since=since))
+        return float(since)

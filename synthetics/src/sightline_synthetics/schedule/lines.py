@@ -1,0 +1,61 @@
+"""The lines that `serve` and `slots` print."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Any
+
+from sightline_synthetics.schedule.slots import State
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sightline_synthetics.results import RunResult
+    from sightline_synthetics.schedule.slots import Slot
+
+
+def format_time(seconds: float) -> str:
+    """Return a Unix time as `2027-01-09T21:00:00Z`."""
+    return dt.datetime.fromtimestamp(seconds, dt.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+def format_run(slot: Slot, result: RunResult) -> str:
+    """Return the line of a run: its slot, cause and duration, and what went wrong."""
+    failed = next((f"{step.name}: " for step in result.steps if step.error), "")
+    error = failed + result.error.strip().partition("\n")[0] if result.error else ""
+    evidence = next((f"evidence: {path}" for name, path in result.evidence.items() if name.endswith(".zip")), "")
+    details = "  ".join(filter(None, (error, evidence, result.evidence_error)))
+    return f"{_begin(slot, result.cause)} {result.duration_ms / 1000:6.2f} s  {details}".rstrip()
+
+
+def format_skipped(slots: Sequence[Slot]) -> str:
+    """Return one line for consecutive slots that did not run for the same reason."""
+    several = f"{len(slots)} slots until {format_time(slots[-1].time)}: " if len(slots) > 1 else ""
+    return f"{_begin(slots[0], slots[0].state)} {several}{slots[0].note}"
+
+
+def format_table(slots: Sequence[Slot]) -> list[str]:
+    """Return the lines of a table with a header."""
+    rows = [("SLOT", "JOURNEY", "LOCATION", "STATE", "CAUSE", "DELAY", "RUNNER", "RUN OR REASON")]
+    for slot in slots:
+        delay = "-" if slot.started_at is None else f"{slot.started_at - slot.time:.1f}s"
+        last = (slot.run_id or "") if slot.state is State.RAN else slot.note
+        when = format_time(slot.time)
+        rows.append((when, slot.journey, slot.location, slot.state, slot.cause or "-", delay, slot.runner, last))
+    return align(rows)
+
+
+def align(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Return rows as lines with columns."""
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+
+
+def describe_slot(slot: Slot, result: RunResult | None = None) -> dict[str, Any]:
+    """Return a slot as a JSON object, with the result as `run`."""
+    return asdict(slot) | ({"run": result.as_json()} if result else {})
+
+
+def _begin(slot: Slot, word: str) -> str:
+    return f"{format_time(slot.time)} {slot.journey:<16} {word:<12}"

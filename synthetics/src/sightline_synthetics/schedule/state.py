@@ -1,0 +1,63 @@
+"""The directory of a runner's state: slots, spool, evidence and logins."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import socket
+import uuid
+from contextlib import contextmanager, suppress
+from typing import TYPE_CHECKING
+
+from sightline_core import atomic
+from sightline_core.errors import SightlineError
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+SPOOL = "spool.db"
+EVIDENCE = "evidence"
+LOGINS = "logins"
+
+
+@contextmanager
+def own_state(directory: Path) -> Iterator[str]:
+    """Create and lock the directory, and return the name of its runner.
+
+    The name outlasts a restart, so the runs that it finds under its name are certainly those of a dead process.
+
+    Raises:
+        SightlineError: it cannot be created, or another runner has it.
+    """
+    try:
+        directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+        descriptor = os.open(directory, os.O_RDONLY)
+    except OSError as error:
+        raise SightlineError(
+            "cannot create the state directory", where=str(directory), why=error.strerror or "", help="use --state DIR"
+        ) from None
+    try:
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            fix = "give each runner its own --state; they share a schedule by --database"
+            raise SightlineError("another runner uses the state directory", where=str(directory), help=fix) from None
+        # With the host's name, because a disk may be cloned.
+        yield f"{socket.gethostname()}-{_read_token(directory / 'runner')}"
+    finally:
+        os.close(descriptor)
+
+
+def _read_token(file: Path) -> str:
+    with suppress(OSError, ValueError):
+        return bytes.fromhex(file.read_text(encoding="ascii"))[:4].hex() or _write_token(file)
+    return _write_token(file)
+
+
+def _write_token(file: Path) -> str:
+    token = uuid.uuid4().hex[:8]
+    # Without the file, the leases of a killed runner only take longer to end.
+    with suppress(OSError, SightlineError):
+        atomic.write_text(file, token)
+    return token

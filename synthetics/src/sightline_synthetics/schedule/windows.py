@@ -1,0 +1,94 @@
+"""Maintenance windows: times in which checks do not run."""
+
+from __future__ import annotations
+
+import calendar
+import datetime as dt
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from sightline_synthetics.checks import Check
+
+_LONGEST_PAUSE_DAYS = 800
+"""The 31st is a certain weekday at least once in this time."""
+
+
+@dataclass(frozen=True, slots=True)
+class Recurrence:
+    """A time of day, on the days that match both lists; an empty list matches all.
+
+    Args:
+        weekdays: 0 is Monday.
+        month_days: 1 to 31, or -1 for the last.
+    """
+
+    at: dt.time
+    zone: dt.tzinfo
+    weekdays: frozenset[int] = frozenset()
+    month_days: frozenset[int] = frozenset()
+
+    def list_starts(self, since: float, until: float) -> Iterator[float]:
+        """Yield the starts after `since` and up to `until`, in Unix seconds.
+
+        Where clocks change, a time that occurs twice is its first occurrence, and one that is left out is as much
+        later as the clocks moved.
+        """
+        first, last = (dt.datetime.fromtimestamp(time, self.zone).toordinal() for time in (since, until))
+        for day in map(dt.date.fromordinal, range(first - 1, last + 1)):
+            if (
+                self._matches(day)
+                and since < (start := dt.datetime.combine(day, self.at, self.zone).timestamp()) <= until
+            ):
+                yield start
+
+    def _matches(self, day: dt.date) -> bool:
+        if self.weekdays and day.weekday() not in self.weekdays:
+            return False
+        from_end = day.day - calendar.monthrange(day.year, day.month)[1] - 1
+        return not self.month_days or not self.month_days.isdisjoint((day.day, from_end))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Window:
+    """A window. It applies to the checks that match one entry of each of its lists; an empty list matches all.
+
+    Args:
+        start: Unix seconds, or when it recurs.
+    """
+
+    name: str
+    start: float | Recurrence
+    duration_s: float
+    journeys: frozenset[str] = frozenset()
+    tags: frozenset[str] = frozenset()
+    locations: frozenset[str] = frozenset()
+
+    def applies_to(self, check: Check, location: str) -> bool:
+        """Whether it is meant for a check at a location."""
+        return (
+            (not self.journeys or check.name in self.journeys)
+            and (not self.tags or not self.tags.isdisjoint(check.tags))
+            and (not self.locations or location in self.locations)
+        )
+
+    def is_open(self, time: float) -> bool:
+        """Whether a time is within it; its end is not."""
+        return self._find_start(time - self.duration_s, time) is not None
+
+    def find_next(self, now: float) -> float | None:
+        """Return the start of the occurrence that is open or comes next; None if it is over."""
+        until = now + _LONGEST_PAUSE_DAYS * 86_400 if isinstance(self.start, Recurrence) else self.start
+        return self._find_start(now - self.duration_s, until)
+
+    def _find_start(self, since: float, until: float) -> float | None:
+        if isinstance(self.start, Recurrence):
+            return next(self.start.list_starts(since, until), None)
+        return self.start if since < self.start <= until else None
+
+
+def find_window(windows: Iterable[Window], check: Check, location: str, time: float) -> Window | None:
+    """Return the first window that keeps a check from running at this time."""
+    return next((each for each in windows if each.applies_to(check, location) and each.is_open(time)), None)

@@ -1,0 +1,93 @@
+"""Runners with a clock that the test moves, on a real database that it can take away."""
+
+from __future__ import annotations
+
+import uuid
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from sightline_synthetics.results import Cause, RunResult
+from sightline_synthetics.schedule.ledger import Ledger
+from sightline_synthetics.schedule.scheduler import Job, Scheduler
+from sightline_synthetics.schedule.storage import Storage, UnavailableError, parse_url
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    import sqlalchemy as sql
+
+    from sightline_synthetics.checks import Check
+    from sightline_synthetics.schedule.slots import Slot
+    from sightline_synthetics.schedule.windows import Window
+
+MIDNIGHT = 1_798_761_600
+"""2027-01-01 00:00 UTC, a Friday."""
+
+
+class Link(Storage):
+    """A runner's way to the database, which can be cut."""
+
+    cut = False
+
+    @contextmanager
+    def write(self, lock: str) -> Iterator[sql.Connection]:
+        if self.cut:
+            raise UnavailableError("cannot use the database")
+        with super().write(lock) as connection:
+            yield connection
+
+
+@dataclass
+class World:
+    url: str
+    now: float = MIDNIGHT
+    skipped: list[Slot] = field(default_factory=list)
+    news: list[str] = field(default_factory=list)
+    links: dict[str, Link] = field(default_factory=dict)
+
+    def connect(self, name: str = "reader") -> Link:
+        if name not in self.links:
+            self.links[name] = Link(parse_url(self.url, Path()))
+            self.links[name].prepare()
+        return self.links[name]
+
+    def start(
+        self,
+        name: str,
+        checks: Sequence[Check],
+        windows: Sequence[Window] = (),
+        *,
+        location: str = "eu",
+        alone: bool = False,
+        keep_s: float = 7 * 86_400,
+    ) -> Scheduler:
+        ledger = Ledger(self.connect(name), keep_s=keep_s)
+        scheduler = Scheduler(ledger, self, lambda: self.now, location=location, runner=name, alone=alone)
+        scheduler.configure(checks, windows)
+        scheduler.release("its runner was killed")
+        return scheduler
+
+    def report_skipped(self, check: Check | None, slots: Sequence[Slot]) -> None:
+        assert check is None or {slot.journey for slot in slots} == {check.name}
+        self.skipped += slots
+
+    def report_database(self, error: UnavailableError | None) -> None:
+        self.news.append("away" if error else "back")
+
+    def slots(self) -> list[Slot]:
+        return Ledger(self.connect()).list_slots()
+
+    def states(self) -> list[str]:
+        return [slot.state.value for slot in self.slots()]
+
+
+def finish(scheduler: Scheduler, job: Job | None, cause: Cause = Cause.PASSED) -> str:
+    """End a job, and return the ID of its run."""
+    assert job is not None
+    result = RunResult(
+        journey=job.check.name, target="", cause=cause, duration_ms=1, run_id=uuid.uuid4().hex, started_at=0
+    )
+    scheduler.finish(scheduler.conclude(job, result))
+    return result.run_id
