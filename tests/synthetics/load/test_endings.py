@@ -114,3 +114,21 @@ def test_a_task_may_end_the_run_and_its_exceptions_fail_it(desk: Desk) -> None:
     [reason] = run.data["reasons"]
     assert f"raised KeyError: 'id' at {desk.folder / file}:12" in reason
     assert run.err.count("Traceback") == 1
+
+
+def test_a_run_whose_users_have_all_stopped_ends_and_fails(desk: Desk) -> None:
+    """Locust would idle for the rest of the time, and pass."""
+    file = desk.write("""
+        from locust import HttpUser, task
+        from locust.exception import StopUser
+
+        class Once(HttpUser):
+            @task
+            def work(self):
+                self.client.get("/")
+                raise StopUser
+    """)
+    with serving() as target:
+        run = desk.run("-f", file, "--target", target.url, "--users=2", "--rate=10", "--for=10m")
+        run.wait(1)
+    assert "2 of 6000 visits started; a process had no users left" in run.data["reasons"][0]

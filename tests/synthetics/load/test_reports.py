@@ -53,7 +53,9 @@ def test_odd_text_stays_text_in_each_report(tmp_path: Path) -> None:
     run = Run(settings, tally, ODD, seconds=2, workers=(Worker(ODD, lost=ODD),))
     write_reports(run, judge(run))
 
-    tags, texts, page = set(), [], HTMLParser()
+    tags: set[str] = set()
+    texts: list[str] = []
+    page = HTMLParser()
     vars(page).update(handle_starttag=lambda tag, _: tags.add(tag), handle_data=texts.append)
     page.feed((tmp_path / "report.html").read_text())
     assert "script" not in tags

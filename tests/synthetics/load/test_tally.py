@@ -29,7 +29,7 @@ def test_percentiles_of_workers_are_those_of_all_raw_times(permille: int) -> Non
             worker.add_request(0, "GET", "/", times[-1])
         send(worker, master)
     exact = sorted(times)[3 * permille - 1]
-    found = master.select().percentile(permille / 10)
+    found = master.sum_all().percentile(permille / 10)
     assert exact <= found <= min(math.ceil(exact), exact * 1.001 + 0.1)
 
 
@@ -51,8 +51,8 @@ def test_a_long_run_needs_no_more_memory() -> None:
     assert len(tally.endpoints["", OTHER].counts) <= 101
     assert len(tally.failures.found) == MAX_ERRORS + 1
     assert len(tally.timeline.intervals) <= MAX_INTERVALS
-    assert tally.select("/late").max_ms == 7
-    assert tally.select().requests == sum(each.requests for _, each in tally.timeline.list_intervals(86_400)) == 10_001
+    assert tally.sum_by({"/late"})["/late"].max_ms == 7
+    assert tally.sum_all().requests == sum(each.requests for _, each in tally.timeline.list_intervals(86_400)) == 10_001
     assert sum(count for _, _, count, _ in tally.failures.rank()) == 10_000
 
 
@@ -62,7 +62,7 @@ def test_odd_requests_are_counted_without_a_time() -> None:
     for ms in (None, math.nan, math.inf, -1, 5):
         worker.add_request(0, "grpc", "half \ud800", ms)
     send(worker, master)
-    assert (master.select().requests, master.select().mean_ms) == (5, 5)
+    assert (master.sum_all().requests, master.sum_all().mean_ms) == (5, 5)
 
 
 def test_the_timeline_shows_a_time_without_answers() -> None:

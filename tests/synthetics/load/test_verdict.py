@@ -77,8 +77,8 @@ def test_an_invalid_threshold_is_explained(text: str, why: str) -> None:
     [
         (Visits(8, 592, occupied_s=48, longest_s=7), Worker("w"), "use --users 375 or more"),
         (Visits(500, 100, occupied_s=5, longest_s=3), Worker("w"), "for up to 3.00 s; use --users 150"),
-        (Visits(500, 100, occupied_s=500), Worker("w", cpu=0.97), "97% of a CPU; spread it with --processes"),
-        (Visits(4, 596), Worker("w", deserted=True), "had stopped, by StopUser"),
+        (Visits(500, 100, occupied_s=500), Worker("w", cpu=0.97), "97% of the time; spread it with --processes"),
+        (Visits(4, 596), Worker("w", deserted=True), "no users left; check StopUser"),
         (Visits(0, 600), Worker("w"), "what on_start waits for"),
         (Visits(593, 7), Worker("w"), "stood still"),
     ],

@@ -38,7 +38,7 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
         "seed": settings.seed,
         "traffic": settings.traffic,
         "ledger": None if run.bought is None else settings.ledger,
-        "requests": _sum_up(tally.select()),
+        "requests": _sum_up(tally.sum_all()),
         "rate": {"peak": settings.rate, "shape": settings.shape, "reached": verdict.rate_reached},
         "visits": {name: getattr(visits, name) for name in ("asked", "started", "missed", "unfinished")},
         "endpoints": [
@@ -117,7 +117,7 @@ def as_text(run: Run, verdict: Verdict) -> str:
             for endpoint, error, count, trace in run.tally.failures.rank()[:_SHOWN_ERRORS]
         ),
         *([f"reports    {settings.report}"] if settings.report else []),
-        *(f"threshold  {reason}" for reason in verdict.reasons),
+        *(f"{'threshold' if reason in verdict.exceeded else 'problem':<11}{reason}" for reason in verdict.reasons),
         f"result     {name_result(verdict)}",
     ]
     return "\n".join(log.line(log.visible(line)) for line in lines)

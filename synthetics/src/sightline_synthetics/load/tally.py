@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import math
 from dataclasses import astuple, dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from sightline_synthetics.load.timeline import Interval, Timeline
 from sightline_synthetics.load.timings import Timings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
 
 MAX_ENDPOINTS = 500
 MAX_ERRORS = 100
@@ -99,13 +102,17 @@ class Tally:
         self.visits.started += 1
         self.timeline.add(at_s, Interval(visits=1))
 
-    def select(self, endpoint: str = "") -> Timings:
-        """Return the requests of a name, of a method and name (`GET /cart`), or all."""
-        result = Timings()
+    def sum_all(self) -> Timings:
+        """Return the requests of all endpoints together."""
+        return self.sum_by({""})[""]
+
+    def sum_by(self, endpoints: Iterable[str]) -> dict[str, Timings]:
+        """Return the requests of each name, or method and name (`GET /cart`); the empty name has all."""
+        sums = {endpoint: Timings() for endpoint in endpoints}
         for (method, name), timings in self.endpoints.items():
-            if endpoint in {"", name, f"{method} {name}"}:
-                result.merge(timings)
-        return result
+            for endpoint in sums.keys() & {"", name, f"{method} {name}"}:
+                sums[endpoint].merge(timings)
+        return sums
 
     def pack(self) -> dict[str, Any]:
         """Return the values as lists and dictionaries, for a message."""

@@ -12,7 +12,7 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.suggest import KnownNames, suggestion
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Sequence
 
     from sightline_synthetics.load.tally import Tally
     from sightline_synthetics.load.timings import Timings
@@ -141,13 +141,13 @@ def parse_limit(text: str) -> Limit:
     return Limit(text.strip(), endpoint.strip(), measure, value, strict=operator == "<")
 
 
-def check_limits(limits: Iterable[Limit], tally: Tally) -> list[Check]:
+def check_limits(limits: Sequence[Limit], tally: Tally) -> list[Check]:
     """Apply thresholds. One whose endpoint had no requests does not hold: its name may be misspelt."""
     each = {" ".join(key).strip(): timings for key, timings in sorted(tally.endpoints.items())}
-    names = KnownNames(each)
+    names, sums = KnownNames(each), tally.sum_by(limit.endpoint for limit in limits)
     checks = []
     for limit in limits:
-        selected = each if limit.endpoint == EACH else {limit.endpoint: tally.select(limit.endpoint)}
+        selected = each if limit.endpoint == EACH else {limit.endpoint: sums[limit.endpoint]}
         for endpoint, timings in selected.items():
             measured, place = limit.read(timings), endpoint or "all requests"
             if measured is None:

@@ -26,7 +26,7 @@ class Worker:
     Args:
         name: locust's ID of it, which begins with its host.
         visits: the number that it started.
-        cpu: the share of one CPU that it used.
+        cpu: the share of the time in which it used a CPU or waited for one.
         deserted: whether all its users stopped before the end.
         lost: why its measurements are incomplete; empty if they are complete.
     """
@@ -66,10 +66,11 @@ class Run:
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """The exit code, all reasons against the run, and the results that they follow from."""
+    """The exit code, all reasons against the run, those of them that are thresholds, and the results behind them."""
 
     code: ExitCode
     reasons: tuple[str, ...]
+    exceeded: frozenset[str]
     outcome: Outcome
     checks: tuple[Check, ...]
     rate_reached: bool
@@ -78,7 +79,7 @@ class Verdict:
 def judge(run: Run) -> Verdict:
     """Judge a run. An interruption comes before a fault of the test, and that before a failure of the target."""
     tally, visits = run.tally, run.tally.visits
-    outcome = Outcome.of(tally.select())
+    outcome = Outcome.of(tally.sum_all())
     code, exceeded = check_thresholds(outcome, run.settings.overall)
     checks = check_limits(run.settings.limits, tally)
     reached = not visits.missed or visits.missed / visits.asked <= run.settings.max_missed_ratio
@@ -94,7 +95,7 @@ def judge(run: Run) -> Verdict:
     ]
     faults = [*run.faults, *(f"worker {each.name} was lost: {each.lost}" for each in run.workers if each.lost)]
     if outcome.requests:
-        failures += [check.reason for check in checks if check.reason]
+        exceeded += [check.reason for check in checks if check.reason]
     elif visits.unfinished:
         exceeded = ["no request was answered"]
     failures += [*raised, *run.objections]
@@ -102,9 +103,9 @@ def judge(run: Run) -> Verdict:
         code, faults = ExitCode.INTERRUPTED, ["interrupted before the planned end", *faults]
     elif faults or (raised and not outcome.requests):
         code = ExitCode.UNANSWERED
-    elif failures:
+    elif failures or (exceeded and outcome.requests):
         code = ExitCode.NO
-    return Verdict(code, (*faults, *exceeded, *failures), outcome, tuple(checks), reached)
+    return Verdict(code, (*faults, *exceeded, *failures), frozenset(exceeded), outcome, tuple(checks), reached)
 
 
 def _explain_shortfall(run: Run) -> str:
@@ -116,12 +117,15 @@ def _explain_shortfall(run: Run) -> str:
 def _find_cause(run: Run) -> str:
     visits, rate = run.tally.visits, run.settings.rate
     if any(worker.deserted for worker in run.workers):
-        return "all users of a process had stopped, by StopUser or an exception in on_start; keep them running"
+        return "a process had no users left; check StopUser, fixed_count and exceptions in on_start"
     if not visits.started:
         return "no user got to its first task; check what on_start waits for"
     cpu = max((worker.cpu for worker in run.workers), default=0.0)
     if cpu >= _BUSY_CPU:
-        return f"the load generator used {cpu:.0%} of a CPU; spread it with --processes or --workers"
+        return (
+            f"the load generator needed a CPU for {min(cpu, 1):.0%} of the time; spread it with --processes, or with "
+            "--workers if this machine has no idle CPU"
+        )
     # Little's law: the users that are busy at once are the rate times the time that each is busy.
     mean = visits.occupied_s / visits.started
     needed = math.ceil(rate * mean * _SPARE_USERS)

@@ -7,7 +7,9 @@ import os
 import signal
 import sys
 import traceback
+from typing import Any
 
+import gevent  # type: ignore[import-untyped] # ships no types
 from locust.main import main as run_locust
 
 from sightline_core.console import Console
@@ -40,13 +42,19 @@ class DistinctMessages(logging.Handler):
 def main() -> None:
     """Run locust; an exception, which is usually one of the locustfile, becomes an error with its place."""
     logging.getLogger().addHandler(DistinctMessages())
+    gevent.get_hub().print_exception = _log_exception
     start_thread(_end_with_parent)
+    sys.argv[0] = "locust"
     try:
         run_locust()
     except SightlineError as error:
         SESSION.refuse(error)
     except Exception as error:  # noqa: BLE001 - a locustfile can raise anything
         SESSION.refuse(_explain(error))
+
+
+def _log_exception(_context: object, kind: type[BaseException], error: BaseException, trace: Any) -> None:
+    logging.getLogger("gevent").error("exception in a greenlet", exc_info=(kind, error, trace))
 
 
 def _end_with_parent() -> None:

@@ -59,6 +59,11 @@ class Controller:
         """Whether each worker has sent its last report or is lost."""
         return not self._heard
 
+    @property
+    def has_planned_end(self) -> bool:
+        """Whether the run ends without a signal."""
+        return bool(self.settings.duration or self.settings.visits or self._runner.environment.shape_class)
+
     def start(self) -> None:
         """Give each worker its share."""
         names = list_workers(self._runner)

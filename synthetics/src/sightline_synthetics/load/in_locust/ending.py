@@ -108,8 +108,7 @@ class Ending:
         # Only this is certain to run if a task never yields, so it sets the deadline.
         if not self._signals:
             controller = self._session.controller
-            planned = controller is not None and bool(controller.settings.duration or controller.settings.visits)
-            self._interrupted = controller is None or (planned and not controller.ended)
+            self._interrupted = controller is None or (controller.has_planned_end and not controller.ended)
         if not self._signals or time.monotonic() > self._signals[-1][1] + _SAME_SIGNAL_S:
             self._signals.append((number, time.monotonic()))
         self._watchdog.allow(self._find_patience() + _SLACK_S)
@@ -134,7 +133,8 @@ class Ending:
                 self._kill_workers()
             return verdict.code, report.render(run, verdict)
         if self._signals:
-            return ExitCode.INTERRUPTED, ""
+            # The master that has forked a worker would log its 130 as an error.
+            return (ExitCode.OK if session.channel.muted else ExitCode.INTERRUPTED), ""
         if not isinstance(session.environment.runner, WorkerRunner):
             Console.detect().error("no test was run")
             return ExitCode.UNANSWERED, ""

@@ -6,8 +6,9 @@ import math
 import os
 import re
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
@@ -57,6 +58,7 @@ class Generator:
         key_prefix: differs from that of every other run and worker.
         ended: set when the last report has been sent.
         left: why it ended before the master asked for it; empty if it did not.
+        spawned: whether locust has started all users.
     """
 
     def __init__(self, runner: Runner, order: dict[str, Any]) -> None:
@@ -66,11 +68,12 @@ class Generator:
         self.key_prefix = f"{re.sub('[^A-Za-z0-9_.:-]', '_', settings.run_id)[:40]}-{order['nonce']}-{order['index']}"
         self.ended = Event()
         self.left = ""
+        self.spawned = False
         self._runner = runner
         self._users: WeakKeyDictionary[Any, UserState] = WeakKeyDictionary()
         self._turn, self._closed = Semaphore(), Event()
         self._deadline, self._seconds, self._deserted = math.inf, 0.0, False
-        self._created, self._cpu = time.monotonic(), time.process_time()
+        self._created, self._cpu = time.monotonic(), _measure_cpu()
         self._zero = self._created + WARM_UP_S if order["late_s"] is None else self._created - order["late_s"]
         self._pacer = Pacer(settings.schedule, settings.duration, settings.visits, order["index"], order["workers"])
         if order["late_s"] is not None:
@@ -121,11 +124,13 @@ class Generator:
             # It has swallowed the exception that should end it, and would swallow another.
             Event().wait()
         user.trace = self._refresh_marks().apply(url, headers)
-        user.requests += 1
+        # Later requests are not waited for: a user that has no tasks would send them forever.
+        awaited = not self._closed.is_set()
+        user.requests += awaited
         try:
             yield
         finally:
-            user.requests -= 1
+            user.requests -= awaited
 
     def close(self, patience_s: float, *, left: str = "") -> None:
         """Start no more visits, and give the running ones so many seconds; `left` is why, if the master did not ask."""
@@ -186,7 +191,9 @@ class Generator:
 
     def _close_if_over(self) -> None:
         runner = self._runner
-        gone = runner.state == STATE_RUNNING and runner.target_user_count and not runner.user_count
+        # A worker that got no users would never make its share of a number of visits.
+        expected = runner.target_user_count or (self.spawned and self.settings.visits)
+        gone = runner.state == STATE_RUNNING and expected and not runner.user_count
         if self._pacer.wait(self.now()) is None:
             self.close(self.settings.stop_timeout)
         elif gone and runner.environment.shape_class is None:
@@ -215,7 +222,14 @@ class Generator:
     def _report(self, *, last: bool = False) -> None:
         tally, self.tally = self.tally, Tally(self.tally.named)
         tally.visits.missed, self._pacer.missed = self._pacer.missed, 0
-        cpu = (time.process_time() - self._cpu) / max(time.monotonic() - self._created, _TICK_S)
+        cpu = (_measure_cpu() - self._cpu) / max(time.monotonic() - self._created, _TICK_S)
         state = {"last": last, "left": self.left, "deserted": self._deserted, "cpu": cpu}
         seconds = self._seconds if self._closed.is_set() else self.now()
         self._runner.send_message(REPORT, {"tally": tally.pack(), "seconds": seconds, **state})
+
+
+def _measure_cpu() -> float:
+    """Return the seconds that this process used a CPU or, where Linux tells, waited for one on a busy machine."""
+    with suppress(OSError, IndexError, ValueError):
+        return time.process_time() + int(Path("/proc/self/schedstat").read_bytes().split()[1]) / 1e9
+    return time.process_time()

@@ -32,6 +32,9 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.load.ledger import Ledger
 
+_EVENTS = (
+    "init", "test_start", "spawning_complete", "worker_connect", "request", "user_error", "test_stopping", "test_stop",
+)  # fmt: skip
 _TICK_S = 0.05
 _KEPT_HISTORY = 1000
 
@@ -62,7 +65,7 @@ class Session:
     def listen(self) -> None:
         """Add the listeners."""
         hooks.install(lambda: self.generator)
-        for name in ("init", "test_start", "test_stopping", "test_stop", "request", "user_error", "worker_connect"):
+        for name in _EVENTS:
             getattr(events, name).add_listener(getattr(self, f"_on_{name}"))
         # These listeners run in reverse order, and the verdict must come after those that set an exit code.
         events.quitting._handlers.insert(0, self._on_quitting)  # noqa: SLF001 - there is no public way
@@ -133,6 +136,10 @@ class Session:
     def _expect_end(self, settings: LoadSettings) -> None:
         whole = WARM_UP_S + settings.duration + LATE_S + settings.stop_timeout
         self._ending.expect(whole if settings.duration else None)
+
+    def _on_spawning_complete(self, **_: object) -> None:
+        if self.generator is not None:
+            self.generator.spawned = True
 
     def _on_worker_connect(self, client_id: str, **_: object) -> None:
         if self.controller is not None:
