@@ -51,7 +51,7 @@ def _playwright() -> Iterator[list[Any]]:
 def chromium(_playwright: list[Any]) -> Browser:
     """A browser that lives: the one that `make browser` found, or Playwright's own.
 
-    It is started once, and again where a test of hung browsers killed every browser of this process.
+    It is started once, and again if it has died.
     """
     found = Path(__file__).parents[1] / ".tools" / "chromium"
     executable = os.environ.get("SIGHTLINE_CHROMIUM") or (found.read_text().strip() if found.is_file() else "")

@@ -112,6 +112,8 @@ def test_all_steps_pass_and_nothing_leaves_the_machine(tmp_path: Path) -> None:
     facts = {name: value for step in result["steps"] for name, value in step["facts"].items()}
     assert facts["paged_after_s"] <= 180
     assert facts["recovered_after_s"] is not None
+    assert {"browse", "search", "checkout", "declined-card", "account"} < {run["journey"] for run in facts["journeys"]}
+    assert "passed: the journey that pays fails, and no other" in narrated(folder)
     assert {"storefront", "orders", "payments"} <= set(facts["chain"]["services"])
     assert {line["service"] for line in facts["chain"]["logs"]} == set(facts["chain"]["services"])
     assert "Datadog's recommendation" in narrated(folder)

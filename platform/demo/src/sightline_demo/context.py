@@ -37,6 +37,7 @@ class RunContext:
         clock: returns monotonic seconds.
         wall: returns Unix seconds.
         deadline: the end of the current step's time limit, by `clock`. Reads are retried until then.
+        has_browser: whether journeys could be run.
     """
 
     options: Options
@@ -52,6 +53,7 @@ class RunContext:
     load: RunningProcess | None = None
     load_started: float = 0.0
     deadline: float = 0.0
+    has_browser: bool = False
     facts: dict[str, Any] = field(default_factory=dict)
 
     @property

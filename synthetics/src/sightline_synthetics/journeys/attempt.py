@@ -15,6 +15,7 @@ from sightline_core.http_client import without_credentials
 from sightline_synthetics.journeys import diagnosis, failures
 from sightline_synthetics.journeys.api_requests import ApiRequests
 from sightline_synthetics.journeys.capture import capture_evidence
+from sightline_synthetics.journeys.certificates import pin_keys
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles
 from sightline_synthetics.journeys.failures import OverBudgetError
 from sightline_synthetics.journeys.logins import KeptLogin
@@ -26,7 +27,7 @@ from sightline_synthetics.journeys.tracing import Origins
 from sightline_synthetics.journeys.verdicts import judge_try
 from sightline_synthetics.journeys.visit import BrowserVisit
 from sightline_synthetics.results import Cause
-from sightline_synthetics.secrets import Redactor, guess_secrets
+from sightline_synthetics.secret_values import Redactor, guess_secrets
 
 if TYPE_CHECKING:
     from sightline_synthetics.journeys.channel import Channel
@@ -110,7 +111,8 @@ class Attempt:
         origins = Origins.of([order.target, *journey.origins])
         self.network = Network(origins, self._on_error)
         options = session.build_options(journey, order.target, origins)
-        session.launch(journey, order.target, origins)
+        keys, self.network.refused_certificates = pin_keys(origins, journey.ca_file) if journey.ca_file else ([], {})
+        session.launch(order.target, keys)
         self._login = KeptLogin.of(journey, order) if journey.login else None
         state = self._login.read() if self._login and order.keep_login else None
         self._seen = replace(self._seen, browser=session.browser.version, kept_login=state is not None)
@@ -167,7 +169,11 @@ class Attempt:
             if failure.kind is not Kind.ASSERTION or failures.find_call(error):
                 self._end(Failure(kind=Kind.RUNNER, message=why, place=place))
             return False
-        if self._crashed or "chrome://crash" in message:
+        if "ERR_ABORTED" in message and visit.context.pages:
+            # A page that crashes aborts its navigation first, and is reported as crashed a moment later.
+            with suppress(Exception, OverBudgetError), self._watchdog.limit(PING_TIMEOUT_S):
+                visit.context.pages[-1].evaluate("0")
+        if self._crashed:
             self._end(Failure(kind=Kind.RUNNER, message="the page has crashed or was killed", place=place))
         elif visit.context.pages:
             with suppress(Exception, OverBudgetError), self._watchdog.limit(2 * diagnosis.LOOK_AGAIN_S):

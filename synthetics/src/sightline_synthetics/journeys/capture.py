@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.journeys.network import Network
     from sightline_synthetics.journeys.watchdog import Watchdog
-    from sightline_synthetics.secrets import Redactor
+    from sightline_synthetics.secret_values import Redactor
 
 TRACE_TIMEOUT_S = 15.0
 SCREENSHOT_TIMEOUT_S = 4.0

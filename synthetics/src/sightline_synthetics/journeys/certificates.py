@@ -23,16 +23,16 @@ if TYPE_CHECKING:
 _TIMEOUT_S = 5.0
 
 
-def pin_keys(origins: Origins, ca_file: Path) -> list[str]:
-    """Return the hashes of the keys of those origins whose certificates the CA vouches for.
+def pin_keys(origins: Origins, ca_file: Path) -> tuple[list[str], dict[str, str]]:
+    """Return the hashes of the keys that the CA vouches for, and by origin why it does not for others.
 
-    The browser checks the others as usual, and reports what is wrong with them.
+    The browser checks those as usual, but could only say that it does not know their CA.
 
     Raises:
         SightlineError: the file cannot be read.
     """
     context = Tls(ca_file=ca_file).context()
-    keys = set()
+    keys, refused = set(), {}
     for origin in (urlsplit(name) for name in origins.names if name.startswith("https:")):
         try:
             with (
@@ -40,9 +40,11 @@ def pin_keys(origins: Origins, ca_file: Path) -> list[str]:
                 context.wrap_socket(plain, server_hostname=origin.hostname) as secure,
             ):
                 keys.add(_hash_key(secure.getpeercert(binary_form=True) or b""))
-        except (OSError, ssl.SSLError):
+        except ssl.SSLCertVerificationError as error:
+            refused[origin.geturl()] = error.verify_message
+        except OSError:
             continue
-    return sorted(keys)
+    return sorted(keys), refused
 
 
 def _hash_key(certificate: bytes) -> str:

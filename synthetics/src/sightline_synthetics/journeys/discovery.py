@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.python_files import PythonFiles
 from sightline_synthetics.codes import UNUSABLE
-from sightline_synthetics.journeys.model import FIXTURES, Journey, journey
+from sightline_synthetics.journeys.model import FIXTURES, UNSUPPORTED_FIXTURES, Journey, journey
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -78,7 +78,7 @@ class JourneyFiles(PythonFiles):
 
 
 def _uses_browser(function: Callable[..., object]) -> bool:
-    return not inspect.signature(function).parameters.keys().isdisjoint({*FIXTURES, "browser", "playwright"})
+    return not inspect.signature(function).parameters.keys().isdisjoint({*FIXTURES, *UNSUPPORTED_FIXTURES})
 
 
 @contextmanager

@@ -24,6 +24,7 @@ __all__ = ["Cause", "Journey", "RunResult", "StepResult", "Verdict", "Visit", "j
 
 FIXTURES = ("visit", "page", "context", "base_url")
 """The parameters that a journey may have; all but `visit` mean what they do in pytest-playwright."""
+UNSUPPORTED_FIXTURES = ("browser", "playwright")
 LONGEST_BUDGET_S = 3600
 
 
@@ -176,7 +177,7 @@ def list_fixtures(function: Callable[..., object]) -> list[str]:
         for parameter in inspect.signature(function).parameters.values()
         if parameter.default is parameter.empty and parameter.kind is not parameter.VAR_KEYWORD
     ]
-    if len(required) == 1 and required[0] not in FIXTURES:
+    if len(required) == 1 and required[0] not in {*FIXTURES, *UNSUPPORTED_FIXTURES}:
         return ["visit"]
     if unknown := [parameter for parameter in required if parameter not in FIXTURES]:
         raise TypeError(f"unknown parameter `{unknown[0]}` of `{name}`; available: {', '.join(FIXTURES)}")

@@ -13,6 +13,7 @@ from playwright.sync_api import Error as PlaywrightError
 
 from sightline_synthetics.journeys.failures import RUNNER_NETWORK
 from sightline_synthetics.journeys.observations import ErrorAnswer, Role
+from sightline_synthetics.journeys.tracing import find_origin
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -47,6 +48,7 @@ class Network:
         self.allowed: set[int] = set()
         self.step: str | None = None
         self.step_started = float("inf")
+        self.refused_certificates: dict[str, str] = {}
         self.answered = 0
         self.waits: list[Wait] = []
         self.last_page: ErrorAnswer | None = None
@@ -82,6 +84,8 @@ class Network:
 
     def note_error(self, method: str, url: str, role: Role, error: str) -> None:
         """Note a request without a response, if that is the server's doing."""
+        if "ERR_CERT_" in error and (why := self.refused_certificates.get(find_origin(url))):
+            error = f"invalid certificate: {why}"
         if not _NO_ANSWER.search(error) and not RUNNER_NETWORK.search(error):
             self._add(ErrorAnswer(method=method, url=url, role=role, error=error))
 

@@ -10,11 +10,12 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import Tls
 from sightline_core.suggest import suggestion
 from sightline_synthetics.journeys import browser as browsers
-from sightline_synthetics.journeys.certificates import pin_keys
 from sightline_synthetics.journeys.messages import Launched
 from sightline_synthetics.journeys.tracing import HeaderInjection, find_origin
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from playwright.sync_api import Browser, CDPSession, Playwright
 
     from sightline_synthetics.journeys.channel import Channel
@@ -36,14 +37,9 @@ class Session:
         if self._executable is None:
             browsers.require_browser(playwright.chromium.executable_path)
 
-    def launch(self, journey: Journey, target: str, origins: Origins) -> None:
-        """Have a browser running that fits the journey.
-
-        Raises:
-            SightlineError: the journey's CA file cannot be read.
-        """
-        keys = pin_keys(origins, journey.ca_file) if journey.ca_file else []
-        arguments = browsers.build_arguments(target, as_root=os.geteuid() == 0, pinned_keys=keys)
+    def launch(self, target: str, pinned_keys: Sequence[str]) -> None:
+        """Have a browser running with the options for this target."""
+        arguments = browsers.build_arguments(target, as_root=os.geteuid() == 0, pinned_keys=pinned_keys)
         if arguments == self._arguments:
             return
         if self._arguments is not None:

@@ -17,7 +17,7 @@ _STOPPED = frozenset({psutil.STATUS_STOPPED, psutil.STATUS_TRACING_STOP, psutil.
 
 
 class StallMeter:
-    """Adds up the stalls of this process and its descendants. One thread calls `sample` every `TICK_S`."""
+    """Adds up the stalls of this process, its parent and its descendants. Call `sample` every `TICK_S`."""
 
     def __init__(self) -> None:
         self._samples: list[tuple[float, float]] = []
@@ -48,7 +48,7 @@ class StallMeter:
 
     def _list_processes(self) -> None:
         this = psutil.Process()
-        for process in (this, *this.children(recursive=True)):
+        for process in (this, *filter(None, [this.parent()]), *this.children(recursive=True)):
             if process not in self._delays:
                 self._delays[process] = _read_delay(process.pid)
 

@@ -13,7 +13,7 @@ from sightline_synthetics.journeys.failures import OverBudgetError, summarise
 from sightline_synthetics.journeys.messages import StepBegan
 from sightline_synthetics.journeys.model import check_budget, list_fixtures
 from sightline_synthetics.results import StepResult
-from sightline_synthetics.secrets import read_secret
+from sightline_synthetics.secret_values import read_secret
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from sightline_synthetics.journeys.channel import Channel
     from sightline_synthetics.journeys.network import Network
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
-    from sightline_synthetics.secrets import Redactor
+    from sightline_synthetics.secret_values import Redactor
 
 SHORTEST_WAIT_S = 10.0
 WAIT_SHARE = 1 / 3

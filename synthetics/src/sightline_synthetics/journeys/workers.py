@@ -94,7 +94,8 @@ class WorkerProcess:
     def kill(self) -> None:
         """Kill the process with its browser, and delete their files; from any thread, any number of times."""
         kill_processes(self._family)
-        self._process.poll()
+        with suppress(subprocess.TimeoutExpired):
+            self._process.wait(5)
         shutil.rmtree(self._scratch, ignore_errors=True)
 
     def close(self) -> None:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_core.http_client import without_credentials
 from sightline_synthetics.probes.failures import ProbeError, blame_probe, blame_target, is_own_error, judge_error
 from sightline_synthetics.results import Reason, StepResult
-from sightline_synthetics.secrets import MissingSecretError, Redactor, read_secret
+from sightline_synthetics.secret_values import MissingSecretError, Redactor, read_secret
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 
 from sightline_synthetics.probes.model import Probe
-from sightline_synthetics.secrets import MissingSecretError, read_secret
+from sightline_synthetics.secret_values import MissingSecretError, read_secret
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

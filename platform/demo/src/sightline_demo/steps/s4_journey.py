@@ -1,50 +1,74 @@
-"""Step 4: run a synthetic journey in a browser."""
+"""Step 4: run the shop's journeys in a browser, and its probes."""
 
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
+from sightline_core.shop import shop_path
 from sightline_demo import stack
 from sightline_demo.outcome import Check, Outcome
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
+    from sightline_demo.supervisor import Completed
 
 TITLE = "a browser searches, adds to cart and checks out"
-TIMEOUT_S = 90.0
+TIMEOUT_S = 240.0
 NO_BROWSER = "Chromium not found"
 """The command's message if there is no browser; the step is skipped then."""
 
 
 def run(context: RunContext) -> Outcome:
-    """Run the journey `buy` against the storefront and print its steps."""
-    done = context.sightline(
-        "journeys", "run", "buy", "--target", context.ports.url("storefront"), "--json",
-        "--evidence", str(context.folder / "evidence"),
-        timeout=TIMEOUT_S,
-        env={**stack.telemetry_env(context, "journeys"), "SIGHTLINE_TRAFFIC_KEY": context.traffic_key},
-    )  # fmt: skip
-    try:
-        answer = json.loads(done.stdout)
-        result = answer["data"]
-    except (ValueError, KeyError, TypeError):
-        answer, result = None, None
-    if answer and any(finding["message"] == NO_BROWSER for finding in answer["diagnostics"]):
+    """Run all journeys and probes against the storefront, and print their results."""
+    done, answer = _run_journeys(context, "--all")
+    if any(finding["message"] == NO_BROWSER for finding in answer.get("diagnostics", ())):
         return Outcome(4, TITLE, (), skipped=_last_output(done.stderr))
-    if result is None:  # the command failed without a result
+    results = answer.get("data")
+    if not results:  # the command failed without a result
         return Outcome(4, TITLE, (Check("the journey runs", held=False, found=_last_output(done.stderr)),))
-    for step in result["steps"]:
-        context.note(f"{'-' if step['error'] else '+'} {step['name']:<28} {step['duration_ms']:>7.0f} ms")
-    if result["trace_id"]:
-        context.note(f"its trace: {context.link('/traces/' + result['trace_id'])}")
-    passed = result["verdict"] == "passed" and done.code == 0
+    context.has_browser = True
+    context.note(f"their steps and traces: {context.link('/journeys')}")
+    errors = [f"{result['journey']}: {result['error']}" for result in results if result["verdict"] != "passed"]
+    found = "; ".join(errors) or f"{len(results)} runs, {sum(len(result['steps']) for result in results)} steps"
     return Outcome(
         4,
         TITLE,
-        (Check("the journey passes", passed, result["error"] or f"{len(result['steps'])} steps"),),
-        facts={"journey": result},
+        (Check("the journeys and probes pass", not errors and done.code == 0, found),),
+        facts={"journey": next(result for result in results if result["journey"] == "buy"), "journeys": results},
     )
+
+
+def check_outage(context: RunContext) -> list[Check]:
+    """While payments fail, run a journey that pays and one that does not."""
+    if not context.has_browser:
+        return []
+    done, answer = _run_journeys(context, "checkout", "browse")
+    results = {result["journey"]: result for result in answer.get("data") or ()}
+    if not results:
+        return [Check("the journey runs", held=False, found=_last_output(done.stderr))]
+    paying, browsing = results["checkout"], results["browse"]
+    context.note(f"the failing step, its evidence and its log line: {context.link('/runs/' + paying['run_id'])}")
+    held = paying["cause"] == "failed" and browsing["verdict"] == "passed"
+    return [Check("the journey that pays fails, and no other", held, (paying["error"] or "").partition("\n")[0])]
+
+
+def _run_journeys(context: RunContext, *selection: str) -> tuple[Completed, dict[str, Any]]:
+    env = {"SIGHTLINE_TRAFFIC_KEY": context.traffic_key, "DD_HOST": context.ports.url("api")}
+    done = context.sightline(
+        "journeys", "run", *selection, "--dir", str(shop_path("synthetics/journeys")),
+        "--target", context.ports.url("storefront"), "--evidence", str(context.folder / "evidence"), "--send", "--json",
+        timeout=TIMEOUT_S,
+        env={**stack.telemetry_env(context, "journeys"), **env},
+    )  # fmt: skip
+    try:
+        answer: dict[str, Any] = json.loads(done.stdout)
+    except ValueError:
+        return done, {}
+    for result in answer["data"] or ():
+        sign = "+" if result["verdict"] == "passed" else "-"
+        context.note(f"{sign} {result['journey']:<16} {result['cause']:<12} {result['duration_ms']:>7.0f} ms")
+    return done, answer
 
 
 def _last_output(text: str) -> str:

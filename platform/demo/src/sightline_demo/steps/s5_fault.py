@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_demo import chain, faults
 from sightline_demo.outcome import Check, Outcome
+from sightline_demo.steps import s4_journey
 from sightline_demo.watch import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors
 
 if TYPE_CHECKING:
@@ -34,6 +35,7 @@ def run(context: RunContext) -> Outcome:
         paged = _wait_for_page(context, began)
         paged_after = context.clock() - began
         found = _follow(context, paged) if paged else None
+        of_journeys = s4_journey.check_outage(context) if paged else []
         if paged:
             _wait_for_minimum_outage(context, paged, began)
     except BaseException:
@@ -56,6 +58,7 @@ def run(context: RunContext) -> Outcome:
             found is not None,
             found.trace_id if found else "no failing trace found",
         ),
+        *of_journeys,
     ]
     if found is not None:
         checks.append(

@@ -6,9 +6,10 @@ import base64
 import html
 import json
 import re
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
-from urllib.parse import quote, quote_plus
+from urllib.parse import quote_plus
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
@@ -21,6 +22,7 @@ DIRECTORY = "SIGHTLINE_SECRETS_DIR"
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]{0,127}")
 _SECRET_VARIABLE = re.compile(r"(?i)(?:^|_)(?:PASSWORD|PASSWD|PASS|SECRET|TOKEN|KEY)(?:$|_(?!FILE$|DIR$|PATH$))")
 _SHORTEST_GUESS = 6
+_UNDECODABLE = ("replace", "surrogateescape")
 
 
 class MissingSecretError(SightlineError):
@@ -67,11 +69,10 @@ class Redactor:
     def add(self, *values: str) -> None:
         """Redact these values from now on."""
         self.values |= {value for value in values if value}
-        forms = {form for value in self.values for form in _encode(value)}
-        if forms:
+        if self.values:
             # The longest first, since one secret may contain another; and what is redacted already stays as it is.
-            ordered = [REDACTED, *sorted(forms, key=len, reverse=True)]
-            self._pattern = re.compile("|".join(map(re.escape, ordered)))
+            ordered = sorted(self.values, key=len, reverse=True)
+            self._pattern = re.compile("|".join([re.escape(REDACTED), *map(_build_pattern, ordered)]))
 
     def text(self, text: str) -> str:
         """Return the text without secrets."""
@@ -82,21 +83,27 @@ class Redactor:
         return self.text(content.decode("utf-8", "surrogateescape")).encode("utf-8", "surrogateescape")
 
 
-def _encode(value: str) -> set[str]:
+def _build_pattern(value: str) -> str:
+    """Return a pattern in which each character may be encoded or not, since every encoder leaves others alone."""
+    pattern = "".join(map(_match_character, value))
     raw = value.encode("utf-8", "surrogateescape")
-    in_json = {json.dumps(value)[1:-1], json.dumps(value, ensure_ascii=False)[1:-1]}
-    in_html = html.escape(value)
-    return {
-        value,
-        repr(value)[1:-1],
-        *in_json,
-        *(json.dumps(form, ensure_ascii=False)[1:-1] for form in in_json),
-        # Browsers and libraries differ in the signs that they leave as they are.
-        *(quote(raw, safe=safe) for safe in ("", "/", "!'()*", "!$&()*+,/:;=?@[]^`{|}")),
-        quote_plus(raw),
-        quote_plus(raw, safe="*").replace("~", "%7E"),
-        html.escape(value, quote=False),
-        in_html,
-        in_html.replace("&quot;", "&#34;").replace("&#x27;", "&#39;"),
-        base64.b64encode(raw).decode().rstrip("=") if len(raw) >= _SHORTEST_GUESS else value,
-    }
+    if len(raw) < _SHORTEST_GUESS:
+        return pattern
+    return f"{pattern}|{re.escape(base64.b64encode(raw).decode().rstrip('='))}"
+
+
+@cache
+def _match_character(character: str) -> str:
+    if character.isascii() and character.isalnum():
+        return character
+    # A page without a charset is read as Windows-1252, and sends its forms in it.
+    utf_8, legacy = character.encode("utf-8", "surrogateescape"), character.encode("cp1252", "xmlcharrefreplace")
+    in_json, code = json.dumps(character)[1:-1], ord(character)
+    forms = {character, in_json, json.dumps(in_json)[1:-1], f"\\{character}", html.escape(character)}
+    forms |= {f"&#{code};", f"&#x{code:x};", f"\\u{code:04x}", quote_plus(legacy), quote_plus(utf_8)}
+    for raw in (utf_8, legacy):
+        in_url = "".join(f"%{byte:02X}" for byte in raw)
+        forms |= {in_url, in_url.lower()}
+    if not character.isascii():
+        forms |= {utf_8.decode("cp1252", "replace"), *(legacy.decode("utf-8", how) for how in _UNDECODABLE)}
+    return f"(?:{'|'.join(map(re.escape, sorted(forms, key=lambda form: (-len(form), form))))})"

@@ -1,0 +1,3 @@
+def test_home(page):
+    page.goto("/search")
+    assert page.inner_text("h1") == "Products"

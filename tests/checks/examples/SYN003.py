@@ -1,0 +1,3 @@
+def test_home(page):
+    page.goto("/search")
+    page.keyboard.press("Entr")

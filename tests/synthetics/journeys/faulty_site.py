@@ -1,0 +1,148 @@
+"""A site with a login, a search, a script and two APIs, each of which can be broken."""
+
+from __future__ import annotations
+
+import socket
+import struct
+import threading
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import dataclass, field
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
+
+if TYPE_CHECKING:
+    import ssl
+    from collections.abc import Callable, Iterator
+
+
+SESSION = "s3ssion-0f-the-user"
+SEARCH_FORM = "<form action=/search><input type=search name=q aria-label=Words><button>Search</button></form>"
+RESULTS = "<h1>Results</h1><p data-testid=count>3 results</p>"
+PAGES = {
+    "/": "<h1>Log in</h1><form method=post action=/login><label>Password <input type=password name=pw></label>"
+    "<button>Log in</button></form><img src=/missing.png>",
+    "/home": f"<h1>Home</h1><p id=items></p><p id=news></p>{SEARCH_FORM}<script src=/app.js></script>",
+    "/search": RESULTS,
+}
+SCRIPT = """
+fetch('/api/items').then(r => r.json()).then(data => items.textContent = data.items.length + ' items');
+fetch('OTHER/news', {headers: {'x-client': 'web'}}).then(r => r.text()).then(text => news.textContent = text);
+"""
+CORS = {"access-control-allow-origin": "*", "access-control-allow-headers": "x-client"}
+
+
+@dataclass
+class Site:
+    """`faults` replace the answers to `METHOD /path`, to `/path`, or to `*`; `other` is a second origin."""
+
+    url: str = ""
+    other: str = ""
+    faults: dict[str, Callable[[Handler], None]] = field(default_factory=dict)
+    seen: list[tuple[str, dict[str, str]]] = field(default_factory=list)
+    stopping: threading.Event = field(default_factory=threading.Event)
+
+    def find_headers(self, path: str) -> list[dict[str, str]]:
+        return [headers for seen, headers in self.seen if seen == path]
+
+
+class Handler(BaseHTTPRequestHandler):
+    site: Site
+
+    def answer(self, status: int, body: str = "", **headers: str) -> None:
+        content = body.encode()
+        self.send_response(status)
+        given = {name.replace("_", "-"): value for name, value in headers.items()}
+        for name, value in {"content-type": "text/html", "content-length": str(len(content)), **given}.items():
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(content)
+
+    def answer_well(self) -> None:
+        path = urlsplit(self.path).path
+        if path == "/login":
+            self.answer(303, location="/home", set_cookie=f"session={SESSION}; Path=/")
+        elif path == "/home" and SESSION not in self.headers.get("cookie", ""):
+            self.answer(401, "<h1>Logged out</h1>")
+        elif path == "/app.js":
+            self.answer(200, SCRIPT.replace("OTHER", self.site.other), content_type="text/javascript")
+        elif path == "/api/items":
+            self.answer(200, '{"items": [1, 2]}', content_type="application/json")
+        elif path == "/news":
+            self.answer(200, "no news", **CORS)
+        else:
+            self.answer(200 if path in PAGES else 404, PAGES.get(path, "nothing here"))
+
+    def do_GET(self) -> None:
+        self.rfile.read(int(self.headers.get("content-length", 0)))
+        path, faults = urlsplit(self.path).path, self.site.faults
+        self.site.seen.append((path, {name.lower(): value for name, value in self.headers.items()}))
+        fault = faults.get(f"{self.command} {path}") or faults.get(path) or faults.get("*")
+        with suppress(OSError):
+            (fault or Handler.answer_well)(self)
+
+    do_POST = do_OPTIONS = do_GET  # noqa: N815
+
+    def log_message(self, *_: object) -> None:
+        """Stay quiet."""
+
+
+class Server(ThreadingHTTPServer):
+    daemon_threads = True
+
+    def handle_error(self, *_: object) -> None:
+        """Browsers that are killed, or refuse a certificate, leave connections half way."""
+
+
+def answering(status: int, body: str = "<h1>Sorry</h1>", **headers: str) -> Callable[[Handler], None]:
+    return lambda handler: handler.answer(status, body, **headers)
+
+
+def delayed(seconds: float) -> Callable[[Handler], None]:
+    def answer(handler: Handler) -> None:
+        handler.site.stopping.wait(seconds)
+        handler.answer_well()
+
+    return answer
+
+
+def once(fault: Callable[[Handler], None]) -> Callable[[Handler], None]:
+    remaining = [fault]
+
+    def answer(handler: Handler) -> None:
+        (remaining.pop() if remaining else Handler.answer_well)(handler)
+
+    return answer
+
+
+def reset(handler: Handler) -> None:
+    handler.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    socket.close(handler.connection.detach())
+
+
+def drip(handler: Handler) -> None:
+    handler.answer(200, "<", content_length="100000")
+    while not handler.site.stopping.wait(0.3):
+        handler.wfile.write(b" ")
+
+
+@contextmanager
+def faulty_site(tls: ssl.SSLContext | None = None) -> Iterator[Site]:
+    site = Site()
+    with ExitStack() as stack:
+        urls = []
+        for _ in range(2):
+            server = stack.enter_context(Server(("127.0.0.1", 0), type("Handler", (Handler,), {"site": site})))
+            if tls:
+                server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+            threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True).start()
+            stack.callback(server.shutdown)
+            urls.append(f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}")
+        site.url, site.other = urls
+        stack.callback(site.stopping.set)
+        yield site
+
+
+def find_closed_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
