@@ -96,6 +96,7 @@ def test_each_option_that_writes_a_file_is_tried() -> None:
     folders = {"demo --dir", "journeys list --dir", "journeys run --dir", "journeys run --evidence"}
     folders |= {"journeys monitors --dir"}
     folders |= {"journeys record --dir"}
+    folders |= {f"journeys {command} --dir" for command in ("kubernetes", "maintenance", "serve")}
     sockets = {"local serve --dogstatsd-socket"}
     found = {each for each in options(sightline) if each.rpartition(" ")[2] not in READ} - folders - sockets
     # Sloth's command line is parsed as Sloth's, not by click.

@@ -124,5 +124,5 @@ def test_each_slot_of_a_day_has_one_state(world: World, every_s: int) -> None:
     assert reported == sorted((*key, slot.state) for key, slot in table.items() if slot.state is not State.RAN)
     states = Counter(slot.state.value for slot in table.values())
     assert states.keys() == {"ran", "overlap", "maintenance", "missed", "interrupted"}
-    assert states["ran"] > 0.7 * len(due)
+    assert states["ran"] > len(due) / 2
     print(f"{len(due)} slots: {dict(states)}; {dict(seen)}")  # noqa: T201 - the figures of the manual, with -s

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import pytest
 
 from sightline_core.cli import run
+from sightline_core.render import render
 from sightline_synthetics.checks import Check
 from sightline_synthetics.schedule.maintenance import Maintenance, load_maintenance
-
-if TYPE_CHECKING:
-    from pathlib import Path
+from tests.support import check_pages
 
 BUY = Check(name="buy", tags=("payments", "web"))
 
@@ -90,6 +89,27 @@ def test_mistakes_are_findings_and_stop_no_check(tmp_path: Path, fields: str, sa
     (finding,) = loaded.findings
     assert (finding.code, loaded.windows) == ("SYN020", ())
     assert said in f"{finding.message} {finding.help}"
+
+
+@pytest.mark.parametrize("ending", ["\r", "\r\n"])
+def test_unquoted_times_are_read_with_any_line_ending(tmp_path: Path, ending: str) -> None:
+    lines = ["version: sightline/v1", "windows:", "  - name: work", "    at: 22:30", "    duration: 1h", ""]
+    (tmp_path / "maintenance.yaml").write_bytes(ending.join(lines).encode())
+    (window,) = load_maintenance(tmp_path, []).windows
+    assert window.find_next(utc("2027-01-09 12:00")) == utc("2027-01-09 22:30")
+
+
+@pytest.mark.parametrize("code", ["SYN020", "SYN021"])
+def test_the_pages_of_the_codes(code: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    file = Path("maintenance.yaml")
+    file.write_text((check_pages.EXAMPLES / f"{code}.yaml").read_text())
+    bad = load_maintenance(Path(), [])
+    assert [finding.code for finding in bad.findings] == [code]
+    check_pages.hold_answer(code, render(bad.findings, bad.sources, color=False))
+    ((_, _, good),) = check_pages.good(code)
+    file.write_text(good)
+    assert load_maintenance(Path(), []).findings == ()
 
 
 def test_the_command_shows_windows_and_unknown_names(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -21,18 +21,18 @@ def format_time(seconds: float) -> str:
 
 
 def format_run(slot: Slot, result: RunResult) -> str:
-    """Return the line of a run: its slot, cause and duration, and what went wrong."""
+    """Return the line of a run: its start, cause and duration, and what went wrong."""
     failed = next((f"{step.name}: " for step in result.steps if step.error), "")
     error = failed + result.error.strip().partition("\n")[0] if result.error else ""
     evidence = next((f"evidence: {path}" for name, path in result.evidence.items() if name.endswith(".zip")), "")
     details = "  ".join(filter(None, (error, evidence, result.evidence_error)))
-    return f"{_begin(slot, result.cause)} {result.duration_ms / 1000:6.2f} s  {details}".rstrip()
+    return f"{_begin(result.started_at, slot, result.cause)} {result.duration_ms / 1000:6.2f} s  {details}".rstrip()
 
 
 def format_skipped(slots: Sequence[Slot]) -> str:
     """Return one line for consecutive slots that did not run for the same reason."""
     several = f"{len(slots)} slots until {format_time(slots[-1].time)}: " if len(slots) > 1 else ""
-    return f"{_begin(slots[0], slots[0].state)} {several}{slots[0].note}"
+    return f"{_begin(slots[0].time, slots[0], slots[0].state)} {several}{slots[0].note}"
 
 
 def format_table(slots: Sequence[Slot]) -> list[str]:
@@ -57,5 +57,5 @@ def describe_slot(slot: Slot, result: RunResult | None = None) -> dict[str, Any]
     return asdict(slot) | ({"run": result.as_json()} if result else {})
 
 
-def _begin(slot: Slot, word: str) -> str:
-    return f"{format_time(slot.time)} {slot.journey:<16} {word:<12}"
+def _begin(time: float, slot: Slot, word: str) -> str:
+    return f"{format_time(time)} {slot.journey:<16} {word:<12}"

@@ -140,7 +140,7 @@ def load_maintenance(directory: Path, known: Collection[checks.Check]) -> Mainte
     spec, findings = read_spec_text(MaintenanceSpec, sources[str(file)], str(file), codes, version="sightline/v1")
     if spec is None:
         return Maintenance((), tuple(ordered(findings)), sources)
-    lines = sources[str(file)].splitlines()
+    lines = sources[str(file)].split("\n")
     for window in spec.value.windows:
         if window.at is not None and _is_plain_number(lines, span := spec.span(window, "at")):
             spec.report(INVALID_WINDOW, "invalid time of day", span, help=_TIME_HELP)

@@ -85,7 +85,7 @@ def parse_url(given: str, state: Path) -> sql.URL:
     if url.drivername == "sqlite" and url.database not in {None, "", ":memory:"}:
         return url
     # With `@` in the password, its rest would be taken for the host, and printed.
-    if url.drivername not in {"postgres", "postgresql", "postgresql+psycopg"} or "@" in f"{url.host}{url.database}":
+    if url.drivername not in {"postgres", "postgresql", "postgresql+psycopg"} or given.count("@") > 1:
         raise SightlineError("unsupported URL of the database", help=_URL_HELP)
     require_extra("postgres", "psycopg", what="a schedule in PostgreSQL")
     return url.set(drivername="postgresql+psycopg", query={**_TIMEOUTS, **url.query})
