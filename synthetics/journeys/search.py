@@ -15,12 +15,12 @@ def search(visit: Visit) -> None:
     box = page.get_by_role("searchbox", name="Search products")
     with visit.step("open the shop"):
         page.goto(visit.url("/"))
-    with visit.step("search for mugs", budget_s=5):
+    with visit.step("search for mugs", budget_s=4):
         box.fill("mug")
         box.press("Enter")
         expect(page.get_by_role("heading", level=1)).to_contain_text("found for “mug”")
         expect(page.get_by_role("link", name="mug")).to_have_count(3)
-    with visit.step("search for something else", budget_s=5):
+    with visit.step("search for something else", budget_s=4):
         box.fill("bicycle")
         page.get_by_role("button", name="Search").click()
         expect(page.get_by_role("main")).to_contain_text("No products found")

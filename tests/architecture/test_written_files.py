@@ -94,7 +94,7 @@ def options(command: click.Command, words: tuple[str, ...] = ()) -> Iterator[str
 def test_each_option_that_writes_a_file_is_tried() -> None:
     """A new option is tried below, or said to be read."""
     folders = {"demo --dir", "journeys list --dir", "journeys run --dir", "journeys run --evidence"}
-    folders |= {"journeys monitors --dir"}
+    folders |= {"journeys monitors --dir", "journeys compile --dir"}
     folders |= {"journeys record --dir"}
     folders |= {f"journeys {command} --dir" for command in ("kubernetes", "maintenance", "serve")}
     sockets = {"local serve --dogstatsd-socket"}

@@ -1,0 +1,126 @@
+"""Probes become API tests without being run; and what the command does with wrong input."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from click.testing import CliRunner
+
+from sightline_core.errors import SightlineError
+from sightline_datadog.checks import check
+from sightline_datadog.directory import read
+from sightline_synthetics.commands.compile import compile_tests
+
+from .kit import read_tests
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+PROBES = """\
+version: sightline/v1
+probes:
+  - name: api
+    every: 10s
+    budget: 5s
+    tags: [api]
+    http:
+      url: /orders
+      method: POST
+      headers: {Authorization: "Bearer ${secret:api_token}"}
+      body: "{}"
+      expect:
+        status: [200, 201]
+        contains: open
+        json: {"items[0].paid": true}
+        headers: {Content-Type: json}
+  - name: certificate
+    tls: {min_days: 21}
+  - name: name
+    dns: {host: shop.example, resolver: 192.0.2.1, expect: [192.0.2.7]}
+  - name: database
+    tcp: {host: db.shop.example, port: 5432}
+  - name: backup
+    heartbeat: {period: 1d}
+"""
+ID = "76636cd1-0000-4aeb-9cfe-51366a8198a2"
+
+
+@pytest.fixture
+def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., Any]:
+    monkeypatch.setenv("SIGHTLINE_TELEMETRY", "none")
+    (tmp_path / "probes.yaml").write_text(PROBES)
+    words = ["--dir", str(tmp_path), "--out", str(tmp_path / "out"), "--target", "https://shop.example:8443"]
+    return lambda *more: CliRunner().invoke(compile_tests, [*words, *more], standalone_mode=False)
+
+
+def test_each_type_of_probe(run: Any, tmp_path: Path) -> None:
+    done = run(
+        "--json", "--location", "aws:eu-west-1", "--location", "pl:office", "--global-variable", f"API_TOKEN={ID}"
+    )
+    assert done.return_value == 0, done.output
+    tests = read_tests(tmp_path / "out")
+    assert {name: (test["subtype"], test["config"]["request"]) for name, test in tests.items()} == {
+        "api": (
+            "http",
+            {
+                "method": "POST",
+                "url": "https://shop.example:8443/orders",
+                "headers": {"Authorization": "Bearer {{ API_TOKEN }}"},
+                "body": "{}",
+                "timeout": 5,
+            },
+        ),
+        "certificate": ("ssl", {"host": "shop.example", "port": 8443, "timeout": 10}),
+        "database": ("tcp", {"host": "db.shop.example", "port": 5432, "timeout": 10}),
+        "name": ("dns", {"host": "shop.example", "dnsServer": "192.0.2.1", "dnsServerPort": 53, "timeout": 10}),
+    }
+    assert [each["target"] for each in tests["api"]["config"]["assertions"]] == [
+        "^(200|201)$",
+        "open",
+        {"jsonPath": "$.items[0].paid", "operator": "is", "targetValue": "true"},
+        "json",
+        5000,
+    ]
+    assert tests["api"]["config"]["configVariables"] == [{"type": "global", "name": "API_TOKEN", "id": ID}]
+    assert [tests["api"]["options"][name] for name in ("tick_every", "min_location_failed")] == [30, 2]
+    assert tests["certificate"]["config"]["assertions"][0]["target"] == 21
+    assert check(read([tmp_path / "out"])[0]) == []
+    assert json.loads(done.stdout)["data"]["steps"] == {"exact": 3, "approximated": 1, "unsupported": 1}
+
+
+def test_strict_writes_only_what_is_exact(run: Any, tmp_path: Path) -> None:
+    done = run("--strict")
+    assert (done.return_value, list(read_tests(tmp_path / "out"))) == (1, ["api", "database", "name"])
+    assert "certificate: not compiled: not every step is exact (--strict)" in done.stdout
+
+
+@pytest.mark.parametrize("words", [["backup"], ["--tag", "nothing"]])
+def test_nothing_to_write(run: Any, tmp_path: Path, words: list[str]) -> None:
+    assert run(*words).return_value == 3
+    assert not (tmp_path / "out").exists()
+
+
+def test_a_broken_file_stops_only_itself(run: Any, tmp_path: Path) -> None:
+    (tmp_path / "broken.py").write_text("def (")
+    assert (run().return_value, run("api").return_value) == (2, 0)
+    assert len(read_tests(tmp_path / "out")) == 4
+
+
+@pytest.mark.parametrize(
+    ("words", "message"),
+    [
+        (["--location", "frankfurt"], "such as aws:eu-central-1"),
+        (["--global-variable", "API_TOKEN=hunter2"], "never its value"),
+        (["apj"], "unknown journey"),
+        (["--target", "shop.example"], "invalid URL"),
+    ],
+)
+def test_wrong_input_writes_nothing(run: Any, tmp_path: Path, words: list[str], message: str) -> None:
+    error = run(*words).exception
+    text = str(error) if isinstance(error, SightlineError) else error.format_message()
+    assert message in text
+    assert "hunter2" not in text
+    assert not (tmp_path / "out").exists()
