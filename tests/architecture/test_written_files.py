@@ -53,6 +53,7 @@ WRITTEN = {
     "datadog plan --out": "build",
     "datadog snapshot --out": "build",
     "datadog test --junit": "monitors.test.yaml",
+    "journeys run --junit": "--tag none",
     "slo explain --svg": "payments-success slo.yaml",
     "slo plan --out": "slo.yaml",
     "slo sloth generate --out": "--input sloth.yaml",
@@ -93,10 +94,9 @@ def options(command: click.Command, words: tuple[str, ...] = ()) -> Iterator[str
 
 def test_each_option_that_writes_a_file_is_tried() -> None:
     """A new option is tried below, or said to be read."""
-    folders = {"demo --dir", "journeys list --dir", "journeys run --dir", "journeys run --evidence"}
-    folders |= {"journeys monitors --dir", "journeys compile --dir"}
-    folders |= {"journeys record --dir"}
-    folders |= {f"journeys {command} --dir" for command in ("kubernetes", "maintenance", "serve")}
+    folders = {"demo --dir", "journeys run --evidence"}
+    commands = ("compile", "kubernetes", "list", "maintenance", "monitors", "record", "run", "serve")
+    folders |= {f"journeys {command} --dir" for command in commands}
     sockets = {"local serve --dogstatsd-socket"}
     found = {each for each in options(sightline) if each.rpartition(" ")[2] not in READ} - folders - sockets
     # Sloth's command line is parsed as Sloth's, not by click.
@@ -148,12 +148,13 @@ def test_a_pipe_is_written_to_and_a_link_followed(option: str, inputs: Path) -> 
 
 
 OWN_FILES = {
-    "sightline_synthetics/recording/": "a new journey, never over a file; the log of the recorder",
     "sightline_core/atomic.py": "writes for all others",
     "sightline_core/cli.py": "closed streams, and the traceback of a crash in a new file",
     "sightline_demo/supervisor.py": "the logs of the run's own folder",
     "sightline_local/store/lock.py": "the lock of the store's own folder",
     "sightline_slo/files/staging.py": "a folder of its own, out of which `atomic` moves",
+    "sightline_synthetics/journeys/capture.py": "new files in the new folder of a run",
+    "sightline_synthetics/recording/": "a new journey, never over a file; the log of the recorder",
     "sightline_vault/observability/audit/sinks.py": "appends, and leaves what is no file to `atomic`",
     "sightline_vault/snapshots/temporary_server.py": "the folder of a temporary server",
 }

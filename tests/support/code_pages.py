@@ -23,6 +23,7 @@ FAMILIES = {
     "PSS": "Pod Security Standards",
     "RUN": "Runbooks",
     "SLO": "SLO specs",
+    "SYN": "Journeys and probes",
     "VLT": "Vault",
 }
 _ANNOTATION = (

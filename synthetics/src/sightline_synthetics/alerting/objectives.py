@@ -26,6 +26,7 @@ def write_spec(checks: Sequence[Check], policy: Policy) -> str:
 def _describe(check: Check, policy: Policy) -> dict[str, Any]:
     locations, handles = policy.list_locations(check), policy.list_handles(check)
     allowed_per_day = 86_400 / check.every_s * (100 - (policy.objective or 0)) / 100
+    location = {"location": locations[0]} if len(locations) == 1 else {}
     known = {
         "owner": check.owner[1:] if HANDLE.fullmatch(check.owner) else escape_text(check.owner),
         "runbook": escape_url(check.runbook),
@@ -34,7 +35,7 @@ def _describe(check: Check, policy: Policy) -> dict[str, Any]:
         "name": f"{check.name}runs" if check.name.endswith("-") else check.name,
         "description": f"Runs of {check.name} that passed, of those with an answer.",
         "objective": policy.objective,
-        "sli": {"journey": {"name": check.name, **({"location": locations[0]} if len(locations) == 1 else {})}},
+        "sli": {"journey": {"name": check.name, "env": policy.env, **location}},
         **{name: value for name, value in known.items() if value},
         # The check's own monitor pages. By the ratio of so few runs, a single failure would.
         "alerting": {"page_alert": {"disable": True}, **({"notify": handles} if handles else {})},

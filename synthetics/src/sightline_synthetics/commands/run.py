@@ -144,8 +144,11 @@ def _sending() -> Iterator[Callable[[Check, RunResult], None]]:
         try:
             yield outbox.add
         finally:
-            for line in outbox.flush(final=True).describe():
+            report = outbox.flush(final=True)
+            for line in report.describe():
                 Console.detect().warn(line)
+            if report.waiting:
+                Console.detect().warn("these results are discarded; only `sightline journeys serve` keeps its spool")
 
 
 def _print_summary(results: Sequence[RunResult], findings: Sequence[Diagnostic], console: Console) -> None:

@@ -85,7 +85,7 @@ def find_element(error: BaseException) -> str | None:
     if found := _ELEMENT.search(str(error)):
         return found[1]
     call = find_call(error)
-    if call is None:
+    if call is None or not (isinstance(error, OverBudgetError) or read_timeout(error)):
         return None
     if "to_have_title" in call.method or "to_have_url" in call.method:
         return "page"

@@ -117,6 +117,7 @@ class JourneySpec:
 
     name: Annotated[str, Doc("The journey's name.")]
     location: Annotated[str | None, Doc("Only runs from this location.")] = None
+    env: Annotated[str | None, Doc("Only runs with this tag `env`.")] = None
     within: Annotated[Bound | None, Doc("Slower runs are bad. Default: every passed run is good.")] = None
 
 

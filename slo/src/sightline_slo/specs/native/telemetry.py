@@ -66,7 +66,8 @@ def read_kpi(spec: Spec[Any], part: KpiSpec, service: str, by: tuple[str, ...]) 
 
 def read_journey(spec: Spec[Any], part: JourneySpec, by: tuple[str, ...]) -> Mapping[Backend, Sli] | None:
     """Return how `journey:` is measured; report errors and return None if it cannot be."""
-    where = {"journey": part.name} | ({"location": part.location} if part.location is not None else {})
+    given = {"journey": part.name, "location": part.location, "env": part.env}
+    where = {name: value for name, value in given.items() if value is not None}
     timed = part.within is not None
     total = Selection(METRICS["sightline.journey.duration" if timed else "sightline.journey.runs"], where, by)
     if not _has_attributes(spec, part, total):
