@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -13,6 +14,7 @@ from sightline_local.guard import Rules
 from sightline_local.intake.agent import DISCARDED
 
 from . import examples
+from .run_records import record
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -23,6 +25,8 @@ if TYPE_CHECKING:
 
 TAKES_ANYTHING = {"/v0.7/config", *(path + "{rest:path}" * path.endswith("/") for path in DISCARDED)}
 """What tracers send on the side: read and thrown away, whatever it is."""
+EVIDENCE = "/api/local/v1/runs/{id}/evidence/{name:path}"
+"""Takes files of any content; `test_evidence.py` tries its limits."""
 TAKING = frozenset({"POST", "PUT", "PATCH"})
 
 
@@ -37,7 +41,7 @@ class World:
 
     def taking(self) -> list[tuple[str, str, str]]:
         """Return the routes that take a body."""
-        return [each for each in self.routes if each[1] in TAKING and each[2] not in TAKES_ANYTHING]
+        return [each for each in self.routes if each[1] in TAKING and each[2] not in {*TAKES_ANYTHING, EVIDENCE}]
 
     def methods(self, app: str, path: str) -> list[str]:
         """Return the methods of a path."""
@@ -47,6 +51,8 @@ class World:
         """Return the path of something that is there."""
         if "{" not in path:
             return path
+        if path == EVIDENCE:
+            path = path.replace("{name:path}", "try-1/console.log")
         return next((filled(path, known) for start, known in self.ids.items() if path.startswith(start)), path)
 
     def asked(self) -> Iterator[tuple[str, str]]:
@@ -80,6 +86,9 @@ def ids_of(backend: Running) -> dict[str, str]:
     monitor = str(backend.api("GET", "/api/v1/monitor")[0]["id"])
     dashboard = backend.api("GET", "/api/v1/dashboard")["dashboards"][0]["id"]
     synthetic = backend.api("GET", "/api/v1/synthetics/tests")["tests"][0]["public_id"]
+    run = record("checkout", time.time() - 5, "failed")
+    backend.api("POST", "/api/v2/logs", [run])
+    backend.store.flush()
     return {
         "/api/v1/slo/correction/": backend.api("GET", "/api/v1/slo/correction")["data"][0]["id"],
         "/api/v1/slo/": slo,
@@ -98,6 +107,8 @@ def ids_of(backend: Running) -> dict[str, str]:
         "/api/local/v1/traces/": "5b8efff798038103d269b633813fc60c",
         "/api/local/v1/slos/": slo,
         "/api/local/v1/monitors/": monitor,
+        "/api/local/v1/journeys/": "checkout",
+        "/api/local/v1/runs/": run["run"]["run_id"],
     }
 
 

@@ -21,6 +21,11 @@ MINOR_UNIT = "minor unit"
 _DECLARED = {
     "http.server.request.duration": "second",
     "sightline.journey.duration": "second",
+    "sightline.journey.flaky": "run",
+    "sightline.journey.unanswered": "run",
+    "sightline.journey.skipped": "slot",
+    "sightline.journey.failing": "location",
+    "sightline.journey.blind": "location",
     "shop.orders.fulfilment.duration": "second",
     "shop.orders.revenue": MINOR_UNIT,
     "shop.checkout.started": "checkout",
