@@ -19,7 +19,7 @@ from hypothesis import strategies as st
 from sightline_synthetics.journeys.evidence import EvidenceStore
 from sightline_synthetics.secret_values import REDACTED, MissingSecretError, Redactor, read_secret
 from tests.synthetics.journeys.conftest import PASSWORD
-from tests.synthetics.journeys.faulty_site import PAGES, SESSION, answering
+from tests.synthetics.journeys.faulty_site import PAGES, SESSION, answering, delayed
 
 FAILING = """
     log_in(visit)
@@ -105,6 +105,15 @@ def test_playwrights_viewer_opens_the_redacted_trace(run, site, chromium, tmp_pa
             page.frame_locator("iframe.snapshot-visible").get_by_text("Sorry").wait_for()
             assert REDACTED in page.inner_text("body")
         server.shutdown()
+
+
+@pytest.mark.browser
+@pytest.mark.slow
+def test_a_page_that_never_arrives_has_evidence(run, site):
+    site.faults["/search"] = delayed(60)
+    result = run('page.goto("/")\npage.goto("/search", timeout=500)')
+    assert (result.evidence_error, len(result.evidence)) == (None, 8)
+    assert f"{site.url}/search" in Path(result.evidence["try-2/network.har"]).read_text()
 
 
 def test_only_old_runs_are_deleted(tmp_path):

@@ -66,6 +66,8 @@ def capture_evidence(
 
 def _take_screenshot(page: Page, redactor: Redactor) -> bytes:
     """Return a picture of the whole page, with the fields and texts that show a secret covered."""
+    # A page that waits for the next one answers nothing until that arrives.
+    page.context.new_cdp_session(page).send("Page.stopLoading")
     covered = []
     for frame in page.frames:
         fields = frame.locator("input:not([type=password]), textarea")
