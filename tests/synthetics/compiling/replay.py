@@ -131,6 +131,8 @@ def _send(page: Page, step: dict[str, Any], variables: dict[str, str]) -> None:
     for each in step["assertions"]:
         operator, target = each["operator"], each["target"]
         found = str(response.status) if each["type"] == "statusCode" else response.text()
+        if each["type"] == "header":
+            found = response.headers[each["property"]]
         if operator == "validatesJSONPath":
             operator, target, found = target["operator"], target["targetValue"], _follow(found, target["jsonPath"])
         check = {"is": "equals", "isNot": "notEquals", "matches": "matchRegex", "contains": "contains"}
