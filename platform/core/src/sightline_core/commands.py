@@ -34,7 +34,9 @@ COMMANDS = {
     "dashboards": Command("sightline_dashboards.cli:main", "Compile, plan and push dashboards."),
     "datadog": Command("sightline_datadog.cli:main", "Manage Datadog objects as files: check, plan, apply, import."),
     "demo": Command("sightline_demo.cli:main", "Run the shop, break it, and show the alert and the recovery.", "demo"),
-    "journeys": Command("sightline_synthetics.cli:journeys", "Run browser journeys and probes, once or on a schedule.", "browser"),
+    "journeys": Command(
+        "sightline_synthetics.cli:journeys", "Run and schedule browser journeys and probes.", "browser"
+    ),
     "kube": Command("sightline_kube.cli:main", "Check Kubernetes manifests, network policies and runbooks."),
     "load": Command("sightline_synthetics.cli:load", "Run load tests.", "load"),
     "local": Command("sightline_local.cli:main", "Run the local Datadog-compatible backend.", "local"),

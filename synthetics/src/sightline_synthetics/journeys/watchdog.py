@@ -6,12 +6,14 @@ Playwright's timeouts are not enough: a journey makes many calls, and some calls
 from __future__ import annotations
 
 import asyncio
+import inspect
 import signal
-import sys
 import threading
 import time
+import traceback
 from contextlib import contextmanager
 from dataclasses import dataclass
+from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 import greenlet
@@ -20,7 +22,7 @@ from sightline_synthetics.journeys.failures import OverBudgetError
 from sightline_synthetics.journeys.stalls import TICK_S, StallMeter
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine, Iterator
+    from collections.abc import Callable, Iterator
 
 GRACE_S = 0.6
 """Playwright's own timeout comes first if it can, because its error names what it waited for."""
@@ -135,13 +137,10 @@ class Watchdog:
             raise OverBudgetError(limit.message)
         self._main.throw(OverBudgetError(limit.message))
 
-    def _create_task(self, loop: asyncio.AbstractEventLoop, code: Coroutine[Any, Any, Any], **options: Any) -> Any:
+    def _create_task(self, loop: asyncio.AbstractEventLoop, code: Any, /, **options: Any) -> asyncio.Task[Any]:
         # Each call of Playwright's synchronous API is one task.
         if self.is_in_main():
-            frame, names = sys._getframe(), []  # noqa: SLF001 - the documented way to the caller
-            while frame.f_back is not None and len(names) < 4:
-                frame = frame.f_back
-                names.append(frame.f_code.co_name)
-            if "wait_for_timeout" not in names:
+            callers = {frame.f_code.co_name for frame, _ in islice(traceback.walk_stack(inspect.currentframe()), 6)}
+            if "wait_for_timeout" not in callers:
                 self.last_call = time.monotonic()
         return asyncio.Task(code, loop=loop, **options)
