@@ -21,14 +21,15 @@ from pathlib import Path
 from playwright.async_api import Browser, async_playwright, expect
 
 from sightline_synthetics.catalog import load_catalog
-from sightline_synthetics.journeys.browser import build_arguments, find_executable
+from sightline_synthetics.journeys.browser import find_executable
 from sightline_synthetics.results import Cause
 from sightline_synthetics.running import Runner
 from sightline_synthetics.settings import RunSettings
 from sightline_synthetics.telemetry import recording
 
 AT_ONCE = 3
-RUNS = 24
+RUNS = 12
+WARM_UP = 3
 IMAGES = "".join(f"<img src=/image/{number} width=40>" for number in range(20))
 ADD = "fetch('/add', {method: 'POST'}).then(answer => answer.text()).then(text => cart.textContent = text)"
 PAGES = {
@@ -111,8 +112,7 @@ async def measure(url: str, folder: Path, rounds: int) -> dict[str, list[float]]
     journey = load_catalog(folder).checks["buy"]
     settings = RunSettings(target=url, evidence=folder, browsers=AT_ONCE)
     async with async_playwright() as playwright:
-        arguments = build_arguments(url, as_root=os.geteuid() == 0)
-        browser = await playwright.chromium.launch(executable_path=find_executable(os.environ), args=arguments)
+        browser = await playwright.chromium.launch(executable_path=find_executable(os.environ))
 
         async def run_raw(*, evidence: bool) -> None:
             async def run_lane(lane: int) -> None:
@@ -132,19 +132,19 @@ async def measure(url: str, folder: Path, rounds: int) -> dict[str, list[float]]
                 "sightline journeys": run_ours,
             }
             seconds: dict[str, list[float]] = {name: [] for name in ways}
-            for _ in range(rounds + 1):
+            for _ in range(WARM_UP + rounds):
                 for name, run in ways.items():
                     began = time.monotonic()
                     await run()
                     seconds[name].append(time.monotonic() - began)
-    return {name: times[1:] for name, times in seconds.items()}  # the first round warms up
+    return {name: times[WARM_UP:] for name, times in seconds.items()}
 
 
 def main() -> None:
     server = ThreadingHTTPServer(("127.0.0.1", 0), Shop)
     server.socket.listen(128)
     multiprocessing.get_context("fork").Process(target=server.serve_forever, daemon=True).start()
-    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 4
+    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 12
     with tempfile.TemporaryDirectory() as folder:
         seconds = asyncio.run(measure(f"http://127.0.0.1:{server.server_port}", Path(folder), rounds))
     ours = sum(seconds["sightline journeys"])

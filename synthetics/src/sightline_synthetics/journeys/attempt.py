@@ -36,6 +36,7 @@ if TYPE_CHECKING:
     from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
 
+REPORT_EVERY_S = 1.0
 START_TIMEOUT_S = 30.0
 PING_TIMEOUT_S = 2.0
 CLOSE_TIMEOUT_S = 10.0
@@ -54,6 +55,7 @@ class Attempt:
         self._redactor = Redactor([*guess_secrets(os.environ), unquote(urlsplit(order.target).password or "")])
         self._seen = Observation()
         self._crashed = False
+        self._reported = 0.0
         self._login: KeptLogin | None = None
         self._observed: object = None
 
@@ -77,13 +79,15 @@ class Attempt:
     def report(self) -> None:
         """Send what has been seen so far; from any thread."""
         with self._channel.lock:  # or an older observation could overtake a newer one
+            self._reported = time.monotonic()
             self._channel.send(self._observe())
 
     def tick(self) -> None:
         """Do what is due while the main thread is busy."""
         if self.visit is not None and not self._seen.ended:
             self.visit.update_timeouts()
-        self.report()
+        if time.monotonic() - self._reported >= REPORT_EVERY_S:
+            self.report()
 
     def give_up(self, limit: Limit) -> None:
         """End a try whose main thread cannot be interrupted; the runner then kills this process."""
@@ -138,6 +142,7 @@ class Attempt:
         """Run the journey's code; return whether the browser still answers."""
         observer: Any = pkgutil.resolve_name(self._order.observer)(visit) if self._order.observer else None
         self.visit, visit.started = visit, time.monotonic()
+        self.report()
         try:
             with visit.budget("the journey", journey.budget_s), observer or nullcontext():
                 if journey.login and self._login and not self._seen.kept_login:
@@ -241,7 +246,8 @@ class Attempt:
     def _on_error(self, answer: ErrorAnswer) -> None:
         if self.visit and not self._seen.ended and answer.role is Role.PAGE and (answer.status or 500) >= 500:
             self.visit.stop_waiting()
-        self.report()
+        if answer.role is not Role.ASSET:
+            self.report()
 
     def _on_crash(self, _page: object) -> None:
         self._crashed = True

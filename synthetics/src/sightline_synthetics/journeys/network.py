@@ -13,7 +13,7 @@ from playwright.sync_api import Error as PlaywrightError
 
 from sightline_synthetics.journeys.failures import RUNNER_NETWORK
 from sightline_synthetics.journeys.observations import ErrorAnswer, Role
-from sightline_synthetics.journeys.tracing import find_origin
+from sightline_synthetics.journeys.tracing import find_origin, make_listener
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -62,9 +62,9 @@ class Network:
 
     def watch(self, context: BrowserContext) -> None:
         """Listen to all pages of the context."""
-        context.on("request", self._on_request)
-        context.on("response", self._on_response)
-        context.on("requestfinished", self._on_end)
+        context.on("request", make_listener(self._on_request))
+        context.on("response", make_listener(self._on_response))
+        context.on("requestfinished", make_listener(self._on_end))
         context.on("requestfailed", self._on_failure)
         context.on("console", self._on_console)
         context.on("weberror", lambda event: self.console.append(f"uncaught: {event.error}"))

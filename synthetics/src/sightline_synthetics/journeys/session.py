@@ -32,6 +32,7 @@ class Session:
 
     def __init__(self, playwright: Playwright, channel: Channel) -> None:
         self._playwright, self._channel = playwright, channel
+        self._devices = playwright.devices
         self._arguments: list[str] | None = None
         self._executable = browsers.find_executable(os.environ)
         if self._executable is None:
@@ -65,7 +66,7 @@ class Session:
         Raises:
             SightlineError: its device is unknown, or its client certificate cannot be read.
         """
-        devices = self._playwright.devices
+        devices = self._devices
         if journey.device and journey.device not in devices:
             fix = suggestion(journey.device, devices, "use one of Playwright's devices, such as `Pixel 7`")
             raise SightlineError(f"unknown device `{journey.device}`", help=fix)

@@ -6,13 +6,14 @@ by other processes, so that the site's fault stays visible on a busy machine.
 
 from __future__ import annotations
 
+import os
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import psutil
 
 TICK_S = 0.2
-_LIST_EVERY_S = 1.0
 _STOPPED = frozenset({psutil.STATUS_STOPPED, psutil.STATUS_TRACING_STOP, psutil.STATUS_DISK_SLEEP})
 
 
@@ -20,22 +21,28 @@ class StallMeter:
     """Adds up the stalls of this process, its parent and its descendants. Call `sample` every `TICK_S`."""
 
     def __init__(self) -> None:
+        self._family = {os.getpid(): psutil.Process()}
+        self._parent = psutil.Process(os.getppid())
+        self._known = {os.getpid()}
+        self._delays: dict[int, float] = {}
         self._samples: list[tuple[float, float]] = []
-        self._delays: dict[psutil.Process, float] = {}
         self._sampled = time.monotonic()
-        self._listed = 0.0
         self.total_s = 0.0
+
+    def restart(self) -> None:
+        """Forget what was before now."""
+        self._find_descendants()
+        self._delays = {pid: _read_delay(pid) for pid in (*self._family, self._parent.pid)}
+        self._samples, self._sampled, self.total_s = [], time.monotonic(), 0.0
 
     def sample(self) -> None:
         """Measure the time since the last sample."""
         now = time.monotonic()
         passed, self._sampled = now - self._sampled, now
-        if now - self._listed >= _LIST_EVERY_S:
-            self._listed = now
-            self._list_processes()
+        self._find_descendants()
         # This thread is late if the whole process, or the whole machine, was paused.
         late = passed - TICK_S if passed > 2 * TICK_S else 0.0
-        delayed = sum(self._measure(process, passed) for process in list(self._delays))
+        delayed = sum(self._measure(process, passed) for process in (*self._family.values(), self._parent))
         stalled = min(passed, max(late, delayed))
         self._samples.append((now, stalled))
         self.total_s += stalled
@@ -46,20 +53,27 @@ class StallMeter:
         unsampled = now - max(self._sampled, moment) if now - self._sampled > 2 * TICK_S else 0.0
         return unsampled + sum(min(stalled, at - moment) for at, stalled in self._samples if at > moment)
 
-    def _list_processes(self) -> None:
-        this = psutil.Process()
-        for process in (this, *filter(None, [this.parent()]), *this.children(recursive=True)):
-            if process not in self._delays:
-                self._delays[process] = _read_delay(process.pid)
+    def _find_descendants(self) -> None:
+        """Look only at new processes; `psutil.Process.children` reads all of the machine's each time."""
+        running = set(psutil.pids())
+        self._family = {pid: process for pid, process in self._family.items() if pid in running}
+        new = []
+        for pid in running - self._known:
+            with suppress(psutil.Error):
+                process = psutil.Process(pid)
+                new.append((process.create_time(), pid, process.ppid(), process))
+        for _, pid, parent, process in sorted(new):
+            if parent in self._family:
+                self._family[pid] = process
+        self._known = running
 
     def _measure(self, process: psutil.Process, passed: float) -> float:
         try:
             stopped = process.status() in _STOPPED
         except psutil.Error:
-            del self._delays[process]
             return 0.0
-        before, self._delays[process] = self._delays[process], _read_delay(process.pid)
-        return passed if stopped else max(self._delays[process] - before, 0.0)
+        before, self._delays[process.pid] = self._delays.get(process.pid, 0.0), _read_delay(process.pid)
+        return passed if stopped else max(self._delays[process.pid] - before, 0.0)
 
 
 def _read_delay(pid: int) -> float:

@@ -8,6 +8,7 @@ request of a popup, and service workers.
 
 from __future__ import annotations
 
+import inspect
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
@@ -51,6 +52,16 @@ def find_origin(url: str) -> str:
     return f"{parts.scheme}://{host}{port}" if host else ""
 
 
+def make_listener(handle: Callable[[Any], None]) -> Callable[[Any], None]:
+    """Return a listener for frequent events: Playwright inspects its signature for each one, unless it is stored."""
+
+    def listen(event: Any) -> None:
+        handle(event)
+
+    listen.__signature__ = inspect.signature(listen)  # type: ignore[attr-defined] # which `inspect` looks for
+    return listen
+
+
 class HeaderInjection:
     """Adds headers to the requests of a browser, which runs one journey at a time."""
 
@@ -58,7 +69,7 @@ class HeaderInjection:
         self._session = session
         self._origins = Origins(frozenset())
         self._take_headers: Callable[[], dict[str, str]] = dict
-        session.on("Fetch.requestPaused", self._on_paused)
+        session.on("Fetch.requestPaused", make_listener(self._on_paused))
 
     def start(self, origins: Origins, take_headers: Callable[[], dict[str, str]]) -> None:
         """Call `take_headers` for each request to the origins; they replace headers of the same name."""

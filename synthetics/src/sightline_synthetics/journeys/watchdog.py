@@ -68,7 +68,7 @@ class Watchdog:
     @contextmanager
     def watching(self) -> Iterator[None]:
         """Measure stalls and enforce limits within the block."""
-        self.stalls = StallMeter()
+        self.stalls.restart()
         self._working.set()
         try:
             yield

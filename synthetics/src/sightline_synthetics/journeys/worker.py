@@ -5,6 +5,7 @@ Journeys run here and not in the runner, so that whatever they or the browser do
 
 from __future__ import annotations
 
+import gc
 import sys
 import time
 from multiprocessing.connection import Connection
@@ -33,6 +34,8 @@ class Worker:
 
     def serve(self) -> None:
         """Take orders."""
+        gc.freeze()  # Playwright's modules need not be searched for garbage again and again
+        gc.set_threshold(20_000)
         session = None
         while True:
             order = self._channel.receive()

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 MOST_TRIES = 200
 """A worker is replaced after this many tries, since the browser and its driver grow."""
 SILENCE_S = 10
-"""A worker reports five times a second. If it does not for this long, it is frozen."""
+"""A worker reports every second. If it does not for this long, it is frozen."""
 START_SILENCE_S = 60
 _SCRATCH_BYTES = 64 * 2**20
 
