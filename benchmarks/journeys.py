@@ -1,7 +1,8 @@
 """Journeys per minute beside Playwright alone: `python benchmarks/journeys.py [ROUNDS]`.
 
 The journey has four steps, four pages, one call of a script and 20 images, on a server of this machine. All three ways
-keep their browser, use a fresh context for each run, and run three at once. Their rounds alternate, so that a machine
+keep their browser, use a fresh context with HAR and a trace of snapshots for each run, and run three at once.
+Their rounds alternate, so that a machine
 whose speed changes treats them alike.
 """
 
@@ -14,7 +15,7 @@ import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import AsyncExitStack, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -90,10 +91,9 @@ class Shop(BaseHTTPRequestHandler):
         """Stay quiet."""
 
 
-async def buy(browser: Browser, url: str, har: Path | None) -> None:
+async def buy(browser: Browser, url: str, har: Path) -> None:
     context = await browser.new_context(base_url=url, record_har_path=har)
-    if har:
-        await context.tracing.start(snapshots=True, screenshots=False)
+    await context.tracing.start(snapshots=True, screenshots=False)
     page = await context.new_page()
     await page.goto("/")
     await page.get_by_role("textbox").fill("ann")
@@ -111,13 +111,14 @@ async def measure(url: str, folder: Path, rounds: int) -> dict[str, list[float]]
     (folder / "buy.py").write_text(JOURNEY)
     journey = load_catalog(folder).checks["buy"]
     settings = RunSettings(target=url, evidence=folder, browsers=AT_ONCE)
-    async with async_playwright() as playwright:
-        browser = await playwright.chromium.launch(executable_path=find_executable(os.environ))
+    async with AsyncExitStack() as stack:
+        drivers = [await stack.enter_async_context(async_playwright()) for _ in range(1 + AT_ONCE)]
+        shared, *own = [await driver.chromium.launch(executable_path=find_executable(os.environ)) for driver in drivers]
 
-        async def run_raw(*, evidence: bool) -> None:
+        async def run_raw(browsers: list[Browser]) -> None:
             async def run_lane(lane: int) -> None:
                 for _ in range(RUNS // AT_ONCE):
-                    await buy(browser, url, folder / f"{lane}.har" if evidence else None)
+                    await buy(browsers[lane], url, folder / f"{lane}.har")
 
             await asyncio.gather(*map(run_lane, range(AT_ONCE)))
 
@@ -127,8 +128,8 @@ async def measure(url: str, folder: Path, rounds: int) -> dict[str, list[float]]
                 assert {result.cause for result in threads.map(runner.run, [journey] * RUNS)} == {Cause.PASSED}
 
             ways = {
-                "Playwright with HAR and trace": lambda: run_raw(evidence=True),
-                "Playwright without either": lambda: run_raw(evidence=False),
+                "Playwright, three browsers": lambda: run_raw(own),
+                "Playwright, one browser": lambda: run_raw([shared] * AT_ONCE),
                 "sightline journeys": run_ours,
             }
             seconds: dict[str, list[float]] = {name: [] for name in ways}

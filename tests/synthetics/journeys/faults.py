@@ -51,7 +51,7 @@ _PROCESSES = {
     "all": "",
     "browser": "chrom",
     "renderer": "--type=renderer",
-    "zygote": "--type=zygote",
+    "network service": "network.mojom",
     "driver": "run-driver",
     "worker": "journeys.worker",
 }
@@ -163,8 +163,8 @@ FAULTS = [
     *(
         Fault("browser frozen or killed", f"{how} {which} after {after}", harm=(how, which), after=after)
         for how in ("stop", "kill")
-        for which in ("browser", "renderer", "driver", "worker", "zygote")
-        for after in (("open",) if which == "zygote" else ("open", "log in"))
+        for which in ("browser", "renderer", "driver", "worker", "network service")
+        for after in (("open",) if which == "network service" else ("open", "log in"))
     ),
     *(Fault("script bug", name, bug=bug) for name, bug in _BUGS.items()),
 ]

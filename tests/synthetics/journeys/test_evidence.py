@@ -116,6 +116,14 @@ def test_a_page_that_never_arrives_has_evidence(run, site):
     assert f"{site.url}/search" in Path(result.evidence["try-2/network.har"]).read_text()
 
 
+@pytest.mark.browser
+def test_a_passed_run_leaves_no_raw_trace(run, runner):
+    assert run("log_in(visit)").error is None
+    (worker,) = runner.journeys._pool._idle
+    (artifacts,) = worker._scratch.glob("playwright-artifacts-*")
+    assert [path for path in artifacts.rglob("*") if path.is_file()] == []
+
+
 def test_only_old_runs_are_deleted(tmp_path):
     store = EvidenceStore(tmp_path, keep_s=100)
     old, young = (store.locate_run("buy", "a" * 32, moment) for moment in (1000, 1050))

@@ -36,6 +36,15 @@ def test_plain_playwright_tests_are_journeys(tmp_path):
     assert [check.name for check in select_checks(catalog, tags=["shop"])] == ["good"]
 
 
+def test_skipped_tests_are_no_journeys_and_methods_are_reported(tmp_path):
+    marks = {"a": "skip", "b": "skipif(True, reason='')", "c": "xfail", "d": "skipif(False, reason='')", "e": "slow"}
+    tests = "".join(f"@pytest.mark.{mark}\ndef test_{name}(page): ...\n" for name, mark in marks.items())
+    catalog = load(tmp_path, test_site=f"import pytest\n{tests}class TestBlog:\n    def test_it(self, page): ...")
+    assert list(catalog.checks) == ["d", "e"]
+    (finding,) = catalog.findings
+    assert (finding.severity, finding.span.line) == ("warning", 13)
+
+
 @pytest.mark.parametrize(
     ("text", "message"),
     [

@@ -86,7 +86,7 @@ def test_a_step_has_a_budget_of_its_own(run):
             expect(page.get_by_test_id("gone")).to_be_visible()
     """)
     assert (result.cause, result.element) == (Cause.FAILED, 'get_by_test_id("gone")')
-    assert result.error.startswith("the step `look` took longer than its budget of 0.7 s")
+    assert result.error.endswith("the step `look` took longer than its budget of 0.7 s")
 
 
 @slow

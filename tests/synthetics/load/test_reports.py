@@ -59,7 +59,7 @@ def test_odd_text_stays_text_in_each_report(tmp_path: Path) -> None:
     vars(page).update(handle_starttag=lambda tag, _: tags.add(tag), handle_data=texts.append)
     page.feed((tmp_path / "report.html").read_text())
     assert "script" not in tags
-    assert {log.visible(ODD), "12.50", "exceeded"} <= set(texts)
+    assert {log.visible(ODD), "12.50", "failed"} <= set(texts)
     [row] = csv.DictReader((tmp_path / "endpoints.csv").read_text().splitlines())
     assert (row["name"], row["p95_ms"]) == ("'" + log.visible(ODD), "12.5")
     assert (tmp_path / "timeline.csv").read_text().split()[1:] == ["0,3.0,1.0,0,0,,", "1,3.0,0.0,1,1,12.5,12.5"]

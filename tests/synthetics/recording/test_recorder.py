@@ -8,6 +8,7 @@ import signal
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -168,7 +169,9 @@ def test_the_headless_shell_and_an_unknown_device_are_refused() -> None:
     def which(name: str) -> str | None:
         return "/opt/chromium-headless-shell" if name.endswith("chromium-headless-shell") else None
 
-    with pytest.raises(SightlineError, match="needs a full Chromium"):
-        find_browser({"DISPLAY": ":99"}, which)
-    with pytest.raises(SightlineError, match="unknown device"):
-        check_device("Pixel7")
+    # Playwright starts once in a thread, and other tests keep it running in this one.
+    with ThreadPoolExecutor(1) as thread:
+        with pytest.raises(SightlineError, match="needs a full Chromium"):
+            thread.submit(find_browser, {"DISPLAY": ":99"}, which).result()
+        with pytest.raises(SightlineError, match="unknown device"):
+            thread.submit(check_device, "Pixel7").result()

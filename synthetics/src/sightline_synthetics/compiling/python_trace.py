@@ -60,7 +60,8 @@ class PythonTrace:
             is_harmless = module.startswith(_OURS) or not _WITHOUT_EFFECT.isdisjoint({module, package})
             if not is_harmless and not frame.f_code.co_filename.startswith("<") and frame.f_code.co_name != "__del__":
                 effect = "gives other results in each run" if package in VARYING else "may do or check something"
-                self._on_unseen(frame.f_back, package, f"this library {effect}, and does not run at Datadog")
+                instead = "; a whole UUID that is typed or sent becomes a variable" if package == "uuid" else ""
+                self._on_unseen(frame.f_back, package, f"this library {effect}, and does not run at Datadog{instead}")
         return None
 
     def _read(self, file: str) -> None:

@@ -68,7 +68,7 @@ class Attempt:
                     visit = self._open(journey)
             except (Exception, OverBudgetError) as error:  # noqa: BLE001 - errors of the browser are part of the result
                 wrong = isinstance(error, SightlineError | TypeError) or "new_context: " in str(error)
-                wrong = wrong and "closed" not in str(error)
+                wrong = wrong and "closed" not in str(error) and not failures.RUNNER_NETWORK.search(str(error))
                 message = failures.summarise(error, self._redactor.text)
                 self._end(Failure(kind=Kind.MISUSE if wrong else Kind.RUNNER, message=message))
                 return Done(reusable=wrong and not self._watchdog.interrupted)
@@ -161,7 +161,7 @@ class Attempt:
         failure = diagnosis.describe_failure(error, visit, self.network, self._watchdog)
         message = failures.summarise(error, self._redactor.text)
         if visit.exhausted and failure.window_s and visit.exhausted.message not in message:
-            message = f"{visit.exhausted.message}\n{message}"
+            message = f"{message}\n{visit.exhausted.message}"
         span = self._files.locate_exception(error)
         place = f"{span.file}:{span.line}" if span else None
         failure = replace(failure, message=message, element=failures.find_element(error), place=place)

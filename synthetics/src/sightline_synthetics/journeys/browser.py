@@ -24,8 +24,6 @@ if TYPE_CHECKING:
 VARIABLE = "SIGHTLINE_CHROMIUM"
 # The headless shell comes first, because it needs a third of the CPU time.
 ON_PATH = ("chromium-headless-shell", "chromium", "google-chrome")
-_FEWER_PROCESSES = ("--in-process-gpu", "--enable-features=NetworkServiceInProcess2")
-"""Each saves about 3 % of the CPU time, and a process."""
 _LAST_BLOCKED_PORT = 10_080
 """Chromium refuses some ports up to this one, even if they are the target's."""
 
@@ -61,7 +59,7 @@ def require_browser(path: str) -> None:
 
 def build_arguments(target: str, *, as_root: bool, pinned_keys: Sequence[str] = ()) -> list[str]:
     """Return the browser's command-line options for a run against `target`; see `certificates` for `pinned_keys`."""
-    switches = ["--disable-dev-shm-usage", *_FEWER_PROCESSES]
+    switches = ["--disable-dev-shm-usage"]
     if as_root:
         # Chromium's sandbox does not work for root, as which containers and CI run.
         switches.append("--no-sandbox")

@@ -54,7 +54,10 @@ class JourneyFiles(PythonFiles):
         for name, value in vars(module).items():
             if isinstance(value, Journey):
                 journeys.append(self._place(value, file))
-            elif name.startswith("test_") and inspect.isfunction(value) and _uses_browser(value):
+            elif name.startswith("Test") and inspect.isclass(value):
+                methods = [method for key, method in vars(value).items() if _is_browser_test(key, method)]
+                findings += [_report_method(method, self._locate_function(method, file)) for method in methods]
+            elif _is_browser_test(name, value) and not _is_switched_off(value) and not _is_switched_off(module):
                 try:
                     declare = journey(name.removeprefix("test_").replace("_", "-").lower()[:40].strip("-"))
                     journeys.append(self._place(declare(value), file))
@@ -77,8 +80,25 @@ class JourneyFiles(PythonFiles):
         return self.locate(Path(code.co_filename), code.co_firstlineno) if code else self.locate(file, 1)
 
 
-def _uses_browser(function: Callable[..., object]) -> bool:
-    return not inspect.signature(function).parameters.keys().isdisjoint({*FIXTURES, *UNSUPPORTED_FIXTURES})
+def _is_browser_test(name: str, value: object) -> bool:
+    if not name.startswith("test_") or not inspect.isfunction(value):
+        return False
+    return not inspect.signature(value).parameters.keys().isdisjoint({*FIXTURES, *UNSUPPORTED_FIXTURES})
+
+
+def _is_switched_off(holder: object) -> bool:
+    """Whether pytest would skip a test or a module, or expect it to fail."""
+    marks = getattr(holder, "pytestmark", [])
+    for mark in marks if isinstance(marks, list) else [marks]:
+        conditional = mark.name in {"skipif", "xfail"} and (not mark.args or any(mark.args))
+        if mark.name == "skip" or conditional:
+            return True
+    return False
+
+
+def _report_method(method: Callable[..., object], span: Span) -> Diagnostic:
+    message = f"`{method.__qualname__}` is not run, because it is in a class"
+    return replace(_report(message, span), severity=Severity.WARNING, help="make it a function of the file")
 
 
 @contextmanager

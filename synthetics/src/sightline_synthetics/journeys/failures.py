@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 _LONGEST_MESSAGE = 1000
+_MOST_LINES = 10
 RUNNER_NETWORK = re.compile(
     r"ERR_(?:INTERNET_DISCONNECTED|NETWORK_CHANGED|NETWORK_IO_SUSPENDED|INSUFFICIENT_RESOURCES|OUT_OF_MEMORY|"
     r"PROXY_CONNECTION_FAILED|FILE_NO_SPACE)|\b(?:EMFILE|ENFILE|ENOMEM|ENOSPC|ENOBUFS|ENETDOWN)\b"
@@ -99,8 +100,10 @@ def summarise(error: BaseException, redact: Callable[[str], str] = str) -> str:
     if isinstance(error, SightlineError):
         text = redact("; ".join(filter(None, (error.message, error.where, error.why, error.help))))
     noise = ("╔", "║", "╚", "    at ", "Actual value: None")
-    lines = [line.strip() for line in text.splitlines() if line.strip() and not line.startswith(noise)][:4]
-    message = "\n".join(lines)[:_LONGEST_MESSAGE]
+    lines = [line.strip() for line in text.splitlines() if line.strip() and not line.startswith(noise)]
+    whole = "\n".join(lines)
+    message = "\n".join(lines[:_MOST_LINES])[:_LONGEST_MESSAGE]
+    message += "" if message == whole else " …"
     if not isinstance(error, PlaywrightError | OverBudgetError | SightlineError) and not find_call(error):
         message = f"{type(error).__name__}: {message}" if message else _quote_line(error, redact)
     element = find_element(error)

@@ -6,6 +6,7 @@ Journeys run here and not in the runner, so that whatever they or the browser do
 from __future__ import annotations
 
 import gc
+import os
 import sys
 import time
 from multiprocessing.connection import Connection
@@ -48,7 +49,15 @@ class Worker:
             self._watchdog.on_tick, self._watchdog.on_stuck = self._attempt.tick, self._attempt.give_up
             with self._watchdog.watching():
                 done = self._attempt.carry_out()
+            self._delete_artifacts()
             self._channel.send(done)
+
+    def _delete_artifacts(self) -> None:
+        """Delete Playwright's raw traces, which have the secrets, and which it keeps until the browser closes."""
+        for folder in self._channel.scratch.glob("playwright-artifacts-*"):
+            for parent, _, names in os.walk(folder):
+                for name in names:
+                    Path(parent, name).unlink(missing_ok=True)
 
     def _sleep_in_browser(self, seconds: float) -> None:
         """Replace `time.sleep`, during which the page's requests would wait for their headers."""

@@ -39,7 +39,7 @@ def as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
             "threshold": each.limit.text,
             "endpoint": each.endpoint or "all requests",
             "measured": "nothing" if each.measured is None else each.limit.format_value(each.measured),
-            "result": "exceeded" if each.reason else "held",
+            "result": "failed" if each.reason else "held",
         }
         for each in verdict.checks
     ]

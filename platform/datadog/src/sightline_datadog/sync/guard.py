@@ -40,6 +40,8 @@ NOTHING_LISTED = Code(
     fix="Plan again later. If they were really deleted, use `--allow-recreate`.",
 )
 
+_NOUNS = {"synthetics": "synthetic test"}
+
 LEFT = Code(
     "DDP005",
     "objects of a kind without documents",
@@ -128,7 +130,7 @@ def find_left(remote: Iterable[RemoteObject], project: str, kinds: Collection[Ki
         Diagnostic(
             LEFT,
             Severity.WARNING,
-            f"no {kind} is in these files; {count_of(len(keys), kind)} of `{project}` left alone: "
+            f"no {kind} is in these files; {count_of(len(keys), _NOUNS.get(kind, kind))} of `{project}` left alone: "
             + _name_few(sorted(keys)),
             help=f"to delete them, use `sightline datadog destroy --project {project} --kind {kind}`",
             url=page(LEFT),
