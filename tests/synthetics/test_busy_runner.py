@@ -12,7 +12,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from tests.synthetics.journeys.faults import JOURNEY
+from tests.synthetics.journeys.faults import BURNER, JOURNEY
 from tests.synthetics.journeys.faulty_site import answering, faulty_site
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1200)]
@@ -49,7 +49,7 @@ def test_eight_burners(local_backend, tmp_path):
         output = stack.enter_context((tmp_path / "slots").open("w"))
         start(*SIGHTLINE, "journeys", "serve", "--dir", "journeys", "--target", site.url, "--json", stdout=output)
         for _ in range(BURNERS):
-            start(sys.executable, "-c", "while True: pass")
+            start(*BURNER, start_new_session=True)
 
         began = time.monotonic()
         while time.monotonic() - began < HEALTHY_S:

@@ -47,6 +47,8 @@ def visit_site(visit):
         expect(page.get_by_test_id("count")).to_have_text("3 results")
         expect(page.get_by_test_id("count")).to_be_visible()
 """
+BURNER = [sys.executable, "-c", "import os\nparent = os.getppid()\nwhile os.getppid() == parent: pass"]
+"""Start each in a session of its own: Linux may share the CPU between sessions first, and then between processes."""
 _PROCESSES = {
     "all": "",
     "browser": "chrom",
@@ -184,7 +186,7 @@ def inject(fault: Fault, recorder: Recorder, folder: Path, *, budget_s: float = 
         settings = RunSettings(environ=dict(os.environ), target=target, evidence=folder / "evidence")
         runner = stack.enter_context(Runner(settings, recorder))
         for _ in range(fault.burners):
-            burner = stack.enter_context(subprocess.Popen([sys.executable, "-c", "while True: pass"]))
+            burner = stack.enter_context(subprocess.Popen(BURNER, start_new_session=True))
             stack.callback(burner.kill)
         ended = threading.Event()
         stack.callback(ended.set)
