@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass, fields, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, get_args
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import Form, parse_duration
 from sightline_core.errors import SightlineError
@@ -13,17 +13,20 @@ from sightline_core.suggest import suggestion
 from sightline_synthetics.load.shapes import SHAPES, Shape
 from sightline_synthetics.load.thresholds import Limit, Thresholds, parse_limit
 from sightline_synthetics.load.visits import Mix
-from sightline_telemetry.traffic import TrafficKind
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
+
+    from sightline_telemetry.traffic import TrafficKind
 
 PREFIX = "SIGHTLINE_LOAD_"
 MAX_RUN_ID = 100
 _MAX_NUMBER = 10**9
 _DURATION = Form("hms", r"[0-9]{1,9}(?:\.[0-9]*)?", several=True, bare=True)
 _SHARES = frozenset({"declined", "browse", "leave", "empty", "max_fail_ratio", "max_missed_ratio"})
-_CHOICES: dict[str, Collection[str]] = {"shape": SHAPES, "traffic": get_args(TrafficKind)}
+# Not imported, because the telemetry would add 20 MB to the process that only waits for locust.
+_TRAFFIC: tuple[TrafficKind, ...] = ("customer", "synthetic", "load")
+_CHOICES: dict[str, Collection[str]] = {"shape": SHAPES, "traffic": _TRAFFIC}
 
 
 @dataclass(frozen=True, slots=True)
