@@ -280,6 +280,8 @@ def test_what_cannot_start_says_why(
     capsys: pytest.CaptureFixture[str],
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
+    if said == "cannot use the database":
+        pytest.importorskip("psycopg", reason="needs the extra `postgres`")
     (tmp_path / "home.py").write_text(JOURNEY)
     monkeypatch.setenv("SIGHTLINE_TELEMETRY", "none")
     monkeypatch.setenv("SIGHTLINE_CHROMIUM", str(tmp_path / "none"))
