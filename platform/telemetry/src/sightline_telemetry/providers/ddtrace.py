@@ -4,6 +4,7 @@ ddtrace reads its configuration from environment variables on import, so they ar
 version are those of all other telemetry; other variables that are set already are kept.
 """
 
+import logging
 import os
 import sys
 import threading
@@ -66,6 +67,11 @@ def prepare(settings: Settings, environ: MutableMapping[str, str] = os.environ) 
     environ.update({**environment(settings), **environ, **identity(settings)})
 
 
+def is_worth_logging(record: logging.LogRecord) -> bool:
+    """False for ddtrace's warning when two threads end their first traces at once, and one has started the writer."""
+    return record.msg != "failed to start writer service"
+
+
 class _Handle:
     __slots__ = ("_span",)
 
@@ -97,6 +103,7 @@ class DdTracing:
         from .ddtrace_scrub import ScrubbingFilter
 
         remove_exit_handlers()
+        logging.getLogger("ddtrace.internal.writer.writer").addFilter(is_worth_logging)
         self._settings = settings
         self._process = os.getpid()
         self._tracer = tracer
