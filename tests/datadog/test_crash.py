@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import threading
 from collections import Counter
 from dataclasses import replace
 from functools import cache
@@ -148,8 +149,12 @@ def test_a_parallel_apply_that_was_killed_is_completed_by_the_next() -> None:
     """This uses as many parallel requests as the real command."""
     for number in numbers()[::3]:
         crashed = fresh(at(number, "kill-after"))
+        running = set(threading.enumerate())
         with pytest.raises(Killed):
             applied(crashed, mixed.documents(), workers=8)
+        # A real kill also ends the threads, whose requests would otherwise arrive during the next apply.
+        for thread in set(threading.enumerate()) - running:
+            thread.join(10)
         crashed.restart()
         applied(crashed, mixed.documents(), workers=8)
         holds_what_is_wanted(crashed)
