@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     type=click.Choice(["api", "telemetry"]),
     default="api",
     show_default=True,
-    help="Send metrics by the spool to Datadog's API, or as SIGHTLINE_TELEMETRY says, such as by OTLP.",
+    help="Where to send metrics: Datadog's API, or the exporter that SIGHTLINE_TELEMETRY selects.",
 )
 @click.option(
     "--grace-period",

@@ -149,7 +149,7 @@ def _check_url(call: Call, draft: Draft, *, holds: bool) -> None:
     elif isinstance(expected, str) and not fold:
         draft.add("assertCurrentUrl", check="equals" if holds else "notEquals", value=draft.url(expected))
     elif not isinstance(expected, re.Pattern):
-        raise UnsupportedError("Datadog compares the URL with a text or a regular expression, in its case")
+        raise UnsupportedError("Datadog supports only a case-sensitive string or regular expression for the URL")
     elif check := _choose_check(expected, draft, whole=True, holds=holds, fold=fold):
         draft.add("assertCurrentUrl", **check)
     else:

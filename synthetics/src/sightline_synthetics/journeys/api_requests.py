@@ -11,8 +11,8 @@ from urllib.parse import urljoin
 from playwright.sync_api import APIRequestContext
 from playwright.sync_api import Error as PlaywrightError
 
+from sightline_core.http_client import find_origin
 from sightline_synthetics.journeys.observations import Role
-from sightline_synthetics.journeys.tracing import find_origin
 
 if TYPE_CHECKING:
     from collections.abc import Callable

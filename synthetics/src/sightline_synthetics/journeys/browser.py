@@ -17,9 +17,10 @@ import psutil
 
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
+from sightline_core.suggest import suggestion
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
 VARIABLE = "SIGHTLINE_CHROMIUM"
 # The headless shell comes first, because it needs a third of the CPU time.
@@ -55,6 +56,13 @@ def require_browser(path: str) -> None:
     if not Path(path).is_file():
         install = f"{shlex.quote(sys.executable)} -m playwright install --only-shell chromium"
         raise SightlineError("Chromium not found", help=f"install Chromium or Chrome, or run: {install}")
+
+
+def require_device(device: str, devices: Collection[str]) -> None:
+    """Raise SightlineError unless `device` is one of Playwright's `devices`."""
+    if device not in devices:
+        fix = suggestion(device, devices, "use one of Playwright's devices, such as `Pixel 7`")
+        raise SightlineError(f"unknown device `{device}`", help=fix)
 
 
 def build_arguments(target: str, *, as_root: bool, pinned_keys: Sequence[str] = ()) -> list[str]:

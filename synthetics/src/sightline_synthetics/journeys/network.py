@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING
 
 from playwright.sync_api import Error as PlaywrightError
 
+from sightline_core.http_client import find_origin
 from sightline_synthetics.journeys.failures import RUNNER_NETWORK
 from sightline_synthetics.journeys.observations import ErrorAnswer, Role
-from sightline_synthetics.journeys.tracing import find_origin, make_listener
+from sightline_synthetics.journeys.tracing import make_listener
 
 if TYPE_CHECKING:
     from collections.abc import Callable

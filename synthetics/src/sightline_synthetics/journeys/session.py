@@ -6,12 +6,10 @@ import os
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit
 
-from sightline_core.errors import SightlineError
-from sightline_core.http_client import Tls
-from sightline_core.suggest import suggestion
+from sightline_core.http_client import Tls, find_origin
 from sightline_synthetics.journeys import browser as browsers
 from sightline_synthetics.journeys.messages import Launched
-from sightline_synthetics.journeys.tracing import HeaderInjection, find_origin
+from sightline_synthetics.journeys.tracing import HeaderInjection
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -66,11 +64,9 @@ class Session:
         Raises:
             SightlineError: its device is unknown, or its client certificate cannot be read.
         """
-        devices = self._devices
-        if journey.device and journey.device not in devices:
-            fix = suggestion(journey.device, devices, "use one of Playwright's devices, such as `Pixel 7`")
-            raise SightlineError(f"unknown device `{journey.device}`", help=fix)
-        options = {"base_url": strip_login(target), **devices.get(journey.device, {})}
+        if journey.device:
+            browsers.require_device(journey.device, self._devices)
+        options = {"base_url": strip_login(target), **self._devices.get(journey.device, {})}
         options.pop("default_browser_type", None)
         parts = urlsplit(target)
         if parts.username:

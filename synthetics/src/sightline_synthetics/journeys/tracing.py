@@ -14,12 +14,12 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
+from sightline_core.http_client import find_origin
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
     from playwright.sync_api import CDPSession
-
-_DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,18 +38,6 @@ class Origins:
     def contains(self, url: str) -> bool:
         """Whether a URL belongs to the site."""
         return find_origin(url) in self.names
-
-
-def find_origin(url: str) -> str:
-    """Return the scheme, the host and, unless it is the default, the port of a URL; empty if it has none."""
-    try:
-        parts = urlsplit(url)
-        host = parts.hostname or ""
-        host = f"[{host}]" if ":" in host else host if host.isascii() else host.encode("idna").decode()
-        port = "" if parts.port in {None, _DEFAULT_PORTS.get(parts.scheme)} else f":{parts.port}"
-    except ValueError:
-        return ""
-    return f"{parts.scheme}://{host}{port}" if host else ""
 
 
 def make_listener(handle: Callable[[Any], None]) -> Callable[[Any], None]:

@@ -6,12 +6,15 @@ import secrets
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import TYPE_CHECKING
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote
 
+from sightline_core.http_client import find_origin
 from sightline_telemetry import load_runs, traffic
 
 if TYPE_CHECKING:
     from collections.abc import MutableMapping
+
+_find_origin = lru_cache(maxsize=256)(find_origin)
 
 
 def traceparent() -> str:
@@ -39,7 +42,7 @@ class Marks:
         ours = f"{load_runs.KEY}={quote(self.run_id, safe='')}"
         baggage = [member for member in str(headers.get("baggage") or "").split(",") if member]
         origin = _find_origin(url)
-        if origin is None or all(origin != _find_origin(target) for target in self.targets):
+        if not origin or all(origin != _find_origin(target) for target in self.targets):
             if ours in baggage:
                 baggage.remove(ours)
                 for name in ("traceparent", "baggage", traffic.HEADER):
@@ -54,13 +57,3 @@ class Marks:
         if "traceparent" not in headers:
             headers["traceparent"] = traceparent()
         return str(headers["traceparent"])[3:35]
-
-
-@lru_cache(maxsize=256)
-def _find_origin(url: str) -> tuple[str, str | None, int] | None:
-    try:
-        parts = urlsplit(url)
-        port = parts.port or (443 if parts.scheme == "https" else 80)
-    except ValueError:
-        return None
-    return parts.scheme, parts.hostname, port

@@ -16,7 +16,6 @@ import psutil
 from playwright.sync_api import sync_playwright
 
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
 from sightline_synthetics.journeys import browser
 
 if TYPE_CHECKING:
@@ -92,9 +91,7 @@ def check_device(device: str) -> None:
     """Raise a `SightlineError` unless it is one of Playwright's devices."""
     with sync_playwright() as playwright:
         devices = list(playwright.devices)
-    if device not in devices:
-        fix = suggestion(device, devices, "use one of Playwright's devices, such as `Pixel 7`")
-        raise SightlineError(f"unknown device `{device}`", help=fix)
+    browser.require_device(device, devices)
 
 
 def _list_browsers(environ: Mapping[str, str], which: Callable[[str], str | None]) -> Iterator[str | None]:

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import is_http_url, without_credentials
+from sightline_core.http_client import find_origin, is_http_url, without_credentials
 from sightline_synthetics.recording.hiding import hide_secrets
 from sightline_synthetics.recording.script import read_script, read_text, split_call
 from sightline_synthetics.recording.steps import group_steps, is_assertion
@@ -57,7 +57,7 @@ def convert_script(text: str, file: str, *, name: str, target: str = "", device:
     if not script.statements:
         return None
     try:
-        origin = _make_relative(script, _find_origin(target))
+        origin = _make_relative(script, find_origin(target))
         secrets = hide_secrets(script.statements, name.upper().replace("-", "_"))
         steps = group_steps(script.statements)
         options = {"target": origin, "device": device or script.device, "context": script.options}
@@ -71,15 +71,6 @@ def convert_script(text: str, file: str, *, name: str, target: str = "", device:
     return Conversion(written, tuple(step.name for step in steps), tuple(secrets), tuple(script.notes))
 
 
-def _find_origin(url: str) -> str:
-    """Return `scheme://host[:port]` as a browser writes it; empty for another kind of URL."""
-    if not is_http_url(url):
-        return ""
-    parts = urlsplit(url)
-    host = parts.netloc.rpartition("@")[2].lower()
-    return f"{parts.scheme}://{host.removesuffix(':443' if parts.scheme == 'https' else ':80')}"
-
-
 def _make_relative(script: Script, origin: str) -> str:
     """Replace the URLs at the site by paths; return the origin of the journey."""
     calls = [
@@ -89,7 +80,7 @@ def _make_relative(script: Script, origin: str) -> str:
         if isinstance(node, ast.Call) and (parts := split_call(node)) and parts[1] in _URL_METHODS and node.args
         if is_http_url(url := read_text(node.args[0]) or "")
     ]
-    origins = [_find_origin(url) for _, url in calls]
+    origins = [find_origin(url) for _, url in calls]
     site = origin if origin in origins or not origins else origins[0]
     if origin and site != origin:
         script.notes.append(f"the recording was made at {site}; its URLs are now paths at {origin}")

@@ -3,7 +3,7 @@
 urllib3 is imported with the first request, because it is slow to import.
 """
 
-from sightline_core.http_client.addresses import is_http_url, require_encryption, without_credentials
+from sightline_core.http_client.addresses import find_origin, is_http_url, require_encryption, without_credentials
 from sightline_core.http_client.answers import NoAnswerError, Response
 from sightline_core.http_client.client import HttpClient
 from sightline_core.http_client.credentials import secret_text, secret_variable
@@ -17,6 +17,7 @@ __all__ = [
     "Response",
     "RetryPolicy",
     "Tls",
+    "find_origin",
     "is_http_url",
     "require_encryption",
     "secret_text",

@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
 
+_DEFAULT_PORTS = {"http": 80, "https": 443}
 _USER = re.compile(r"(?<=://)[^/?#]*@")
 _SECRET = re.compile(r"(?i)(?<=[?&])([^=&#]*(?:key|token|secret|password|signature)[^=&#]*=)[^&#]+")
 
@@ -19,6 +20,18 @@ def is_http_url(url: str) -> bool:
         return parts.scheme in {"http", "https"} and bool(parts.hostname) and parts.port != 0
     except ValueError:
         return False
+
+
+def find_origin(url: str) -> str:
+    """Return the scheme, the host and, unless it is the default, the port of a URL; empty if it has none."""
+    try:
+        parts = urlsplit(url)
+        host = parts.hostname or ""
+        host = f"[{host}]" if ":" in host else host if host.isascii() else host.encode("idna").decode()
+        port = "" if parts.port in {None, _DEFAULT_PORTS.get(parts.scheme)} else f":{parts.port}"
+    except ValueError:
+        return ""
+    return f"{parts.scheme}://{host}{port}" if host else ""
 
 
 def require_encryption(url: str, what: str = "a token", *, where: str = "", why: str = "") -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING
 
 from starlette.concurrency import run_in_threadpool
@@ -15,7 +14,7 @@ from sightline_local.intake.bodies import RefusedError, read_body
 from sightline_local.store import evidence
 from sightline_local.store.runs import CAUSES
 from sightline_local.web import PREFIX
-from sightline_local.web.parameters import read_end_s, read_ms, read_window
+from sightline_local.web.parameters import match_cursor, read_end_s, read_ms, read_window
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -131,10 +130,5 @@ def _read_file_name(request: Request) -> tuple[str, str]:
 
 
 def _read_cursor(request: Request) -> tuple[int, str] | None:
-    text = request.query_params.get("cursor")
-    if not text:
-        return None
-    found = re.fullmatch(r"([0-9]{1,15})_([0-9a-f]{32})", text)
-    if not found:
-        raise Refusal(400, "The value provided for parameter 'cursor' is invalid: use `next` of the previous page")
-    return int(found[1]), found[2]
+    found = match_cursor(request, r"([0-9]{1,15})_([0-9a-f]{32})")
+    return (int(found[1]), found[2]) if found else None

@@ -78,10 +78,16 @@ def read_sort(request: Request) -> str:
 
 def read_cursor(request: Request) -> tuple[int, int] | None:
     """Return `cursor`: the sort key and the trace after which a page begins."""
+    found = match_cursor(request, r"(-?[0-9]{1,19})_([0-9]{1,20})")
+    return (int(found[1]), int(found[2])) if found else None
+
+
+def match_cursor(request: Request, pattern: str) -> re.Match[str] | None:
+    """Return the parts of `cursor`; None for the first page."""
     text = request.query_params.get("cursor")
     if not text:
         return None
-    found = re.fullmatch(r"(-?[0-9]{1,19})_([0-9]{1,20})", text)
+    found = re.fullmatch(pattern, text)
     if not found:
         raise Refusal(400, "The value provided for parameter 'cursor' is invalid: use `next` of the previous page")
-    return int(found[1]), int(found[2])
+    return found
