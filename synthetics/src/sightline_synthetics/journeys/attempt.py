@@ -202,6 +202,9 @@ class Attempt:
                 done = Done(evidence=files, evidence_error=error)
                 self.report()  # without the secrets that were found in the trace
         with suppress(Exception, OverBudgetError), self._watchdog.limit(CLOSE_TIMEOUT_S):
+            # Otherwise Playwright writes the rest of the raw trace after the worker has deleted it.
+            with suppress(Exception):
+                visit.context.tracing.stop()
             visit.context.close()
             return replace(done, reusable=not self._watchdog.interrupted and not self._crashed)
         return done
