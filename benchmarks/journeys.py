@@ -2,8 +2,7 @@
 
 The journey has four steps, four pages, one call of a script and 20 images, on a server of this machine. All three ways
 keep their browser, use a fresh context with HAR and a trace of snapshots for each run, and run three at once.
-Their rounds alternate, so that a machine
-whose speed changes treats them alike.
+Their rounds alternate, so that a machine whose speed changes treats them alike.
 """
 
 from __future__ import annotations

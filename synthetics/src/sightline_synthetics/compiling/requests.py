@@ -89,7 +89,7 @@ def _write_json(value: Any, draft: Draft) -> str:
 
 def _encode(fields: Any, draft: Draft) -> str:
     if not isinstance(fields, dict):
-        raise UnsupportedError("only a dict of fields is supported")
+        raise UnsupportedError("unsupported type for `form` or `params`; use a dict")
 
     def encode(value: object) -> str:
         parts = VARIABLE.split(draft.text(value if isinstance(value, str) else json.dumps(value)))

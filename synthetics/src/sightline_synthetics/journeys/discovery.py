@@ -98,7 +98,7 @@ def _is_switched_off(holder: object) -> bool:
 
 def _report_method(method: Callable[..., object], span: Span) -> Diagnostic:
     message = f"`{method.__qualname__}` is not run, because it is in a class"
-    return replace(_report(message, span), severity=Severity.WARNING, help="make it a function of the file")
+    return replace(_report(message, span), severity=Severity.WARNING, help="move the test out of the class")
 
 
 @contextmanager
