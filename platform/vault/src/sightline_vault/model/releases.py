@@ -1,0 +1,49 @@
+"""What each release of Vault and OpenBao needs.
+
+Sources: <https://developer.hashicorp.com/vault/docs/updates/important-changes> and
+<https://openbao.org/community/deprecation>.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from sightline_vault.model.cluster import Software
+
+_GUARDED_FROM = {"vault": (2, 0, 0), "openbao": (2, 5, 3)}
+_IPC_LOCK = frozenset({(1, 19, 17), (1, 20, 11), (1, 21, 6), (2, 0, 1)})
+"""One release of each line: the next one has no file capability again ("IPC_LOCK requirement removed")."""
+
+
+def guards_generate_root(software: Software) -> bool:
+    """Return whether `sys/generate-root` refuses requests without a token, unless the configuration allows them."""
+    return _parse_version(software) >= _GUARDED_FROM[software.product]
+
+
+def needs_ipc_lock(software: Software) -> bool:
+    """Return whether the program in the official image has the file capability `cap_ipc_lock`.
+
+    The kernel refuses to run it in a container without IPC_LOCK, even with `disable_mlock` (hashicorp/vault#31977).
+    """
+    return software.product == "vault" and _parse_version(software) in _IPC_LOCK
+
+
+def find_unsupported(software: Software) -> tuple[str, str] | None:
+    """Return the message and the help for a release that the rendered configuration does not fit, or else None."""
+    version = _parse_version(software)
+    if software.product == "openbao" and version >= (2, 7, 0):
+        return (
+            f"OpenBao {software.version} is not supported: from 2.7.0 on, the seal `awskms` is an external plugin",
+            "use OpenBao 2.4 to 2.6, which have the seal built in",
+        )
+    if software.product == "vault" and version >= (3, 0, 0):
+        return f"Vault {software.version} is not supported: its changes are not known", "use Vault 1.21 or 2.x"
+    return None
+
+
+def _parse_version(software: Software) -> tuple[int, ...]:
+    """Return the three numbers of the version; none if it is invalid, which the validation of the spec reports."""
+    match = re.match(r"(\d{1,9})\.(\d{1,9})\.(\d{1,9})", software.version)
+    return tuple(map(int, match.groups())) if match else ()
