@@ -14,15 +14,18 @@ software:
   # An example. Use the digest of a verified build.
   digest: sha256:4f3d4c5e6a7b8c9d0e1f2a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e7f
 helper:
-  image: ghcr.io/sightline/sightline
+  image: registry.example/sightline-vault-helper
   digest: sha256:5a4d4c5e6a7b8c9d0e1f2a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e80
 storage: {class_name: gp3-encrypted, data_gib: 20, audit_gib: 20, encrypted: true}
 resources: {cpu_millis: 1000, memory_mib: 2048}
 seal: {key: sightline-vault-hub-seal, deletion_window_days: 30}
 certificates: {issuer: platform-ca, issuer_kind: ClusterIssuer, duration: 2160h, renew_before: 720h}
+administrators: {groups: [platform-admins]}
+# For the pods of nonprod and prod.
+load_balancer: {names: [vault.sightline.example], cidrs: [10.0.253.0/24]}
 
 network:
-  # The addresses of the VPC's interface endpoints, from the EKS package.
+  # The addresses of the VPC's interface endpoints.
   kms_cidrs: [10.0.255.16/28]
   s3_cidrs: [10.0.255.32/28]
 
@@ -61,6 +64,10 @@ clients:
     namespace: argocd
     labels: {app.kubernetes.io/name: argocd-repo-server}
     why: reads the deploy keys
+  - name: cert-manager
+    namespace: cert-manager
+    labels: {app.kubernetes.io/name: cert-manager}
+    why: requests the certificates of the services
   - name: external-secrets
     namespace: external-secrets
     labels: {app.kubernetes.io/name: external-secrets}
@@ -212,11 +219,6 @@ policies:
   - name: certificates
     paths:
       pki/sign/services: [create, update]
-  - name: snapshot
-    paths:
-      sys/storage/raft/snapshot: [read]
-      sys/storage/raft/autopilot/state: [read]
-      secret/data/sightline/canary: [create, update]
   - name: metrics
     paths:
       sys/metrics: [read]
@@ -226,7 +228,6 @@ roles:
   - {name: orders, cluster: prod, service_accounts: [orders], namespaces: [shop], policies: [orders]}
   - {name: payments, cluster: nonprod, service_accounts: [payments], namespaces: [shop], policies: [payments]}
   - {name: cert-manager, cluster: hub, service_accounts: [cert-manager-vault], namespaces: [cert-manager], policies: [certificates]}
-  - {name: snapshot, cluster: hub, service_accounts: [vault-snapshot], namespaces: [vault], policies: [snapshot], ttl: 10m, max_ttl: 10m}
   - {name: datadog, cluster: hub, service_accounts: [datadog-agent], namespaces: [datadog], policies: [metrics]}
 
 quotas:

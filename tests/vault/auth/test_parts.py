@@ -16,10 +16,10 @@ from sightline_vault.auth import claims
 from sightline_vault.auth.evidence import Evidence, Login, Mount, Role, Token
 from sightline_vault.auth.explaining import findings, read_evidence, verdict
 from sightline_vault.auth.kube import review
-from sightline_vault.auth.paths import granting, matches
 from sightline_vault.cli import main
 from sightline_vault.client import Secret
 from sightline_vault.model.cluster import Policy
+from sightline_vault.model.paths import granting, matches
 from tests.core.http_server import refusing
 from tests.vault.configuration.canned import HUB
 

@@ -172,7 +172,7 @@ def test_names_follow_from_the_model() -> None:
     assert names.api(1) == "https://keep-1.keep-internal.safe.svc:8200"
     assert names.cluster(2) == "https://keep-2.keep-internal.safe.svc:8201"
     assert {names.server_name(each) for each in range(3)} <= set(names.dns_names)
-    assert not [each for each in names.dns_names if "vault" in each]
+    assert not [each for each in names.dns_names if "vault" in each and each != "vault.sightline.example"]
     assert names.labels["app.kubernetes.io/instance"] == "keep"
 
 

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from sightline_vault.auth.evidence import Access, Evidence, Login, Mount, Role, Token
 from sightline_vault.auth.kube import review
-from sightline_vault.auth.paths import granting
 from sightline_vault.client.errors import VaultError
 from sightline_vault.client.secret import Secret
 from sightline_vault.model.naming import Naming
+from sightline_vault.model.paths import granting
 
 if TYPE_CHECKING:
     from sightline_vault.client.client import VaultClient

@@ -8,8 +8,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import TermIndex
-from sightline_vault.auth.paths import matches
 from sightline_vault.configuration.providers import providers
+from sightline_vault.model.paths import matches
 
 if TYPE_CHECKING:
     from sightline_vault.configuration.objects import DesiredState

@@ -17,20 +17,20 @@ VERSION = "sightline/vault-cluster/v1"
 
 @spec_class
 class Software:
-    """The server software: `image` without a tag, and its `digest` (`sha256:…`)."""
+    """The server software. The `digest` of the image (`sha256:…`) is required, here or in `image`."""
 
     version: str
     image: str
-    digest: str
+    digest: str = ""
     product: Literal["vault", "openbao"] = "vault"
 
 
 @spec_class
 class Helper:
-    """The image with the `sightline` command, for the sidecars and jobs."""
+    """The image with the `sightline` command, for the sidecars and jobs, in the version that renders the spec."""
 
     image: str
-    digest: str
+    digest: str = ""
 
 
 @spec_class
@@ -56,7 +56,7 @@ class Resources:
 
 @spec_class
 class Seal:
-    """The AWS KMS key of the seal, which no other cluster may use.
+    """The alias of the seal's AWS KMS key, which no other cluster may use.
 
     `retired_key` is the old key during a migration: until its end, the servers may decrypt with both.
     """
@@ -77,13 +77,40 @@ class Operator:
 
 @spec_class
 class Certificates:
-    """The cert-manager issuer of the servers' certificates. It must not be this Vault, which needs them to start."""
+    """The cert-manager issuer of the servers' certificates. It must not be this Vault, which needs them to start.
+
+    `names` are further DNS names in the certificate.
+    """
 
     issuer: str
     issuer_kind: Literal["Issuer", "ClusterIssuer"] = "ClusterIssuer"
     duration: str = "2160h"
     renew_before: str = "720h"
     min_tls: Literal["tls12", "tls13"] = "tls13"
+    names: tuple[str, ...] = ()
+
+
+@spec_class
+class Administrators:
+    """The Kubernetes groups and users who may log in with the policy `admin`, and the TTL of their Vault tokens."""
+
+    groups: tuple[str, ...] = ()
+    users: tuple[str, ...] = ()
+    ttl: str = "1h"
+
+
+@spec_class
+class LoadBalancer:
+    """An internal Network Load Balancer for clients outside of the Kubernetes cluster. It does not terminate TLS.
+
+    `names` are its DNS names, which are added to the certificate. `cidrs` are its subnets, from which its health checks
+    and connections come. `annotations` are added to its Service.
+    """
+
+    names: tuple[str, ...]
+    cidrs: tuple[str, ...]
+    class_name: str = "service.k8s.aws/nlb"
+    annotations: Mapping[str, str] = field(default_factory=dict)
 
 
 @spec_class
@@ -129,7 +156,8 @@ class Snapshots:
     """The schedule, storage and retention of snapshots, and the restore drill.
 
     Snapshots are kept for `keep_days`, and cannot be deleted for `lock_days`. `canary` is the API path of a secret (KV
-    version 2) that the job writes before each snapshot. It proves the age of the data, so without it, drills fail.
+    version 2) that the job writes before each snapshot. It proves the age of the data to the drill. By default, it is
+    in a mount of its own, `sightline`.
     """
 
     bucket: str
@@ -261,7 +289,11 @@ class Alerts:
 
 @spec_class
 class VaultClusterSpec:
-    """The spec of a cluster. Its telemetry, monitors and SLOs have the tags `env`, `service` (the name) and `team`."""
+    """The spec of a cluster. Its telemetry, monitors and SLOs have the tags `env`, `service` (the name) and `team`.
+
+    `unauthenticated_generate_root` lets the operators generate a root token with their recovery keys alone, on versions
+    that also require a token. It is always allowed if there are no `administrators`.
+    """
 
     name: str
     region: str
@@ -282,6 +314,9 @@ class VaultClusterSpec:
     nodes: int = 5
     recovery_threshold: int = 2
     ui: bool = False
+    administrators: Administrators | None = None
+    unauthenticated_generate_root: bool = False
+    load_balancer: LoadBalancer | None = None
     resources: Resources = field(default_factory=Resources)
     autopilot: Autopilot = field(default_factory=Autopilot)
     alerts: Alerts = field(default_factory=Alerts)
@@ -292,3 +327,8 @@ class VaultClusterSpec:
     quotas: tuple[Quota, ...] = ()
     transit: tuple[Transit, ...] = ()
     pki_roles: tuple[PkiRole, ...] = ()
+
+    @property
+    def local(self) -> Cluster:
+        """The Kubernetes cluster that Vault runs on."""
+        return next(cluster for cluster in self.clusters if cluster.local)

@@ -45,16 +45,30 @@ _LABEL_VALUE = _Form(
     "Kubernetes", re.compile(r"([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?"), "letters, digits, - _ and ."
 )
 _IMAGE = _Form(
-    "Kubernetes", re.compile(r"[a-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*"), "a name without a tag, in lower case"
+    "Kubernetes",
+    re.compile(r"[a-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*"),
+    "a name such as registry.example/vault, in lower case",
 )
 _FILE = _Form("the chart", re.compile(r"(/[a-z0-9._-]+)*"), "lower-case letters, digits, - _ and .")
 # https://docs.aws.amazon.com/general/latest/gr/rande.html
 _REGION = _Form("AWS", re.compile(r"[a-z]{2,}(-[a-z]+)+-[0-9]+"), "a region such as eu-central-1")
 _ZONE = _Form("AWS", re.compile(r"[a-z0-9-]+"), "a zone such as eu-central-1a")
 # https://docs.aws.amazon.com/kms/latest/APIReference/API_CreateAlias.html
-_KEY = _Form("AWS", re.compile(r"[a-zA-Z0-9/_-]{1,250}"), "letters, digits, / _ and -")
+_KEY = _Form("AWS", re.compile(r"(?!aws/)[a-zA-Z0-9/_-]{1,250}"), "letters, digits, / _ and -, but not aws/ first")
 # https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html
-_BUCKET = _Form("AWS", re.compile(r"[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]"), "3 to 63 lower-case letters, digits, . and -")
+_BUCKET = _Form(
+    "AWS",
+    re.compile(r"(?!.*\.\.|(\d+\.){3}\d+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]"),
+    "3 to 63 lower-case letters, digits, . and -",
+)
+# These are wildcards and variables in an IAM policy.
+_PREFIX = _Form("an IAM policy", re.compile(r"[^*?$]*"), "no * ? or $")
+_HOST = _Form(
+    "a certificate",
+    re.compile(r"(?!(\d+\.){3}\d+$)(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.(?!$)|$))+"),
+    "a DNS name such as vault.example.com, in lower case",
+)
+_SEGMENT = _Form("Vault", re.compile(r"\w[\w.-]*", re.ASCII), "letters, digits, - _ and .")
 
 
 def find_unsupported(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -91,11 +105,20 @@ def _names(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, _Form]]:
     yield ("software", "image"), spec.software.image, _IMAGE
     yield ("helper", "image"), spec.helper.image, _IMAGE
     yield ("storage", "class_name"), spec.storage.class_name, _DOMAIN
-    yield ("certificates", "issuer"), spec.certificates.issuer, _LABEL
+    yield ("certificates", "issuer"), spec.certificates.issuer, _DOMAIN
+    yield from ((("certificates", "names", index), name, _HOST) for index, name in enumerate(spec.certificates.names))
+    if balancer := spec.load_balancer:
+        yield from ((("load_balancer", "names", index), name, _HOST) for index, name in enumerate(balancer.names))
+        yield from ((("load_balancer", "annotations", key), key, _LABEL_KEY) for key in balancer.annotations)
+        yield ("load_balancer", "class_name"), balancer.class_name, _LABEL_KEY
+    yield from ((("clusters", index, "name"), each.name, _SEGMENT) for index, each in enumerate(spec.clusters))
     yield ("seal", "key"), spec.seal.key, _KEY
     if spec.seal.retired_key:
         yield ("seal", "retired_key"), spec.seal.retired_key, _KEY
     yield ("snapshots", "bucket"), spec.snapshots.bucket, _BUCKET
+    yield ("snapshots", "prefix"), spec.snapshots.prefix, _PREFIX
+    if spec.snapshots.replica_region:
+        yield ("snapshots", "replica_region"), spec.snapshots.replica_region, _REGION
     for index, device in enumerate(spec.audit):
         yield ("audit", index, "name"), device.name, _LABEL
         yield ("audit", index, "path"), device.path, _FILE

@@ -24,6 +24,11 @@ IDENTITY_PORT = 80
 """The port of the EKS Pod Identity Agent."""
 DOMAIN = "cluster.local"
 
+SNAPSHOT_ROLE = "snapshot"
+"""The Vault role and policy of the snapshot job."""
+ADMIN_ROLE = "admin"
+"""The Vault role and policy of the administrators."""
+
 TLS_FOLDER = "/vault/tls"
 DATA_FOLDER = "/vault/data"
 AUDIT_FOLDER = "/vault/audit"
@@ -103,6 +108,31 @@ class Naming:
         return f"{self.spec.name}-kms-probe"
 
     @property
+    def admin_account(self) -> str:
+        """The service account whose tokens the administrators log in with. No pod has it."""
+        return f"{self.spec.name}-admin"
+
+    @property
+    def reviewer_account(self) -> str:
+        """The service account in each other cluster with which Vault reviews its tokens."""
+        return f"{self.spec.name}-reviewer"
+
+    @property
+    def kms_check(self) -> str:
+        """The suspended CronJob that checks the seal's key once."""
+        return f"{self.spec.name}-kms-check"
+
+    @property
+    def toolbox(self) -> str:
+        """The suspended CronJob for commands that need the snapshot job's access."""
+        return f"{self.spec.name}-toolbox"
+
+    @property
+    def external(self) -> str:
+        """The Service of the load balancer."""
+        return f"{self.spec.name}-external"
+
+    @property
     def internal(self) -> str:
         """The headless Service for the DNS names of the servers, which also has servers that are not ready."""
         return f"{self.spec.name}-internal"
@@ -154,6 +184,11 @@ class Naming:
         """Return the API address of a server."""
         return f"https://{self.server_name(ordinal)}:{API_PORT}"
 
+    @property
+    def apis(self) -> tuple[str, ...]:
+        """The API addresses of all servers."""
+        return tuple(self.api(ordinal) for ordinal in range(self.spec.nodes))
+
     def cluster(self, ordinal: int) -> str:
         """Return the cluster address of a server, for other servers."""
         return f"https://{self.server_name(ordinal)}:{CLUSTER_PORT}"
@@ -165,11 +200,13 @@ class Naming:
 
     @property
     def dns_names(self) -> tuple[str, ...]:
-        """The names in the certificate: those of the pods and Services, and `localhost` for probes."""
+        """The names in the certificate: those of the pods, the Services and the spec, and `localhost`."""
         space = self.spec.namespace
         services = [f"{each}.{space}.svc" for each in (self.spec.name, self.active, self.internal)]
         pods = [self.server_name(each) for each in range(self.spec.nodes)]
-        return (*services, *(f"{each}.{DOMAIN}" for each in services), *pods, "localhost")
+        further = (*(self.spec.load_balancer.names if self.spec.load_balancer else ()), *self.spec.certificates.names)
+        names = (*services, *(f"{each}.{DOMAIN}" for each in services), *pods, "localhost", *further)
+        return tuple(dict.fromkeys(names))
 
     @property
     def max_unavailable(self) -> int:
@@ -188,7 +225,8 @@ class Naming:
     @property
     def store_key(self) -> str:
         """The name of the KMS key that encrypts the snapshots in S3. It is not the seal's key."""
-        return self.spec.snapshots.bucket
+        # An alias cannot have dots, and a bucket no underscores.
+        return self.spec.snapshots.bucket.replace(".", "_")
 
     @property
     def tags(self) -> tuple[str, ...]:

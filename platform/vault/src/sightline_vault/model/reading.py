@@ -5,11 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, has_errors, page
+from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, read_spec_text
 from sightline_vault.model.cluster import VERSION, VaultClusterSpec
+from sightline_vault.model.defaults import find_gaps, with_defaults
 from sightline_vault.model.names import with_supported_tags
+from sightline_vault.model.normalising import normalise
 from sightline_vault.model.validation import BAD_SPEC, problems
 
 if TYPE_CHECKING:
@@ -25,10 +27,16 @@ CODES = Codes(BAD_FORM)
 
 
 def read_spec(text: str, file: str) -> tuple[VaultClusterSpec | None, list[Diagnostic]]:
-    """Return the spec, or None if it has errors, and all findings with their positions."""
+    """Return the spec with its defaults, or None if it has errors, and all findings with their positions."""
     spec, findings = read_spec_text(VaultClusterSpec, text, file, CODES, version=VERSION)
     if spec is None:
         return None, findings
+    normalised, refused = normalise(spec.value)
+    value = with_defaults(normalised)
+    # A refused value is not reported a second time, and what is derived only once the rest is valid.
+    found = [*refused, *(each for each in problems(normalised) if all(each.path != one.path for one in refused))]
+    if all(problem.severity is not Severity.ERROR for problem in found):
+        found += find_gaps(value)
     findings += [
         Diagnostic(
             BAD_SPEC,
@@ -38,9 +46,9 @@ def read_spec(text: str, file: str) -> tuple[VaultClusterSpec | None, list[Diagn
             help=problem.help,
             url=page(BAD_SPEC),
         )
-        for problem in problems(spec.value)
+        for problem in found
     ]
-    return (None if has_errors(findings) else with_supported_tags(spec.value)), findings
+    return (None if has_errors(findings) else with_supported_tags(value)), findings
 
 
 def read_spec_file(path: Path) -> tuple[VaultClusterSpec | None, list[Diagnostic]]:

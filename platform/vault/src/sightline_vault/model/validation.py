@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.counts import count_of
 from sightline_core.durations import VAULT, parse_seconds
+from sightline_core.http_client import is_http_url
 from sightline_vault.model.names import Problem, find_unsupported
-from sightline_vault.model.naming import AUDIT_FOLDER
+from sightline_vault.model.naming import AUDIT_FOLDER, Naming
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -40,6 +41,7 @@ def problems(spec: VaultClusterSpec) -> Iterator[Problem]:
     yield from _find_duplicates(spec)
     yield from _references(spec)
     yield from _networks(spec)
+    yield from _access(spec)
     yield from _audit(spec)
     yield from _durations(spec)
     yield from _safety(spec)
@@ -67,6 +69,9 @@ def _shape(spec: VaultClusterSpec) -> Iterator[Problem]:
         if not cluster.local and not (cluster.pod_cidrs and cluster.ca):
             text = f"the remote cluster `{cluster.name}` has no pod networks or no CA certificate"
             yield Problem(("clusters", index), text, "add `pod_cidrs` and `ca`")
+        if not is_http_url(cluster.api):
+            text = f"invalid URL `{cluster.api}`"
+            yield Problem(("clusters", index, "api"), text, "use one such as https://kubernetes.default.svc")
 
 
 def _software(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -74,7 +79,8 @@ def _software(spec: VaultClusterSpec) -> Iterator[Problem]:
         yield Problem(("software", "version"), f"invalid version `{spec.software.version}`", "use one such as 1.21.0")
     for name, digest in (("software", spec.software.digest), ("helper", spec.helper.digest)):
         if not _DIGEST.fullmatch(digest):
-            yield Problem((name, "digest"), f"invalid digest `{digest}`", "use sha256: and 64 hexadecimal digits")
+            text = f"invalid digest `{digest}`" if digest else "missing digest of the image"
+            yield Problem((name, "digest"), text, "set `digest` to sha256: and 64 hexadecimal digits")
 
 
 def _find_duplicates(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -122,12 +128,27 @@ def _networks(spec: VaultClusterSpec) -> Iterator[Problem]:
     for index, cluster in enumerate(spec.clusters):
         lists += [(("clusters", index, "api_cidrs"), cluster.api_cidrs)]
         lists += [(("clusters", index, "pod_cidrs"), cluster.pod_cidrs)] if not cluster.local else []
+    if spec.load_balancer:
+        lists += [(("load_balancer", "cidrs"), spec.load_balancer.cidrs)]
     for path, cidrs in lists:
         if not cidrs:
             yield Problem(path, "missing CIDRs", "add at least one CIDR")
         for place, cidr in enumerate(cidrs):
             yield from _cidr((*path, place), cidr)
     yield from _cidr(("network", "pod_identity"), spec.network.pod_identity)
+
+
+def _access(spec: VaultClusterSpec) -> Iterator[Problem]:
+    if spec.load_balancer and not spec.load_balancer.names:
+        yield Problem(("load_balancer", "names"), "missing DNS name", "add the name that clients connect to")
+    if spec.administrators:
+        subjects = (*spec.administrators.groups, *spec.administrators.users)
+        if not subjects or not all(subjects):
+            yield Problem(("administrators",), "missing administrator", "add Kubernetes `groups` or `users`")
+        for index, group in enumerate(spec.administrators.groups):
+            if group in {"system:authenticated", "system:unauthenticated", "system:serviceaccounts"}:
+                text = f"the group {group} would make everybody an administrator"
+                yield Problem(("administrators", "groups", index), text, "use a group of people")
 
 
 def _cidr(path: Path, cidr: str) -> Iterator[Problem]:
@@ -153,8 +174,9 @@ def _audit(spec: VaultClusterSpec) -> Iterator[Problem]:
         if device.kind == "file" and not device.path.startswith(f"{AUDIT_FOLDER}/"):
             text = f"the audit file {device.path or '(none)'} is not on the audit volume"
             yield Problem(("audit", index), text, f"set `path: {AUDIT_FOLDER}/NAME.log`")
-        if device.kind == "socket" and not device.address:
-            yield Problem(("audit", index), "missing address of the socket", "set `address: HOST:PORT`")
+        if device.kind == "socket" and not re.fullmatch(r"[^/]+:[1-9][0-9]{0,4}", device.address):
+            text = f"invalid address `{device.address}`" if device.address else "missing address of the socket"
+            yield Problem(("audit", index, "address"), text, "set `address: HOST:PORT`")
 
 
 def _durations(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -163,6 +185,8 @@ def _durations(spec: VaultClusterSpec) -> Iterator[Problem]:
         (("certificates", "renew_before"), spec.certificates.renew_before),
         *((("autopilot", name), getattr(spec.autopilot, name)) for name in _AUTOPILOT_TIMES),
     ]
+    if spec.administrators:
+        fields += [(("administrators", "ttl"), spec.administrators.ttl)]
     for index, role in enumerate(spec.roles):
         fields += [(("roles", index, "ttl"), role.ttl), (("roles", index, "max_ttl"), role.max_ttl)]
     for index, mount in enumerate(spec.mounts):
@@ -198,6 +222,9 @@ def _safety(spec: VaultClusterSpec) -> Iterator[Problem]:
         yield Problem(
             ("seal", "retired_key"), "the previous key is the current key", "use the previous key, or remove this field"
         )
+    if Naming(spec).store_key in {spec.seal.key, spec.seal.retired_key}:
+        text = "the seal's key has the alias of the snapshots' key, which is named after the bucket"
+        yield Problem(("seal", "key"), text, "use different names for the key and the bucket")
     if not 2 <= spec.recovery_threshold <= len(spec.operators):
         count = len(spec.operators)
         text = f"invalid recovery threshold {spec.recovery_threshold} for {count_of(count, 'operator')}"
@@ -213,6 +240,8 @@ def _snapshots(spec: VaultClusterSpec) -> Iterator[Problem]:
     if saved.canary and not any(saved.canary.startswith(each) for each in mounts):
         text = f"the canary `{saved.canary}` is not in a KV version 2 mount"
         yield Problem(("snapshots", "canary"), text, "use MOUNT/data/NAME")
+    if saved.replica_region == spec.region:
+        yield Problem(("snapshots", "replica_region"), "the replica is in the cluster's region", "use another region")
     if not 0 < saved.lock_days < saved.keep_days:
         text = f"snapshots are locked for {saved.lock_days} days, but kept for {saved.keep_days}"
         yield Problem(("snapshots", "keep_days"), text, "use a retention longer than the lock")

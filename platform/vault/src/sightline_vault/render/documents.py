@@ -30,4 +30,4 @@ def plain(value: Any) -> Any:
 
 def spec_text(spec: VaultClusterSpec) -> str:
     """Return a spec as YAML, including defaults."""
-    return yaml_text({"version": VERSION, **plain(spec)})
+    return yaml_text({"version": VERSION, **{key: value for key, value in plain(spec).items() if value is not None}})

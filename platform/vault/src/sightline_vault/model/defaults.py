@@ -1,0 +1,111 @@
+"""Adds the Vault objects that the chart's jobs and the administrators need, and reports what a spec still lacks.
+
+What the spec declares under the same name is never changed.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import Severity
+from sightline_vault.model.cluster import Mount, Policy, Role
+from sightline_vault.model.names import Problem
+from sightline_vault.model.naming import ADMIN_ROLE, SNAPSHOT_ROLE, Naming
+from sightline_vault.model.paths import granting
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_core.located import Path
+    from sightline_vault.model.cluster import VaultClusterSpec
+
+CANARY_MOUNT = Mount("sightline", "kv", "canary of the restore drill", options={"version": "2"})
+_EVERYTHING = {"*": ("create", "read", "update", "patch", "delete", "list", "sudo")}
+"""Who may write policies can get any permission, so a narrower policy for `apply` would protect nothing."""
+
+
+def with_defaults(spec: VaultClusterSpec) -> VaultClusterSpec:
+    """Return the spec with the canary, and with the roles and policies `snapshot` and `admin`."""
+    if not any(cluster.local for cluster in spec.clusters):
+        return spec
+    names = Naming(spec)
+    if _find_role(spec, SNAPSHOT_ROLE) is None:
+        spec = _with_canary(spec)
+        spec = _with_login(spec, Policy(SNAPSHOT_ROLE, _list_snapshot_paths(spec)), names.snapshot_account, "10m")
+    if spec.administrators and _find_role(spec, ADMIN_ROLE) is None:
+        spec = _with_login(spec, Policy(ADMIN_ROLE, _EVERYTHING), names.admin_account, spec.administrators.ttl)
+    return spec
+
+
+def _with_canary(spec: VaultClusterSpec) -> VaultClusterSpec:
+    declared = next((mount for mount in spec.mounts if mount.path.partition("/")[0] == CANARY_MOUNT.path), None)
+    usable = declared is None or (declared.path, declared.type, declared.options.get("version")) == (
+        CANARY_MOUNT.path,
+        "kv",
+        "2",
+    )
+    if spec.snapshots.canary or not usable:
+        return spec
+    snapshots = replace(spec.snapshots, canary=f"{CANARY_MOUNT.path}/data/canary")
+    return replace(spec, snapshots=snapshots, mounts=spec.mounts if declared else (*spec.mounts, CANARY_MOUNT))
+
+
+def _with_login(spec: VaultClusterSpec, policy: Policy, account: str, ttl: str) -> VaultClusterSpec:
+    role = Role(policy.name, spec.local.name, (account,), (spec.namespace,), (policy.name,), ttl, ttl)
+    declared = any(each.name.lower() == policy.name for each in spec.policies)
+    return replace(spec, roles=(*spec.roles, role), policies=spec.policies if declared else (*spec.policies, policy))
+
+
+def _list_snapshot_paths(spec: VaultClusterSpec) -> dict[str, tuple[str, ...]]:
+    canary = {spec.snapshots.canary: ("create", "update")} if spec.snapshots.canary else {}
+    return {"sys/storage/raft/snapshot": ("read",), "sys/storage/raft/autopilot/state": ("read",), **canary}
+
+
+def _find_role(spec: VaultClusterSpec, name: str) -> int | None:
+    """Return the index of a role of the local cluster."""
+    found = (at for at, role in enumerate(spec.roles) if (role.name.lower(), role.cluster) == (name, spec.local.name))
+    return next(found, None)
+
+
+def find_gaps(spec: VaultClusterSpec) -> Iterator[Problem]:
+    """Yield a warning for each part of a valid spec with its defaults that cannot work."""
+    for path, message, way_out in (*_find_login_gaps(spec), *_find_network_gaps(spec)):
+        yield Problem(path, message, way_out, Severity.WARNING)
+
+
+def _find_login_gaps(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, str]]:
+    names = Naming(spec)
+    if not spec.snapshots.canary:
+        way_out = "set `canary: MOUNT/data/NAME` in a KV version 2 mount, and allow the role `snapshot` to write it"
+        yield ("snapshots",), "no canary: every restore drill will fail", way_out
+    logins = {SNAPSHOT_ROLE: (names.snapshot_account, _list_snapshot_paths(spec))}
+    if spec.administrators:
+        logins[ADMIN_ROLE] = (names.admin_account, {})
+    for name, (account, paths) in logins.items():
+        index = _find_role(spec, name)
+        if index is None:
+            continue
+        role, remove = spec.roles[index], f"or remove the role and the policy `{name}` to get the defaults"
+        if account not in role.service_accounts or spec.namespace not in role.namespaces:
+            text = f"the service account {spec.namespace}/{account} cannot log in with the role {name}"
+            yield ("roles", index), text, f"add it, {remove}"
+        policies = [policy for policy in spec.policies if policy.name.lower() in map(str.lower, role.policies)]
+        for path, capabilities in paths.items():
+            if not all(granting(policies, path, capability) for capability in capabilities):
+                text = f"the role {name} cannot {' and '.join(capabilities)} {path}: no snapshot will be taken"
+                yield ("roles", index), text, f"add the path to its policy, {remove}"
+
+
+def _find_network_gaps(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, str]]:
+    reachable = spec.load_balancer or spec.certificates.names
+    for index, cluster in enumerate(spec.clusters):
+        if not cluster.local and not reachable:
+            way_out = "add `load_balancer`, or the name of your own under `certificates.names`"
+            yield ("clusters", index), f"the pods of {cluster.name} have no address of Vault", way_out
+    # A client may log in for other namespaces, as External Secrets does, so any client is enough.
+    allowed = {spec.namespace, spec.network.datadog_namespace}
+    for index, role in enumerate(spec.roles):
+        if role.cluster == spec.local.name and not spec.clients and not allowed & set(role.namespaces):
+            text = f"the network policy denies the pods of the role {role.name}"
+            yield ("roles", index), text, "declare them under `clients`"
