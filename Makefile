@@ -10,7 +10,7 @@ BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
 # What `make tools` built is found before an older one of the machine.
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 
-.PHONY: help demo test test-slow test-long test-platform test-containers test-promtool test-isolated lint format types install browser tools lock update bench compose-test clean
+.PHONY: help demo test test-slow test-long test-platform test-containers test-promtool test-isolated lint format types install browser tools lock update bench images compose-test clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-15s %s\n", $$1, $$2}' Makefile
@@ -76,6 +76,9 @@ update: install ## write the golden files anew
 
 bench: install ## the benchmarks, one table each
 	@for each in benchmarks/[a-z]*.py; do echo "== $$each"; $(CLEAN) $(PY) $$each || exit 1; done
+
+images: ## build the container images (ARGS="vault-helper --registry registry.example.com/team --push", or --help)
+	@.make/images $(ARGS)
 
 compose-test: install ## build the images and serve an order, where a Docker engine is
 	@$(CLEAN) .make/compose-test

@@ -2,15 +2,9 @@
 firewalls="iptables ip6tables"
 daemon=""
 new_paths=""
+network_saved=""
 
-# Use the engine that answers; as root with dockerd installed, start a private one. Without either, exit with 3.
-start_engine() {
-    if docker info >/dev/null 2>&1; then return; fi
-    if [ "$(id -u)" != 0 ] || ! command -v dockerd >/dev/null; then
-        echo "skipped: no Docker engine answers here (on Debian: apt-get install docker.io docker-compose, and run this as root)" >&2
-        exit 3
-    fi
-    echo "==> starting a private Docker engine" >&2
+save_network() {
     for rules in $firewalls; do
         "$rules-save" >"$work/$rules" 2>/dev/null || true
         # What is not there yet is restored as empty.
@@ -20,10 +14,37 @@ start_engine() {
     done
     rm -f "$work/had-docker0"; ip link show docker0 >/dev/null 2>&1 && touch "$work/had-docker0"
     forwarding=$(sysctl -n net.ipv4.ip_forward)
+    network_saved=yes
+}
+
+restore_network() {
+    [ -e "$work/had-docker0" ] || ip link delete docker0 2>/dev/null || true
+    for rules in $firewalls; do "$rules-restore" <"$work/$rules" 2>/dev/null || true; done
+    sysctl -q -w "net.ipv4.ip_forward=$forwarding" || true
+}
+
+# Use the engine that answers; as root with dockerd installed, start a private one. Without either, exit with 3.
+# After `start_engine host`, containers need `--network host`, and a private engine leaves the firewall alone.
+start_engine() {
+    if docker info >/dev/null 2>&1; then return; fi
+    if [ "$(id -u)" != 0 ] || ! command -v dockerd >/dev/null; then
+        echo "skipped: no Docker engine answers here (on Debian: apt-get install docker.io docker-compose, and run this as root)" >&2
+        exit 3
+    fi
+    echo "==> starting a private Docker engine" >&2
+    options=""
+    if [ "${1:-}" = host ]; then
+        options="--iptables=false --ip6tables=false --ip-forward=false --ip-masq=false"
+        # With this option, dockerd would delete the bridge of another engine.
+        ip link show docker0 >/dev/null 2>&1 || options="$options --bridge=none"
+    else
+        save_network
+    fi
     for path in /etc/docker/key.json /opt/containerd /run/containerd /run/docker; do
         [ -e "$path" ] || new_paths="$new_paths $path"
     done
-    dockerd --data-root "$work/data" --exec-root "$work/exec" --pidfile "$work/pid" --host "unix://$work/sock" >"$work/dockerd.log" 2>&1 &
+    # shellcheck disable=SC2086  # several options, or none
+    dockerd $options --data-root "$work/data" --exec-root "$work/exec" --pidfile "$work/pid" --host "unix://$work/sock" >"$work/dockerd.log" 2>&1 &
     daemon=$!
     export DOCKER_HOST="unix://$work/sock"
     for _ in $(seq 100); do docker info >/dev/null 2>&1 && break; sleep 0.2; done
@@ -35,24 +56,31 @@ stop_engine() {
     [ -n "$daemon" ] || return 0
     kill "$daemon" 2>/dev/null && wait "$daemon" 2>/dev/null || true
     umount "$work/exec/netns/default" 2>/dev/null || true
-    [ -e "$work/had-docker0" ] || ip link delete docker0 2>/dev/null || true
-    for rules in $firewalls; do "$rules-restore" <"$work/$rules" 2>/dev/null || true; done
-    sysctl -q -w "net.ipv4.ip_forward=$forwarding" || true
+    [ -z "$network_saved" ] || restore_network
     for path in $new_paths; do find "$path" \( -name key.json -o -type d -empty \) -delete 2>/dev/null || true; done
 }
 
 pull_image() { [ -z "${SIGHTLINE_DEBOOTSTRAP:-}" ] && docker pull --quiet "$1" >/dev/null 2>&1; }
 
-# build_base IMAGE: Debian with Python, PostgreSQL and Redis. SIGHTLINE_ROOTFS names a folder that keeps its files.
+# A mirror behind a private certificate: a build needs the bundle that this machine's own clients use.
+copy_ca_bundle() {
+    bundle=${PIP_CERT:-${SSL_CERT_FILE:-}}
+    if [ -n "$bundle" ] && [ -f "$bundle" ]; then mkdir -p .docker && cp "$bundle" .docker/ca-bundle.crt; fi
+}
+
+# build_base IMAGE [PACKAGES]: Debian with Python and these packages (with commas; default: PostgreSQL and Redis).
+# SIGHTLINE_ROOTFS names a folder that keeps its files.
 build_base() {
     if ! docker image inspect "$1" >/dev/null 2>&1; then
         echo "==> making a base image with debootstrap" >&2
         root=${SIGHTLINE_ROOTFS:-$work/rootfs}
-        if [ ! -d "$root/usr" ]; then
-            debootstrap --variant=minbase --include=python3,python3-venv,ca-certificates,postgresql,redis-server bookworm "$root" >"$work/debootstrap.log" 2>&1 \
+        packages=${2-postgresql,redis-server}
+        # debootstrap removes its own folder when it has finished.
+        if [ ! -d "$root/usr" ] || [ -d "$root/debootstrap" ]; then
+            debootstrap --variant=minbase --include="python3,python3-venv,ca-certificates${packages:+,$packages}" bookworm "$root" >"$work/debootstrap.log" 2>&1 \
                 || { tail -n 3 "$work/debootstrap.log" >&2; exit 2; }
         fi
-        tar -C "$root" --exclude=./var/cache/apt/archives --exclude=./usr/share/doc --exclude=./usr/share/man --exclude=./usr/share/locale -c . \
+        tar -C "$root" --exclude=./var/cache/apt/archives --exclude='./var/lib/apt/lists/*_*' --exclude=./usr/share/doc --exclude=./usr/share/man --exclude=./usr/share/locale -c . \
             | docker import - "$1" >/dev/null
     fi
 }

@@ -1,0 +1,51 @@
+# The helper image, for the sidecars and jobs of the Vault chart: make images ARGS=vault-helper
+#
+# BASE_IMAGE can be any Debian-like image with Python 3.11+ and its venv module.
+ARG BASE_IMAGE=python:3.11-slim
+
+FROM ${BASE_IMAGE} AS build
+# .docker/ca-bundle.crt is an optional CA certificate of a private mirror; COPY needs at least one existing file: LICENSE.
+COPY LICENSE .docker/ca-bundle.cr[t] /build/ca/
+COPY LICENSE pyproject.toml requirements.lock /build/
+WORKDIR /build
+# Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.
+RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
+    && python3 -m venv --without-pip /opt/venv && python3 -m venv tools \
+    && awk '/^uv==/ {keep = 1; print; next} /^[^ ]/ {keep = 0} keep' requirements.lock > tools.txt \
+    && tools/bin/pip install --quiet --require-hashes --requirement tools.txt \
+    && tools/bin/uv pip install --quiet --compile-bytecode --python /opt/venv/bin/python --constraint requirements.lock \
+         --requirement pyproject.toml --extra vault
+COPY README.md /build/
+COPY dashboards /build/dashboards
+COPY platform /build/platform
+COPY services /build/services
+COPY slo /build/slo
+COPY synthetics /build/synthetics
+# The build context has no `.git`, from which the version is read otherwise.
+ARG VERSION=0.1.0.dev0
+RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
+    && SETUPTOOLS_SCM_PRETEND_VERSION=${VERSION} tools/bin/uv pip install --quiet --compile-bytecode --python /opt/venv/bin/python \
+         --no-deps --build-constraints requirements.lock .
+
+FROM ${BASE_IMAGE}
+# The chart runs all containers of a pod as the user of HashiCorp's image.
+RUN groupadd --non-unique --gid 1000 vault \
+    && useradd --system --non-unique --uid 100 --gid 1000 --home-dir /tmp --shell /usr/sbin/nologin vault
+# Python's image has no bytecode of the standard library, and none can be saved to a read-only root.
+RUN python3 -m compileall -q -x '/(site-packages|tests?)/' "$(python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')"
+COPY --from=build /opt/venv /opt/venv
+# SIGHTLINE_DEBUG prints the traceback of a crash to the log; a file would be lost with the pod.
+ENV PATH=/opt/venv/bin:$PATH \
+    PYTHONUNBUFFERED=1 \
+    SIGHTLINE_DEBUG=1
+# Numbers, so that Kubernetes can see that it is not root.
+USER 100:1000
+# Fails the build if a command needs a package that is not installed.
+RUN sightline vault --help > /dev/null
+ARG VERSION=0.1.0.dev0
+LABEL org.opencontainers.image.title="Sightline Vault helper" \
+      org.opencontainers.image.description="Sidecars and jobs of a Vault cluster: certificate reload, audit logs, KMS check, snapshots" \
+      org.opencontainers.image.licenses="Apache-2.0" \
+      org.opencontainers.image.version="${VERSION}"
+ENTRYPOINT ["sightline"]
+CMD ["vault", "--help"]
