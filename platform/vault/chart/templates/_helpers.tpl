@@ -19,10 +19,10 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "podLabels" -}}
 {{ toYaml .selector }}
 app.kubernetes.io/version: {{ .root.Values.version | quote }}
-tags.datadoghq.com/env: {{ .root.Values.tags.env }}
-tags.datadoghq.com/service: {{ .root.Values.tags.service }}
+tags.datadoghq.com/env: {{ .root.Values.tags.env | quote }}
+tags.datadoghq.com/service: {{ .root.Values.tags.service | quote }}
 tags.datadoghq.com/version: {{ .root.Values.version | quote }}
-team: {{ .root.Values.tags.team }}
+team: {{ .root.Values.tags.team | quote }}
 {{- end }}
 
 {{/* All containers of a pod have the same user, so that they can send signals to each other without a capability. */}}
@@ -44,19 +44,26 @@ capabilities: {drop: [ALL]}
 seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
-{{/* A container with the `sightline` command: its name, arguments and memory in MiB. */}}
+{{/* A container with the `sightline` command: its name, its arguments or another command, and its memory in MiB. */}}
 {{- define "helper" -}}
 name: {{ .name }}
 image: {{ .root.Values.helperImage }}
 imagePullPolicy: IfNotPresent
+{{- with .command }}
+command: {{ toJson . }}
+{{- else }}
 args:
   {{- toYaml .arguments | nindent 2 }}
+{{- end }}
 env:
   # The region for boto3. EKS Pod Identity provides the credentials.
   - {name: AWS_DEFAULT_REGION, value: {{ .root.Values.region }}}
-  - {name: DD_ENV, value: {{ .root.Values.tags.env }}}
-  - {name: DD_SERVICE, value: {{ .root.Values.tags.service }}}
+  - {name: DD_ENV, value: {{ .root.Values.tags.env | quote }}}
+  - {name: DD_SERVICE, value: {{ .root.Values.tags.service | quote }}}
   - {name: HOME, value: /tmp}
+  {{- if .command }}
+  - {name: VAULT_CACERT, value: {{ .root.Values.folders.tls }}/ca.crt}
+  {{- end }}
 securityContext:
   {{- include "containerSecurity" . | nindent 2 }}
 resources:
@@ -69,14 +76,35 @@ resources:
 {{ eq .Values.product "openbao" | ternary "bao" "vault" }}
 {{- end }}
 
+{{/* Copies the server's program out of its image. The copy has no file capabilities. */}}
+{{- define "copyProgram" -}}
+name: program
+image: {{ .Values.image }}
+imagePullPolicy: IfNotPresent
+command: [cp, /bin/{{ include "program" . }}, {{ .Values.folders.programs }}/]
+securityContext:
+  {{- include "containerSecurity" . | nindent 2 }}
+resources:
+  requests: {cpu: 20m, memory: 64Mi}
+  # The written pages count as memory until they are on the disk.
+  limits: {memory: 640Mi}
+volumeMounts:
+  - {name: programs, mountPath: {{ .Values.folders.programs }}}
+{{- end }}
+
 {{/* The checksum of the configuration, so that a change of it requires a restart. */}}
 {{- define "configuration" -}}
 {{ toJson .Values.servers | sha256sum }}
 {{- end }}
 
 {{/* The health check of a server, which also succeeds for standbys. The kubelet does not verify the certificate. */}}
-{{- define "health" -}}
-{path: "/v1/sys/health?standbyok=true&perfstandbyok=true{{ .query }}", port: https-api, scheme: HTTPS}
+{{- define "ready" -}}
+{path: "/v1/sys/health?standbyok=true&perfstandbyok=true", port: https-api, scheme: HTTPS}
+{{- end }}
+
+{{/* A server is alive if it is sealed, uninitialised, removed, or a standby without a leader: a restart would not help. */}}
+{{- define "alive" -}}
+{path: "/v1/sys/health?standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204&drsecondarycode=204&haunhealthycode=204&removedcode=204", port: https-api, scheme: HTTPS}
 {{- end }}
 
 {{/* The service account token for the login to Vault. */}}
@@ -84,12 +112,15 @@ resources:
 projected:
   defaultMode: 0440
   sources:
-    - serviceAccountToken: {path: token, audience: {{ .Values.audience }}, expirationSeconds: 600}
+    - serviceAccountToken: {path: token, audience: {{ .Values.audience | quote }}, expirationSeconds: 600}
 {{- end }}
 
-{{/* The schedule of a CronJob, without overlapping runs. */}}
+{{/* The schedule of a CronJob, without overlapping runs. Without one, it is a template for `kubectl create job --from`. */}}
 {{- define "schedule" -}}
-schedule: {{ .schedule | quote }}
+schedule: {{ .schedule | default "0 0 1 1 *" | quote }}
+{{- if not .schedule }}
+suspend: true
+{{- end }}
 timeZone: Etc/UTC
 concurrencyPolicy: Forbid
 startingDeadlineSeconds: 120

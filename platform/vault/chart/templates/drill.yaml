@@ -15,22 +15,13 @@ spec:
         metadata:
           labels:
             {{- include "podLabels" (dict "root" . "selector" .Values.selectors.drill) | nindent 12 }}
+          annotations:
+            kubectl.kubernetes.io/default-container: drill
         spec:
           {{- include "jobPod" (dict "account" .Values.accounts.drill) | nindent 10 }}
           initContainers:
             - {{ include "signer" . | indent 14 | trim }}
-            # Copies the vault program from the server's image.
-            - name: program
-              image: {{ .Values.image }}
-              imagePullPolicy: IfNotPresent
-              command: [cp, /bin/{{ include "program" . }}, {{ .Values.folders.programs }}/]
-              securityContext:
-                {{- include "containerSecurity" . | nindent 16 }}
-              resources:
-                requests: {cpu: 20m, memory: 64Mi}
-                limits: {memory: 64Mi}
-              volumeMounts:
-                - {name: programs, mountPath: {{ .Values.folders.programs }}}
+            - {{ include "copyProgram" . | indent 14 | trim }}
           containers:
             # The temporary server runs in this container, with as much memory as a real one.
             - {{ include "helper" (dict "root" . "name" "drill" "arguments" .Values.arguments.drill "memory" (add .Values.resources.memoryMib 256)) | indent 14 | trim }}

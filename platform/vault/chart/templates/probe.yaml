@@ -37,3 +37,31 @@ spec:
           configMap: {name: {{ .Values.configMaps.model }}}
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
+{{- with .Values.arguments.check }}
+---
+# Checks the key once, with the probe's role: the key policy denies people its use.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  {{- include "metadata" (dict "root" $ "name" (printf "%s-kms-check" $.Values.name)) | nindent 2 }}
+spec:
+  {{- include "schedule" dict | nindent 2 }}
+  jobTemplate:
+    spec:
+      backoffLimit: 0
+      activeDeadlineSeconds: 300
+      ttlSecondsAfterFinished: 86400
+      template:
+        metadata:
+          labels:
+            {{- include "podLabels" (dict "root" $ "selector" $.Values.selectors.probe) | nindent 12 }}
+        spec:
+          {{- include "jobPod" (dict "account" $.Values.accounts.probe) | nindent 10 }}
+          containers:
+            - {{ include "helper" (dict "root" $ "name" "check" "arguments" . "memory" 128) | indent 14 | trim }}
+              volumeMounts:
+                - {name: model, mountPath: {{ $.Values.folders.spec }}, readOnly: true}
+          volumes:
+            - name: model
+              configMap: {name: {{ $.Values.configMaps.model }}}
+{{- end }}

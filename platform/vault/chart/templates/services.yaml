@@ -38,3 +38,23 @@ spec:
   ports:
     - {name: https-api, port: {{ .Values.ports.api }}, targetPort: https-api, appProtocol: https}
     - {name: cluster, port: {{ .Values.ports.cluster }}, targetPort: cluster}
+{{- with .Values.loadBalancer }}
+---
+# For other clusters. It has all unsealed servers, as registering a new leader as a target would take minutes.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "metadata" (dict "root" $ "name" .name) | nindent 2 }}
+  annotations:
+    {{- toYaml .annotations | nindent 4 }}
+spec:
+  type: LoadBalancer
+  loadBalancerClass: {{ .className }}
+  allocateLoadBalancerNodePorts: false
+  loadBalancerSourceRanges:
+    {{- toYaml .sourceRanges | nindent 4 }}
+  selector:
+    {{- toYaml $.Values.selectors.server | nindent 4 }}
+  ports:
+    - {name: https-api, port: {{ $.Values.ports.api }}, targetPort: https-api, appProtocol: https}
+{{- end }}

@@ -53,6 +53,10 @@ spec:
             matchLabels:
               {{- toYaml .Values.selectors.server | nindent 14 }}
       initContainers:
+        {{- if .Values.copyProgram }}
+        # The program in this image needs IPC_LOCK, which the restricted profile forbids and the server does not use.
+        - {{ include "copyProgram" . | indent 10 | trim }}
+        {{- end }}
         # `restartPolicy: Always` makes it a sidecar, which ends after the server.
         - restartPolicy: Always
           {{- include "helper" (dict "root" . "name" "reload" "arguments" .Values.arguments.reload "memory" 96) | nindent 10 }}
@@ -74,7 +78,7 @@ spec:
           image: {{ .Values.image }}
           imagePullPolicy: IfNotPresent
           # Replaces the image's entry point, which would change file owners and set a capability.
-          command: [{{ include "program" . }}, server, -config={{ .Values.folders.config }}/$(POD_NAME).json]
+          command: [{{ if .Values.copyProgram }}{{ .Values.folders.programs }}/{{ end }}{{ include "program" . }}, server, -config={{ .Values.folders.config }}/$(POD_NAME).json]
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -88,19 +92,18 @@ spec:
           ports:
             - {name: https-api, containerPort: {{ .Values.ports.api }}}
             - {name: cluster, containerPort: {{ .Values.ports.cluster }}}
-          # A sealed or uninitialised server is alive, but not ready: a restart would not help.
           startupProbe:
-            httpGet: {{ include "health" (dict "root" . "query" "&sealedcode=204&uninitcode=204") }}
+            httpGet: {{ include "alive" . }}
             periodSeconds: 2
             failureThreshold: 60
             timeoutSeconds: 2
           livenessProbe:
-            httpGet: {{ include "health" (dict "root" . "query" "&sealedcode=204&uninitcode=204") }}
+            httpGet: {{ include "alive" . }}
             periodSeconds: 10
             failureThreshold: 6
             timeoutSeconds: 5
           readinessProbe:
-            httpGet: {{ include "health" (dict "root" . "query" "") }}
+            httpGet: {{ include "ready" . }}
             periodSeconds: 5
             failureThreshold: 2
             timeoutSeconds: 3
@@ -119,7 +122,14 @@ spec:
             - {name: audit, mountPath: {{ .Values.folders.audit }}}
             - {name: tmp, mountPath: /tmp}
             - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            {{- if .Values.copyProgram }}
+            - {name: programs, mountPath: {{ .Values.folders.programs }}, readOnly: true}
+            {{- end }}
       volumes:
+        {{- if .Values.copyProgram }}
+        - name: programs
+          emptyDir: {sizeLimit: 1Gi}
+        {{- end }}
         - name: config
           configMap: {name: {{ .Values.configMaps.servers }}}
         - name: model

@@ -104,11 +104,13 @@ class LoadBalancer:
     """An internal Network Load Balancer for clients outside of the Kubernetes cluster. It does not terminate TLS.
 
     `names` are its DNS names, which are added to the certificate. `cidrs` are its subnets, from which its health checks
-    and connections come. `annotations` are added to its Service.
+    and connections come. It accepts the `pod_cidrs` of the other clusters, and `client_cidrs`. `annotations` are added
+    to its Service.
     """
 
     names: tuple[str, ...]
     cidrs: tuple[str, ...]
+    client_cidrs: tuple[str, ...] = ()
     class_name: str = "service.k8s.aws/nlb"
     annotations: Mapping[str, str] = field(default_factory=dict)
 

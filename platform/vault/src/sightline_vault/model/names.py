@@ -71,7 +71,7 @@ _HOST = _Form(
 _SEGMENT = _Form("Vault", re.compile(r"\w[\w.-]*", re.ASCII), "letters, digits, - _ and .")
 
 
-def find_unsupported(spec: VaultClusterSpec) -> Iterator[Problem]:
+def find_unsupported_names(spec: VaultClusterSpec) -> Iterator[Problem]:
     """Yield a problem for each name that a system does not support as it is."""
     for field in ("env", "team"):
         value = getattr(spec, field)

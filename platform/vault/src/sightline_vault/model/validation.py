@@ -8,10 +8,12 @@ from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.counts import count_of
+from sightline_core.diagnostics import Severity
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.http_client import is_http_url
-from sightline_vault.model.names import Problem, find_unsupported
+from sightline_vault.model.names import Problem, find_unsupported_names
 from sightline_vault.model.naming import AUDIT_FOLDER, Naming
+from sightline_vault.model.releases import find_unsupported, needs_ipc_lock
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -36,7 +38,7 @@ _WIDEST_PREFIX = 8
 def problems(spec: VaultClusterSpec) -> Iterator[Problem]:
     """Yield all errors in a spec."""
     yield from _shape(spec)
-    yield from find_unsupported(spec)
+    yield from find_unsupported_names(spec)
     yield from _software(spec)
     yield from _find_duplicates(spec)
     yield from _references(spec)
@@ -44,6 +46,7 @@ def problems(spec: VaultClusterSpec) -> Iterator[Problem]:
     yield from _access(spec)
     yield from _audit(spec)
     yield from _durations(spec)
+    yield from _ranges(spec)
     yield from _safety(spec)
     yield from _snapshots(spec)
     yield from _permissions(spec)
@@ -77,6 +80,11 @@ def _shape(spec: VaultClusterSpec) -> Iterator[Problem]:
 def _software(spec: VaultClusterSpec) -> Iterator[Problem]:
     if not _VERSION.fullmatch(spec.software.version):
         yield Problem(("software", "version"), f"invalid version `{spec.software.version}`", "use one such as 1.21.0")
+    elif unsupported := find_unsupported(spec.software):
+        yield Problem(("software", "version"), *unsupported)
+    elif needs_ipc_lock(spec.software):
+        text = f"the image of Vault {spec.software.version} needs IPC_LOCK, so the servers run a copy of its program"
+        yield Problem(("software", "version"), text, "use the next patch release, which does not", Severity.WARNING)
     for name, digest in (("software", spec.software.digest), ("helper", spec.helper.digest)):
         if not _DIGEST.fullmatch(digest):
             text = f"invalid digest `{digest}`" if digest else "missing digest of the image"
@@ -130,6 +138,8 @@ def _networks(spec: VaultClusterSpec) -> Iterator[Problem]:
         lists += [(("clusters", index, "pod_cidrs"), cluster.pod_cidrs)] if not cluster.local else []
     if spec.load_balancer:
         lists += [(("load_balancer", "cidrs"), spec.load_balancer.cidrs)]
+        if spec.load_balancer.client_cidrs:
+            lists += [(("load_balancer", "client_cidrs"), spec.load_balancer.client_cidrs)]
     for path, cidrs in lists:
         if not cidrs:
             yield Problem(path, "missing CIDRs", "add at least one CIDR")
@@ -210,6 +220,24 @@ def _durations(spec: VaultClusterSpec) -> Iterator[Problem]:
 
 
 _AUTOPILOT_TIMES = ("dead_server_last_contact_threshold", "last_contact_threshold", "server_stabilization_time")
+
+
+def _ranges(spec: VaultClusterSpec) -> Iterator[Problem]:
+    """Check the numbers that the chart's schema limits, so that Helm does not refuse what was rendered."""
+    for (section, name), (least, most) in _RANGES.items():
+        value = getattr(getattr(spec, section), name)
+        if not least <= value <= most:
+            yield Problem((section, name), f"unsupported value {value} for `{name}`", f"use {least} to {most}")
+
+
+_RANGES = {
+    ("storage", "data_gib"): (1, 16384),
+    ("storage", "audit_gib"): (1, 16384),
+    ("resources", "cpu_millis"): (100, 64000),
+    ("resources", "memory_mib"): (256, 524288),
+    ("seal", "probe_every_s"): (1, 900),
+    ("snapshots", "recovery_point_minutes"): (1, 1440),
+}
 
 
 def _safety(spec: VaultClusterSpec) -> Iterator[Problem]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_vault.model.naming import SPEC_FILE, TLS_FOLDER, Naming
+from sightline_vault.model.naming import SNAPSHOT_ROLE, SPEC_FILE, TLS_FOLDER, Naming
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
@@ -14,18 +14,18 @@ ALIVE_FILE = "/tmp/alive"  # noqa: S108 - in a pod, whose /tmp is its own
 
 
 def arguments(spec: VaultClusterSpec) -> dict[str, list[str]]:
-    """Return the arguments by container: reload, probe, snapshot and drill."""
+    """Return the arguments by container: reload, probe, check, snapshot and drill."""
     names = Naming(spec)
-    local = next(each.name for each in spec.clusters if each.local)
     login = [
-        *(f"--address={names.api(ordinal)}" for ordinal in range(spec.nodes)),
+        *(f"--address={address}" for address in names.apis),
         f"--ca-file={TLS_FOLDER}/ca.crt",
-        f"--login-mount={names.auth_path(local)}",
-        "--login=snapshot",
+        f"--login-mount={names.auth_path(spec.local.name)}",
+        f"--login={SNAPSHOT_ROLE}",
     ]
     return {
         "reload": ["vault", "reload", SPEC_FILE],
         "probe": ["vault", "kms-probe", SPEC_FILE, f"--alive={ALIVE_FILE}"],
+        "check": ["vault", "kms-probe", SPEC_FILE, "--once", "--statsd="],
         "snapshot": ["vault", "snapshot", "take", SPEC_FILE, "--prune", *login],
         "drill": ["vault", "snapshot", "drill", SPEC_FILE],
     }

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from ipaddress import ip_network
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.durations import VAULT, parse_seconds
 from sightline_vault.model.naming import (
     API_PORT,
     AUDIT_FOLDER,
@@ -17,6 +19,7 @@ from sightline_vault.model.naming import (
     TOKEN_FOLDER,
     Naming,
 )
+from sightline_vault.model.releases import needs_ipc_lock
 from sightline_vault.network import network_policies
 from sightline_vault.observability.agent import pod_annotations
 from sightline_vault.render.documents import plain, spec_text
@@ -30,7 +33,6 @@ if TYPE_CHECKING:
 def values(spec: VaultClusterSpec) -> dict[str, Any]:
     """Return the values, in the form of the chart's `values.schema.json`."""
     names = Naming(spec)
-    local = next(each for each in spec.clusters if each.local)
     return {
         "name": spec.name,
         "namespace": spec.namespace,
@@ -38,6 +40,7 @@ def values(spec: VaultClusterSpec) -> dict[str, Any]:
         "version": spec.software.version,
         "image": f"{spec.software.image}@{spec.software.digest}",
         "helperImage": f"{spec.helper.image}@{spec.helper.digest}",
+        "copyProgram": needs_ipc_lock(spec.software),
         "region": spec.region,
         "zones": list(spec.zones),
         "labels": dict(names.common_labels),
@@ -70,8 +73,8 @@ def values(spec: VaultClusterSpec) -> dict[str, Any]:
             "programs": PROGRAMS_FOLDER,
             "signer": SIGNER_FILE.rpartition("/")[0],
         },
-        "audience": local.audience,
-        "reviewsTokens": any(each.cluster == local.name for each in spec.roles),
+        "audience": spec.local.audience,
+        "reviewsTokens": any(each.cluster == spec.local.name for each in spec.roles),
         "maxUnavailable": names.max_unavailable,
         "storage": {
             "className": spec.storage.class_name,
@@ -85,8 +88,8 @@ def values(spec: VaultClusterSpec) -> dict[str, Any]:
             "name": names.certificate,
             "issuer": spec.certificates.issuer,
             "issuerKind": spec.certificates.issuer_kind,
-            "duration": spec.certificates.duration,
-            "renewBefore": spec.certificates.renew_before,
+            "duration": _to_go_duration(spec.certificates.duration),
+            "renewBefore": _to_go_duration(spec.certificates.renew_before),
             "dnsNames": list(names.dns_names),
         },
         "schedules": {"snapshot": spec.snapshots.schedule, "drill": spec.snapshots.drill_schedule},
@@ -101,8 +104,49 @@ def values(spec: VaultClusterSpec) -> dict[str, Any]:
             {"name": names.pod(ordinal), "configuration": configuration(spec, ordinal)} for ordinal in range(spec.nodes)
         ],
         "networkPolicies": [_policy(each, names) for each in network_policies(spec)],
+        **_administrators(spec),
+        **_load_balancer(spec),
         "specification": spec_text(spec),
     }
+
+
+def _to_go_duration(text: str) -> str:
+    """Return a duration for cert-manager, which does not know days."""
+    seconds = int(parse_seconds(text, VAULT) or 0)
+    return f"{seconds}s" if seconds % 3600 else f"{seconds // 3600}h"
+
+
+def _administrators(spec: VaultClusterSpec) -> dict[str, Any]:
+    if spec.administrators is None:
+        return {}
+    names = {"Group": spec.administrators.groups, "User": spec.administrators.users}
+    subjects = [{"kind": kind, "name": name} for kind in names for name in names[kind]]
+    return {"administrators": {"account": Naming(spec).admin_account, "subjects": subjects}}
+
+
+def _load_balancer(spec: VaultClusterSpec) -> dict[str, Any]:
+    """Return the Service's settings, for the AWS Load Balancer Controller and ExternalDNS.
+
+    The health check stays at TCP: one by HTTPS fails for a target that only accepts TLS 1.3. A sealed server is not
+    ready, and so no target. <https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/service/nlb/>
+    """
+    balancer = spec.load_balancer
+    if balancer is None:
+        return {}
+    aws = {"scheme": "internal", "nlb-target-type": "ip", "attributes": "load_balancing.cross_zone.enabled=true"}
+    remote = [cidr for cluster in spec.clusters if not cluster.local for cidr in cluster.pod_cidrs]
+    sources = [*remote, *balancer.client_cidrs] or balancer.cidrs
+    service = {
+        "name": Naming(spec).external,
+        "className": balancer.class_name,
+        "annotations": {
+            **{f"service.beta.kubernetes.io/aws-load-balancer-{key}": value for key, value in aws.items()},
+            "external-dns.alpha.kubernetes.io/hostname": ",".join(balancer.names),
+            **balancer.annotations,
+        },
+        "sourceRanges": list(dict.fromkeys(str(ip_network(cidr)) for cidr in sources)),
+    }
+    return {"loadBalancer": service}
 
 
 def _policy(manifest: dict[str, Any], names: Naming) -> dict[str, Any]:
