@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal
 
 import pytest
 
 from sightline_core.envelope import dumps
 from sightline_kube.flows.prove import Proof, prove
-from sightline_vault.model import Naming, VaultClusterSpec, read_spec_file
+from sightline_vault.model import Naming, VaultClusterSpec, read_spec, read_spec_file
 from sightline_vault.model.cluster import AuditDevice
 from sightline_vault.network import declaration, network_policies
 
@@ -52,7 +52,7 @@ def test_the_allowed_flows_of_the_hub_are_the_declared_ones() -> None:
     found = proven()
     assert found.findings == []
     assert found.policies == 6
-    assert len(found.flows) == 35
+    assert len(found.flows) == 37
 
 
 def test_8201_is_spoken_between_the_servers_alone() -> None:
@@ -103,8 +103,14 @@ def test_each_call_to_aws_goes_to_a_named_endpoint() -> None:
             lambda spec: replace(spec, network=replace(spec.network, kms_cidrs=("10.0.255.0/24",))), id="nested"
         ),
         pytest.param(
-            lambda spec: replace(spec, audit=(*spec.audit, AuditDevice("agent", "socket", address="agent:10518"))),
+            lambda spec: replace(
+                spec, audit=(*spec.audit, AuditDevice("agent", "socket", address="datadog-agent.datadog.svc:10518"))
+            ),
             id="socket",
+        ),
+        pytest.param(
+            lambda spec: replace(spec, load_balancer=replace(spec.load_balancer, cidrs=("10.0.0.0/16",))),
+            id="load balancer around the endpoints",
         ),
         pytest.param(
             lambda spec: replace(
@@ -118,6 +124,61 @@ def test_each_call_to_aws_goes_to_a_named_endpoint() -> None:
 def test_other_models_hold_too(change: Any) -> None:
     """Whatever the model says, both sides say it: networks that overlap are one place of two purposes."""
     assert proof(change(hub())).findings == []
+
+
+def list_ports(spec: VaultClusterSpec, source: str, target: str) -> list[str]:
+    """Return the allowed ports between the peers with these words in their titles."""
+    found = proof(spec)
+    assert found.findings == []
+    return [each["ports"] for each in found.flows if source in each["from"] and target in each["to"]]
+
+
+def test_the_load_balancer_reaches_the_api_alone() -> None:
+    """Its health checks and connections come from its subnets."""
+    assert [(each["to"], each["ports"]) for each in proven().flows if "10.0.253.0/24" in each["from"]] == [
+        ("servers", "8200/TCP")
+    ]
+
+
+def test_an_api_server_is_reached_at_the_port_of_its_url() -> None:
+    """Other clusters keep their own port, and the local one also that of its Service."""
+    local, remote, other = hub().clusters
+    clusters = (replace(local, api="https://10.0.254.1:6443"), replace(remote, api="https://k3s.example:8443"), other)
+    found = proof(replace(hub(), clusters=clusters, clients=()))
+    assert found.findings == []
+    ports = {(each["from"], each["to"].partition(" ")[2]): each["ports"] for each in found.flows}
+    assert ports["servers", "(10.0.254.0/28)"] == ports["injector", "(10.0.254.0/28)"] == "443/TCP, 6443/TCP"
+    assert (ports["servers", "(10.1.254.0/28)"], ports["servers", "(10.2.254.0/28)"]) == ("8443/TCP", "443/TCP")
+
+
+@pytest.mark.parametrize(
+    ("address", "expected"), [("10.9.0.7:5140", ["5140/TCP"]), ("[fd00::7]:5140", ["5140/TCP"]), ("127.0.0.1:5140", [])]
+)
+def test_an_audit_socket_at_an_address_is_reached(address: str, expected: list[str]) -> None:
+    """One in the pod needs no rule."""
+    spec = replace(small(hub()), audit=(*hub().audit, AuditDevice("siem", "socket", address=address)))
+    assert list_ports(spec, "servers", "audit-siem") == expected
+
+
+@pytest.mark.parametrize("address", ["vector.logging.svc:9000", "siem.example:514", "10.9.0.7:70000"])
+def test_an_audit_socket_that_no_policy_can_allow_is_refused(address: str) -> None:
+    """At its field: Vault would not enable the device."""
+    text = HUB.read_text().replace("kind: stdout}", f"kind: socket, address: '{address}'}}")
+    spec, (finding,) = read_spec(text, "hub.yaml")
+    assert (spec, finding.code) == (None, "VLT002")
+    assert address in finding.message
+
+
+@pytest.mark.parametrize("product", ["vault", "openbao"])
+def test_the_api_server_reaches_the_injector_of_the_official_chart(product: Literal["vault", "openbao"]) -> None:
+    """The labels and the port are those of vault-helm 0.34.1 and openbao-helm 0.29.2, in a release of any name."""
+    spec = replace(hub(), software=replace(hub().software, product=product), clients=())
+    labels = {"app.kubernetes.io/name": f"{product}-agent-injector", "component": "webhook"}
+    metadata = {"name": "injector", "namespace": "vault", "labels": labels | {"app.kubernetes.io/instance": "other"}}
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {"containers": [{"name": "injector"}]}}
+    found = proof(spec, [*network_policies(spec), pod])
+    assert found.findings == []
+    assert {each["ports"] for each in found.flows if each["to"] == "injector"} == {"8080/TCP"}
 
 
 @pytest.mark.parametrize("name", ["deny", "servers"])
@@ -136,4 +197,4 @@ def test_each_change_of_a_rule_of_the_hub_is_noticed(capsys: pytest.CaptureFixtu
         said = f"{found.policies} policies, {len(found.flows)} flows, {found.mutants} mutants"
         print(f"\n{said}, {found.unnoticed} unnoticed")  # noqa: T201 - the figure that is to be shown
     assert found.findings == []
-    assert (found.mutants, found.unnoticed) == (186, 0)
+    assert (found.mutants, found.unnoticed) == (190, 0)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal
@@ -9,6 +10,7 @@ from typing import Literal
 from sightline_core.spec import spec_class
 
 Known = Literal["yes", "no", "unknown"]
+_IN_CLUSTER = re.compile(r"https://kubernetes(\.default(\.svc(\.[\w.-]*)?)?)?(:|/|$)")
 
 
 @spec_class
@@ -61,6 +63,11 @@ class Review:
     error: str = ""
     uid: str = ""
 
+    @property
+    def is_out_of_reach(self) -> bool:
+        """Whether there was no response from an address that only exists in the cluster, which proves nothing."""
+        return self.asked and self.status == 0 and _IN_CLUSTER.match(self.where) is not None
+
 
 @spec_class
 class Login:
@@ -69,6 +76,16 @@ class Login:
     tried: bool = False
     status: int = 0
     errors: tuple[str, ...] = ()
+
+    @property
+    def refused(self) -> bool:
+        """Whether Vault answered with an error."""
+        return self.tried and self.status >= 400
+
+    @property
+    def succeeded(self) -> bool:
+        """Whether Vault issued a token."""
+        return self.tried and not self.refused
 
 
 @spec_class
@@ -88,7 +105,10 @@ class Access:
 
 @spec_class
 class Evidence:
-    """All facts. `issuers` has the issuer of each cluster in the spec, by the cluster's name."""
+    """All facts. `issuers` has the issuer of each cluster in the spec, by the cluster's name.
+
+    `unchecked_path` is the path of the question if there was no Vault token to check it with.
+    """
 
     now: int = 0
     cluster: str = ""
@@ -99,6 +119,7 @@ class Evidence:
     review: Review = field(default_factory=Review)
     login: Login = field(default_factory=Login)
     access: Access = field(default_factory=Access)
+    unchecked_path: str = ""
 
     @property
     def about_login(self) -> bool:

@@ -57,7 +57,7 @@ def verdict(evidence: Evidence, reasons: list[Diagnostic]) -> tuple[str, ExitCod
     """Return a one-line summary and the exit code: 0 if allowed, 1 if denied, 3 if denied for an unknown reason."""
     login, access = evidence.login, evidence.access
     errors = " ".join("; ".join(login.errors).split()) or "no message"
-    answer = f" (Vault answered {login.status}: {errors})" if login.tried and login.status >= 400 else ""
+    answer = f" (Vault answered {login.status}: {errors})" if login.refused else ""
     if reasons:
         return f"denied{answer}: {reasons[0].message}", ExitCode.NO
     if answer:

@@ -24,7 +24,7 @@ class Question:
     """The question: about a login (`cluster`, `role` and `token`), a path, or a path after a login.
 
     `jwt` is the service account token, None if only its claims are known. `kube_token` is for the token review, None to
-    skip it.
+    skip it; `kube_server` and `kube_ca` replace the API server's URL and CA certificate for it.
     """
 
     cluster: str = ""
@@ -35,6 +35,8 @@ class Question:
     path: str = ""
     want: str = "read"
     try_login: bool = True
+    kube_server: str = ""
+    kube_ca: str = ""
 
 
 def gather(question: Question, spec: VaultClusterSpec, client: VaultClient, now: int) -> Evidence:
@@ -51,6 +53,8 @@ def gather(question: Question, spec: VaultClusterSpec, client: VaultClient, now:
         evidence, asker = _about_login(question, spec, cluster, client, evidence)
     if question.path and asker is not None:
         evidence = replace(evidence, access=_access(question, spec, asker))
+    elif question.path:
+        evidence = replace(evidence, unchecked_path=question.path)
     if question.role and asker is not None and asker.token:
         asker.ask("POST", "auth/token/revoke-self")
     return evidence
@@ -65,8 +69,8 @@ def _about_login(
     token = question.token or Token(given=False)
     evidence = replace(evidence, mount=mount, role=role, token=token)
     if question.jwt is not None and question.kube_token is not None and evidence.readable:
-        host = config.get("kubernetes_host") or cluster.api
-        ca = config.get("kubernetes_ca_cert") or cluster.ca
+        host = question.kube_server or config.get("kubernetes_host") or cluster.api
+        ca = question.kube_ca or config.get("kubernetes_ca_cert") or cluster.ca
         evidence = replace(evidence, review=review(host, ca, question.jwt, role.audience, question.kube_token))
     if question.jwt is None or not question.try_login:
         return evidence, None

@@ -2,13 +2,13 @@
 
 For a login, give --cluster, --role and --jwt (or --namespace, --service-account and --audience). For a request, give
 --path and the token that was denied. With --kube-token, the API server is asked, too. Exit code 0 if nothing is denied,
-1 with a reason, 3 without one.
+1 with a reason, 3 without one; the missing evidence is named then.
 """
 
 from __future__ import annotations
 
 import json
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -49,6 +49,8 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option("--path", default="", metavar="PATH", help="Path of the request, such as secret/data/payments/key.")
 @click.option("--want", default="read", show_default=True, help="Capability that the request needs.")
 @click.option("--kube-token", type=_FILE, help="File with a token for the API server, ideally the token reviewer's.")
+@click.option("--kube-server", metavar="URL", help="API server for --kube-token. Default: the one that Vault uses.")
+@click.option("--kube-ca-file", type=_FILE, help="CA certificate of the API server.")
 @click.option("--no-login", is_flag=True, help="Do not log in.")
 @click.option("--evidence", type=_FILE, help="Explain the `evidence` of an earlier --json output, offline.")
 @client_options
@@ -89,9 +91,7 @@ def _gather(flags: dict[str, Any], model: VaultClusterSpec) -> Evidence:
     from sightline_vault.model import Naming
 
     question = _read_question(flags, model)
-    naming = Naming(model)
-    default = [naming.api(ordinal) for ordinal in range(model.nodes)]
-    client = open_client(flags, default=default, token=not question.role)
+    client = open_client(flags, default=Naming(model).apis, token=not question.role)
     return gather(question, model, client, int(time.time()))
 
 
@@ -126,8 +126,15 @@ def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
         token = Token(issuer=cluster.issuer, audiences=audiences, namespace=namespace, service_account=account)
     else:
         token = Token(given=False)
-    return Question(
-        cluster.name, flags["role"], token, jwt, kube_token, asked.path, asked.want, try_login=asked.try_login
+    return replace(
+        asked,
+        cluster=cluster.name,
+        role=flags["role"],
+        token=token,
+        jwt=jwt,
+        kube_token=kube_token,
+        kube_server=flags["kube_server"] or "",
+        kube_ca=read_text(flags["kube_ca_file"]) if flags["kube_ca_file"] else "",
     )
 
 
@@ -136,12 +143,18 @@ def _print_reasons(
 ) -> int:
     from sightline_core.render import render
     from sightline_vault.auth.explaining import verdict
+    from sightline_vault.auth.gaps import find_gaps
 
     line, code = verdict(evidence, reasons)
+    gaps = [] if reasons else find_gaps(evidence)
     if as_json:
-        console.out(dumps(envelope({"verdict": line, "evidence": asdict(evidence)}, reasons)), end="")
+        data = {"verdict": line, "gaps": [asdict(gap) for gap in gaps], "evidence": asdict(evidence)}
+        console.out(dumps(envelope(data, reasons)), end="")
         return code
     if reasons:
         console.out(render(reasons, sources, color=console.color_out, width=console.width), end="")
+    for gap in gaps:
+        console.out(f"not known: {gap.missing}")
+        console.out(f"  help: {gap.help}")
     console.out(line)
     return code

@@ -71,8 +71,8 @@ class Naming:
 
     @property
     def injector_labels(self) -> Mapping[str, str]:
-        """The selector of the agent injector's pods."""
-        return self._component("injector")
+        """The selector of the agent injector's pods, as vault-helm and openbao-helm label them in any release."""
+        return {"app.kubernetes.io/name": f"{self.spec.software.product}-agent-injector", "component": "webhook"}
 
     def _component(self, name: str) -> Mapping[str, str]:
         return {"app.kubernetes.io/name": "vault", "app.kubernetes.io/instance": self.spec.name, "component": name}

@@ -11,6 +11,7 @@ from sightline_core.counts import count_of
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.http_client import is_http_url
+from sightline_vault.model.destinations import parse_socket
 from sightline_vault.model.names import Problem, find_unsupported_names
 from sightline_vault.model.naming import AUDIT_FOLDER, Naming
 from sightline_vault.model.releases import find_unsupported, needs_ipc_lock
@@ -187,6 +188,10 @@ def _audit(spec: VaultClusterSpec) -> Iterator[Problem]:
         if device.kind == "socket" and not re.fullmatch(r"[^/]+:[1-9][0-9]{0,4}", device.address):
             text = f"invalid address `{device.address}`" if device.address else "missing address of the socket"
             yield Problem(("audit", index, "address"), text, "set `address: HOST:PORT`")
+        elif device.kind == "socket" and parse_socket(device.address, spec.network) is None:
+            text = f"no network policy can allow `{device.address}`: Vault could not write to the device"
+            way_out = f"use datadog-agent.{spec.network.datadog_namespace}.svc:PORT, or IP:PORT outside of the cluster"
+            yield Problem(("audit", index, "address"), text, way_out)
 
 
 def _durations(spec: VaultClusterSpec) -> Iterator[Problem]:

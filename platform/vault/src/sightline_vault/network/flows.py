@@ -5,7 +5,9 @@ from __future__ import annotations
 import ipaddress
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import group_by
 from sightline_kube.flows.declared import VERSION
+from sightline_vault.model.destinations import find_sockets, list_api_ports
 from sightline_vault.model.naming import (
     API_PORT,
     CLUSTER_PORT,
@@ -20,7 +22,7 @@ from sightline_vault.model.naming import (
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_vault.model.cluster import VaultClusterSpec
+    from sightline_vault.model.cluster import Cluster, VaultClusterSpec
 
 Row = tuple[str, str, tuple[int | str, ...], str]
 
@@ -29,11 +31,11 @@ _STATSD = (f"{STATSD_PORT}/UDP",)
 _SERVERS: tuple[Row, ...] = (
     ("servers", "servers", (API_PORT,), "joining the cluster"),
     ("servers", "servers", (CLUSTER_PORT,), "Raft and request forwarding"),
-    ("servers", "api-servers", (HTTPS_PORT,), "token reviews and pod labels"),
     ("servers", "kms", (HTTPS_PORT,), "seal"),
     ("servers", "pod-identity", (IDENTITY_PORT,), "AWS credentials"),
     ("servers", "dns", _DNS, "DNS"),
     ("remote-agents", "servers", (API_PORT,), "clients in other clusters"),
+    ("load-balancer", "servers", (API_PORT,), "clients behind the load balancer, and its health checks"),
     ("datadog", "servers", (API_PORT,), "metrics and health checks"),
     ("servers", "datadog", _STATSD, "metrics of the sidecars"),
 )
@@ -57,8 +59,7 @@ _JOBS: tuple[Row, ...] = (
 )
 _INJECTOR: tuple[Row, ...] = (
     ("local-api-server", "injector", (INJECTOR_PORT,), "admission webhook"),
-    ("injector", "local-api-server", (HTTPS_PORT,), "certificate of the webhook"),
-    ("injector", "servers", (API_PORT,), "health checks"),
+    ("injector", "servers", (API_PORT,), "checks of the address that it gives to the agents"),
     ("injector", "dns", _DNS, "DNS"),
 )
 
@@ -72,8 +73,7 @@ def declaration(spec: VaultClusterSpec) -> dict[str, Any]:
         for source in names.get(sources, (sources,))
         for target in names.get(targets, (targets,))
     ]
-    local = [cidr for each in spec.clusters if each.local for cidr in each.pod_cidrs]
-    networks = {"podNetworks": local} if local else {}
+    networks = {"podNetworks": list(spec.local.pod_cidrs)} if spec.local.pod_cidrs else {}
     return {"version": VERSION, "subjects": [spec.namespace], **networks, "peers": peers, "flows": flows}
 
 
@@ -82,11 +82,19 @@ def _rows(spec: VaultClusterSpec) -> Iterator[Row]:
     yield from _JOBS
     if spec.network.injector:
         yield from _INJECTOR
+        yield "injector", "local-api-server", list_api_ports(spec.local), "certificate of the webhook, leader election"
+    for name, ports in {_name_api_servers(each): list_api_ports(each) for each in spec.clusters}.items():
+        yield "servers", name, ports, "token reviews and pod labels"
     for client in spec.clients:
         yield f"client-{client.name}", "servers", (API_PORT,), client.why
-    for device in spec.audit:
-        if device.kind == "socket":
-            yield "servers", "datadog", (int(device.address.rpartition(":")[2]),), f"audit device {device.name}"
+    for name, socket in find_sockets(spec).items():
+        yield "servers", f"audit-{name}" if socket.cidr else "datadog", (socket.port,), f"audit device {name}"
+
+
+def _name_api_servers(cluster: Cluster) -> str:
+    """Return the name of the peer with all API servers that have this cluster's ports."""
+    ports = list_api_ports(cluster)
+    return "api-servers" if ports == (HTTPS_PORT,) else "-".join(map(str, ("api-servers", *ports)))
 
 
 def _peers(spec: VaultClusterSpec) -> tuple[dict[str, Any], dict[str, tuple[str, ...]]]:
@@ -110,9 +118,14 @@ def _peers(spec: VaultClusterSpec) -> tuple[dict[str, Any], dict[str, tuple[str,
         "kms": network.kms_cidrs,
         "s3": network.s3_cidrs,
         "pod-identity": (network.pod_identity,),
-        "api-servers": tuple(cidr for each in spec.clusters for cidr in each.api_cidrs),
-        "local-api-server": tuple(cidr for each in spec.clusters if each.local for cidr in each.api_cidrs),
+        **{
+            name: tuple(cidr for each in clusters for cidr in each.api_cidrs)
+            for name, clusters in group_by(spec.clusters, _name_api_servers).items()
+        },
+        "local-api-server": spec.local.api_cidrs,
         "remote-agents": tuple(cidr for each in spec.clusters if not each.local for cidr in each.pod_cidrs),
+        "load-balancer": spec.load_balancer.cidrs if spec.load_balancer else (),
+        **{f"audit-{name}": (socket.cidr,) for name, socket in find_sockets(spec).items() if socket.cidr},
     }
     places: dict[tuple[str, ...], list[str]] = {}
     for cidr in dict.fromkeys(cidr for cidrs in purposes.values() for cidr in cidrs):
@@ -128,6 +141,4 @@ def _pods(namespace: str, labels: Mapping[str, str]) -> dict[str, Any]:
 
 def _inside(inner: str, outer: str) -> bool:
     one, other = ipaddress.ip_network(inner), ipaddress.ip_network(outer)
-    if isinstance(one, ipaddress.IPv4Network) and isinstance(other, ipaddress.IPv4Network):
-        return one.subnet_of(other)
-    return isinstance(one, ipaddress.IPv6Network) and isinstance(other, ipaddress.IPv6Network) and one.subnet_of(other)
+    return one.network_address in other and one.prefixlen >= other.prefixlen

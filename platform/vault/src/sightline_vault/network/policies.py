@@ -6,8 +6,12 @@ https://developer.hashicorp.com/vault/docs/deploy/reference/cluster-network-port
 
 from __future__ import annotations
 
+import ipaddress
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.indexes import group_by
+from sightline_kube.flows.world import NAME_LABEL
+from sightline_vault.model.destinations import find_sockets, list_api_ports
 from sightline_vault.model.naming import (
     API_PORT,
     CLUSTER_PORT,
@@ -18,12 +22,13 @@ from sightline_vault.model.naming import (
     STATSD_PORT,
     Naming,
 )
-from sightline_vault.network.peers import Entry, blocks, pods, ports, selected
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from sightline_vault.model.cluster import VaultClusterSpec
+
+Entry = dict[str, Any]
 
 
 def network_policies(spec: VaultClusterSpec) -> tuple[dict[str, Any], ...]:
@@ -63,7 +68,7 @@ class _Policies:
             "kind": "NetworkPolicy",
             "metadata": {"name": name, "namespace": self.spec.namespace, "labels": dict(self.naming.common_labels)},
             "spec": {
-                "podSelector": selected(labels) if labels else {},
+                "podSelector": {"matchLabels": dict(labels)} if labels else {},
                 "policyTypes": types,
                 **({"ingress": list(ingress)} if ingress else {}),
                 **({"egress": list(egress)} if egress else {}),
@@ -72,58 +77,86 @@ class _Policies:
 
     def _in(self) -> list[Entry]:
         naming, network = self.naming, self.network
+        outside = [cidr for each in self.spec.clusters if not each.local for cidr in each.pod_cidrs]
+        outside += self.spec.load_balancer.cidrs if self.spec.load_balancer else ()
         callers = [
-            *(pods(each.labels, each.namespace) for each in self.spec.clients),
-            pods(naming.snapshot_labels),
-            *([pods(naming.injector_labels)] if network.injector else []),
-            pods(network.datadog_labels, network.datadog_namespace),
-            *blocks(cidr for each in self.spec.clusters if not each.local for cidr in each.pod_cidrs),
+            *(_pods(each.labels, each.namespace) for each in self.spec.clients),
+            _pods(naming.snapshot_labels),
+            *([_pods(naming.injector_labels)] if network.injector else []),
+            _pods(network.datadog_labels, network.datadog_namespace),
+            *_blocks(outside),
         ]
         return [
-            {"from": [pods(naming.labels)], "ports": ports(API_PORT, CLUSTER_PORT)},
-            {"from": callers, "ports": ports(API_PORT)},
+            {"from": [_pods(naming.labels)], "ports": _ports(API_PORT, CLUSTER_PORT)},
+            {"from": callers, "ports": _ports(API_PORT)},
         ]
 
     def _out(self) -> list[Entry]:
-        reviewers = blocks(cidr for each in self.spec.clusters for cidr in each.api_cidrs)
-        sockets = [int(each.address.rpartition(":")[2]) for each in self.spec.audit if each.kind == "socket"]
+        sockets = dict.fromkeys(find_sockets(self.spec).values())
         return [
             self._dns(),
-            {"to": [pods(self.naming.labels)], "ports": ports(API_PORT, CLUSTER_PORT)},
-            {"to": reviewers, "ports": ports(HTTPS_PORT)},
+            {"to": [_pods(self.naming.labels)], "ports": _ports(API_PORT, CLUSTER_PORT)},
+            *(
+                {"to": _blocks(cidr for each in clusters for cidr in each.api_cidrs), "ports": _ports(*numbers)}
+                for numbers, clusters in group_by(self.spec.clusters, list_api_ports).items()
+            ),
             self._kms(),
             self._identity(),
             self._statsd(),
-            *({"to": [self._agents()], "ports": ports(each)} for each in sockets),
+            *(
+                {"to": _blocks([each.cidr]) if each.cidr else [self._agents()], "ports": _ports(each.port)}
+                for each in sockets
+            ),
         ]
 
     def _injector(self) -> dict[str, Any]:
-        local = blocks(cidr for each in self.spec.clusters if each.local for cidr in each.api_cidrs)
+        local = _blocks(self.spec.local.api_cidrs)
         return self._policy(
             self.naming.injector,
             self.naming.injector_labels,
-            [{"from": local, "ports": ports(INJECTOR_PORT)}],
-            [self._dns(), {"to": local, "ports": ports(HTTPS_PORT)}, self._servers()],
+            [{"from": local, "ports": _ports(INJECTOR_PORT)}],
+            [self._dns(), {"to": local, "ports": _ports(*list_api_ports(self.spec.local))}, self._servers()],
         )
 
     def _servers(self) -> Entry:
-        return {"to": [pods(self.naming.labels)], "ports": ports(API_PORT)}
+        return {"to": [_pods(self.naming.labels)], "ports": _ports(API_PORT)}
 
     def _agents(self) -> Entry:
-        return pods(self.network.datadog_labels, self.network.datadog_namespace)
+        return _pods(self.network.datadog_labels, self.network.datadog_namespace)
 
     def _statsd(self) -> Entry:
-        return {"to": [self._agents()], "ports": ports(STATSD_PORT, protocol="UDP")}
+        return {"to": [self._agents()], "ports": _ports(STATSD_PORT, protocol="UDP")}
 
     def _dns(self) -> Entry:
-        peer = pods(self.network.dns_labels, self.network.dns_namespace)
-        return {"to": [peer], "ports": [*ports(DNS_PORT, protocol="UDP"), *ports(DNS_PORT)]}
+        peer = _pods(self.network.dns_labels, self.network.dns_namespace)
+        return {"to": [peer], "ports": [*_ports(DNS_PORT, protocol="UDP"), *_ports(DNS_PORT)]}
 
     def _kms(self) -> Entry:
-        return {"to": blocks(self.network.kms_cidrs), "ports": ports(HTTPS_PORT)}
+        return {"to": _blocks(self.network.kms_cidrs), "ports": _ports(HTTPS_PORT)}
 
     def _s3(self) -> Entry:
-        return {"to": blocks(self.network.s3_cidrs), "ports": ports(HTTPS_PORT)}
+        return {"to": _blocks(self.network.s3_cidrs), "ports": _ports(HTTPS_PORT)}
 
     def _identity(self) -> Entry:
-        return {"to": blocks([self.network.pod_identity]), "ports": ports(IDENTITY_PORT)}
+        return {"to": _blocks([self.network.pod_identity]), "ports": _ports(IDENTITY_PORT)}
+
+
+def _pods(labels: Mapping[str, str], namespace: str = "") -> Entry:
+    """Return a peer for pods with these labels. The default namespace is that of the policy."""
+    entry: Entry = {"podSelector": {"matchLabels": dict(labels)}}
+    return {"namespaceSelector": {"matchLabels": {NAME_LABEL: namespace}}, **entry} if namespace else entry
+
+
+def _blocks(cidrs: Iterable[str]) -> list[Entry]:
+    """Return peers for networks, with overlapping ones merged."""
+    networks = [ipaddress.ip_network(each) for each in cidrs]
+    merged = [
+        *ipaddress.collapse_addresses([each for each in networks if isinstance(each, ipaddress.IPv4Network)]),
+        *ipaddress.collapse_addresses([each for each in networks if isinstance(each, ipaddress.IPv6Network)]),
+    ]
+    return [{"ipBlock": {"cidr": str(each)}} for each in merged]
+
+
+def _ports(*numbers: int, protocol: str = "TCP") -> list[Entry]:
+    """Return port entries."""
+    return [{"port": each, "protocol": protocol} for each in numbers]

@@ -23,7 +23,8 @@ if TYPE_CHECKING:
 def check_api_server_down(evidence: Evidence) -> Iterator[Reason]:
     """Check that the API server responded."""
     review = evidence.review
-    if review.asked and (review.status == 0 or review.status >= 500):
+    down = review.asked and (review.status == 0 or review.status >= 500) and not review.is_out_of_reach
+    if down and not evidence.login.succeeded:
         yield Reason(
             f"the API server {review.where} does not answer: {review.error or review.status}",
             "check that it is running, Vault's egress, and the CA under `clusters`; no pod of this cluster can log in",
@@ -41,7 +42,7 @@ def check_api_server_down(evidence: Evidence) -> Iterator[Reason]:
 def check_reviewer(evidence: Evidence) -> Iterator[Reason]:
     """Check that a reviewer is configured and has the permission."""
     review = evidence.review
-    if review.asked and review.status in {401, 403}:
+    if review.asked and review.status in {401, 403} and not evidence.login.succeeded:
         what = "is not known to" if review.status == 401 else "may not review tokens at"
         yield Reason(
             f"the token reviewer {what} the API server {review.where}",

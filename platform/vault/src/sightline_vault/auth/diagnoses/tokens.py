@@ -27,7 +27,8 @@ def check_token_unreadable(evidence: Evidence) -> Iterator[Reason]:
     if not evidence.token.given:
         yield Reason(
             "no token was sent",
-            "mount a projected volume with a `serviceAccountToken` for the role's audience",
+            "mount a projected volume with a `serviceAccountToken` for the role's audience; "
+            "if the pod has one, add --jwt FILE",
             "pods with `automountServiceAccountToken: false` have no token",
         )
     elif evidence.token.problem:
