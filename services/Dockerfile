@@ -5,7 +5,8 @@ ARG BASE_IMAGE=python:3.11-slim
 
 FROM ${BASE_IMAGE} AS build
 # .docker/ca-bundle.crt is an optional CA certificate of a private mirror; COPY needs at least one existing file: LICENSE.
-COPY LICENSE .docker/ca-bundle.cr[t] /build/ca/
+# BuildKit fails if the folder of a pattern is missing, so the folder is a pattern, too.
+COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.

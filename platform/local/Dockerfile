@@ -2,7 +2,8 @@
 ARG BASE_IMAGE=python:3.11-slim
 
 FROM ${BASE_IMAGE} AS build
-COPY LICENSE .docker/ca-bundle.cr[t] /build/ca/
+# BuildKit fails if the folder of a pattern is missing, so the folder is a pattern, too.
+COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \

@@ -5,7 +5,8 @@ ARG BASE_IMAGE=python:3.11-slim
 
 FROM ${BASE_IMAGE} AS build
 # .docker/ca-bundle.crt is an optional CA certificate of a private mirror; COPY needs at least one existing file: LICENSE.
-COPY LICENSE .docker/ca-bundle.cr[t] /build/ca/
+# BuildKit fails if the folder of a pattern is missing, so the folder is a pattern, too.
+COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE pyproject.toml requirements.lock /build/
 WORKDIR /build
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.
@@ -41,7 +42,7 @@ ENV PATH=/opt/venv/bin:$PATH \
 # Numbers, so that Kubernetes can see that it is not root.
 USER 100:1000
 # Fails the build if a command needs a package that is not installed.
-RUN sightline vault --help > /dev/null
+RUN python3 -c 'import pkgutil, sightline_vault as v; [__import__(m.name) for m in pkgutil.walk_packages(v.__path__, "sightline_vault.")]'
 ARG VERSION=0.1.0.dev0
 LABEL org.opencontainers.image.title="Sightline Vault helper" \
       org.opencontainers.image.description="Sidecars and jobs of a Vault cluster: certificate reload, audit logs, KMS check, snapshots" \
