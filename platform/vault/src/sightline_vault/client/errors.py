@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from sightline_core.errors import SightlineError
+from sightline_vault.client.health import STATES
 
 _HELP = {
+    **{status: meaning for status, (_, meaning) in STATES.items() if meaning},
     400: "invalid request for this server: compare its version with `software.version` of the spec",
     403: "use a token with this permission, or run `sightline vault why --path PATH`",
     404: "check the mounts: `sightline vault plan SPEC`",
     429: "quota exceeded: wait, or increase it under `quotas`",
-    503: "check for sealed servers: `sightline vault status SPEC`",
+    503: "check for sealed or uninitialised servers: `sightline vault status SPEC`",
 }
 
 

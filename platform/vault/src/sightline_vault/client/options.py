@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.errors import SightlineError
-from sightline_core.files import read_text
+from sightline_core.files import STDIN, STDIN_NAME, read_text, read_texts
 from sightline_core.http_client import secret_text
 
 if TYPE_CHECKING:
@@ -17,17 +17,23 @@ if TYPE_CHECKING:
 
     from sightline_vault.client.client import VaultClient
     from sightline_vault.client.secret import Secret
+    from sightline_vault.model import VaultClusterSpec
 
 _FILE = click.Path(dir_okay=False, path_type=Path)
+_TOKEN_FILE = click.Path(dir_okay=False, readable=False, allow_dash=True, path_type=Path)
 
 
 def client_options(command: Callable[..., Any]) -> Callable[..., Any]:
     """Add the options; `open_client` evaluates them."""
     for option in (
-        click.option("--login-token", type=_FILE, help="File with the service account token. Default: the pod's."),
+        click.option(
+            "--login-token", type=_TOKEN_FILE, help="File with the service account token. Default: the pod's."
+        ),
         click.option("--login-mount", metavar="MOUNT", help="Path of the auth method, such as kubernetes/hub."),
         click.option("--login", metavar="ROLE", help="Log in with this role and a service account token."),
-        click.option("--token-file", type=_FILE, help="File with the token. Default: VAULT_TOKEN."),
+        click.option(
+            "--token-file", type=_TOKEN_FILE, help="File with the token, or - for stdin. Default: VAULT_TOKEN."
+        ),
         click.option("--server-name", metavar="NAME", help="TLS server name."),
         click.option("--ca-file", type=_FILE, help="CA certificate. Default: VAULT_CACERT."),
         click.option(
@@ -56,15 +62,10 @@ def open_client(
     Raises:
         SightlineError: An address, the CA or the token is missing, or the login was refused.
     """
-    from sightline_vault.client.client import VaultClient
-    from sightline_vault.client.connection import connection
     from sightline_vault.client.kubernetes import TOKEN_FILE, login
 
     env = os.environ if environ is None else environ
-    where = connection(
-        env, flags["address"], ca_file=flags["ca_file"], server_name=flags["server_name"] or "", default=default
-    )
-    client = VaultClient(where)
+    client = connect(flags, default, env)
     if flags["login"]:
         if not flags["login_mount"]:
             raise SightlineError("missing auth method for --login", help="add --login-mount, such as kubernetes/hub")
@@ -79,17 +80,46 @@ def open_client(
     return client.with_token(found)
 
 
+def connect(flags: Mapping[str, Any], default: Sequence[str], environ: Mapping[str, str] = os.environ) -> VaultClient:
+    """Return a client without a token; see `open_client`."""
+    from sightline_vault.client.client import VaultClient
+    from sightline_vault.client.connection import connection
+
+    name = flags["server_name"] or ""
+    return VaultClient(
+        connection(environ, flags["address"], ca_file=flags["ca_file"], server_name=name, default=default)
+    )
+
+
+def addresses_of(spec: VaultClusterSpec) -> list[str]:
+    """Return the API addresses of all servers, which resolve only in their Kubernetes cluster."""
+    from sightline_vault.model import Naming
+
+    return [Naming(spec).api(ordinal) for ordinal in range(spec.nodes)]
+
+
+def describe_port_forward(spec: VaultClusterSpec) -> str:
+    """Return how to reach the leader from outside of the Kubernetes cluster."""
+    from sightline_vault.model.naming import API_PORT, Naming
+
+    return (
+        f"outside of the cluster, run `kubectl -n {spec.namespace} port-forward service/{Naming(spec).active} "
+        f"{API_PORT}`, and set VAULT_ADDR=https://localhost:{API_PORT} and VAULT_CACERT"
+    )
+
+
 def secret_file(path: Path) -> Secret:
-    """Return the token in a file.
+    """Return the token in a file, or in standard input (`-`).
 
     Raises:
         SightlineError: The file cannot be read, or is not a token.
     """
     try:
-        text = read_text(path).strip()
+        # /dev/stdin cannot be opened if it is a socket, or the pipe of another user, as with `kubectl exec`.
+        text = read_texts([STDIN])[STDIN_NAME] if str(path) in {STDIN, "/dev/stdin"} else read_text(path)
     except SightlineError as error:
         raise SightlineError("cannot read the token", where=str(path), why=error.why) from error
-    return _secret(text, "invalid token in the file", str(path))
+    return _secret(text.strip(), "invalid token in the file", str(path))
 
 
 def secret_variable(environ: Mapping[str, str]) -> Secret | None:

@@ -1,7 +1,8 @@
 """Restart servers one by one, the leader last.
 
 For a new image or configuration. Pods are found by kubectl. The next server is restarted once autopilot reports the
-cluster healthy or, without a token, once every server is unsealed.
+cluster healthy or, without a token, once every server is unsealed. Outside of the cluster, a token needs a
+port-forward to the leader's Service, as the leader is restarted last.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.client.options import client_options
+from sightline_vault.client.options import addresses_of, client_options, describe_port_forward, open_client
 from sightline_vault.commands._model import model_of
 from sightline_vault.commands._options import spec_argument
 
@@ -65,20 +66,34 @@ def command(spec: Path, *, context: str | None, within: float, check: bool, **fl
 
 
 def _health_check(model: VaultClusterSpec, flags: dict[str, Any], console: Console) -> Callable[[], str]:
+    from sightline_vault.client import NoAnswerError, VaultError
     from sightline_vault.client.autopilot import state
-    from sightline_vault.client.options import open_client
-    from sightline_vault.model import Naming
+    from sightline_vault.client.health import health
 
-    client = open_client(flags, default=[Naming(model).api(ordinal) for ordinal in range(model.nodes)], token=False)
+    client = open_client(flags, default=addresses_of(model), token=False)
     if client.token is None:
         console.warn("no token: servers count as healthy once unsealed, without autopilot's state")
         return lambda: ""
+    reached = False
 
     def find_problem() -> str:
+        nonlocal reached
         try:
             autopilot = state(client)
-        except SightlineError as error:
-            return f"autopilot's state is not available: {error.why or error.message}"
+        except NoAnswerError as error:
+            if reached:
+                return f"no server answers, as a port-forward ends with its pod; {describe_port_forward(model)}"
+            raise SightlineError(
+                "cannot read autopilot's state", where=error.where, why=error.why, help=describe_port_forward(model)
+            ) from error
+        except VaultError as error:
+            # Waiting does not renew a token.
+            if error.status == 403:
+                raise
+            nodes = (health(client, each) for each in client.connection.addresses)
+            states = [f"{each.address} is {each.state} ({each.why})" for each in nodes if not each.serves]
+            return f"autopilot's state is not available: {'; '.join(states) or error.why}"
+        reached = True
         return (
             "" if autopilot.healthy and autopilot.failure_tolerance else "autopilot reports that no server may be down"
         )

@@ -1,6 +1,7 @@
 """Show the health of each server.
 
-Exit code 1 if one is sealed, unhealthy or does not answer.
+One address is enough, such as a port-forward: with a token, the leader reports the other servers. Exit code 1 if one is
+sealed, unhealthy or does not answer, or if there is no leader.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.client.options import client_options, open_client
+from sightline_vault.client.options import addresses_of, client_options, describe_port_forward, open_client
 from sightline_vault.commands._model import model_of
 from sightline_vault.commands._options import json_option
 
@@ -36,30 +37,37 @@ def command(spec: Path | None, *, as_json: bool, **flags: Any) -> int:
     from sightline_vault.client.health import health
 
     console = Console.detect()
-    client = open_client(flags, default=_addresses(spec, console, as_json=as_json), token=False)
+    model = model_of(spec, console, as_json=as_json) if spec else None
+    client = open_client(flags, default=addresses_of(model) if model else (), token=False)
     nodes = [health(client, each) for each in client.connection.addresses]
     if all(each.state == "silent" for each in nodes):
         raise SightlineError(
-            "no server answers", where=", ".join(each.address for each in nodes), why="; ".join(e.why for e in nodes)
+            "no server answers",
+            where=", ".join(each.address for each in nodes),
+            why="; ".join(each.why for each in nodes),
+            help=f"{describe_port_forward(model)}; without a leader, forward pod/{model.name}-0" if model else "",
         )
-    autopilot = _autopilot(client, console)
+    autopilot = _autopilot(client, console) if any(each.serves for each in nodes) else None
+    leader = _find_leader(client, nodes)
+    if model and autopilot is None and len(nodes) < model.nodes:
+        console.note(f"only {len(nodes)} of {model.nodes} servers asked: with a token, the leader reports the others")
     if as_json:
         data = {"nodes": [asdict(each) for each in nodes], "autopilot": asdict(autopilot) if autopilot else None}
-        console.out(dumps(envelope(data)), end="")
+        console.out(dumps(envelope({**data, "leader": leader or None})), end="")
     else:
-        console.out_lines(_text(nodes, autopilot))
-    fine = all(each.state in {"active", "standby"} for each in nodes) and len({e.cluster_id for e in nodes}) == 1
-    led = any(each.state == "active" for each in nodes)
-    return ExitCode.OK if fine and led and (autopilot is None or autopilot.healthy) else ExitCode.NO
+        console.out_lines(_text(nodes, leader, autopilot))
+    fine = all(each.serves for each in nodes) and len({each.cluster_id for each in nodes}) == 1
+    return ExitCode.OK if fine and leader and (autopilot is None or autopilot.healthy) else ExitCode.NO
 
 
-def _addresses(spec: Path | None, console: Console, *, as_json: bool) -> list[str]:
-    if spec is None:
-        return []
-    from sightline_vault.model import Naming
+def _find_leader(client: VaultClient, nodes: list[Health]) -> str:
+    """Return the leader's address, empty without one. A standby is believed about a server that was not asked."""
+    from sightline_vault.client.health import read_leader
 
-    model = model_of(spec, console, as_json=as_json)
-    return [Naming(model).api(ordinal) for ordinal in range(model.nodes)]
+    if active := [each.address for each in nodes if each.state == "active"]:
+        return active[0]
+    named = (str(read_leader(client, each.address).get("leader_address") or "") for each in nodes if each.serves)
+    return next((each for each in named if each and each not in client.connection.addresses), "")
 
 
 def _autopilot(client: VaultClient, console: Console) -> State | None:
@@ -75,11 +83,17 @@ def _autopilot(client: VaultClient, console: Console) -> State | None:
         return None
 
 
-def _text(nodes: list[Health], autopilot: State | None) -> str:
-    lines = [f"{each.address}  {each.state}  {each.version or each.why}".rstrip() for each in nodes]
+def _text(nodes: list[Health], leader: str, autopilot: State | None) -> str:
+    lines = ["  ".join(filter(None, (each.address, each.state, each.version, each.why))) for each in nodes]
     if autopilot is not None:
         health = "healthy" if autopilot.healthy else "not healthy"
         voters = f"{len(autopilot.voters)} voters, failure tolerance {autopilot.failure_tolerance}"
         lines.append(f"raft: {health}, led by {autopilot.leader or 'nobody'}, {voters}")
-        lines += [f"  {each.id}: {each.status}, not healthy" for each in autopilot.servers if not each.healthy]
+        lines += [
+            f"  {each.id}: {each.status}, {'healthy' if each.healthy else 'not healthy'}  {each.version}".rstrip()
+            for each in autopilot.servers
+            if not each.healthy or len(nodes) < len(autopilot.servers)
+        ]
+    elif all(each.state != "active" for each in nodes):
+        lines.append(f"leader: {leader or 'none known'}")
     return "\n".join(lines)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.located import load_all
+from sightline_vault.client.health import ALWAYS_200
 from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.reading import CachedReader, ReadClient
@@ -51,5 +52,5 @@ class PlanRequest:
 
     def record_inputs(self, client: ReadClient) -> PlanInputs:
         """Return the inputs to save with a plan, which must be the same when it is applied."""
-        identity = str((client.read("sys/health") or {}).get("cluster_id", ""))
+        identity = str((client.read("sys/health", query=ALWAYS_200) or {}).get("cluster_id", ""))
         return PlanInputs(self.text, identity, self.prune, self.destroy)

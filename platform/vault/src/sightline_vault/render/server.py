@@ -13,6 +13,7 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from sightline_vault.model.naming import AUDIT_FOLDER, Naming
+from sightline_vault.model.releases import guards_generate_root
 from sightline_vault.render.places import in_pods
 
 if TYPE_CHECKING:
@@ -42,15 +43,28 @@ def configuration(spec: VaultClusterSpec, ordinal: int, places: Places | None = 
         # With mlock, Raft's memory-mapped file would count as used memory, and the server would run out of memory.
         # Vault 1.20 and later require this setting; OpenBao has none. https://github.com/hashicorp/vault/pull/29974
         found["disable_mlock"] = True
+        if _opens_generate_root(spec):
+            found["enable_unauthenticated_access"] = ["generate-root"]
     else:
         # OpenBao does not support audit devices by API. https://openbao.org/docs/configuration/audit
         found["audit"] = [_audit(each, places.audit) for each in spec.audit]
+        if _opens_generate_root(spec):
+            found["listener"]["tcp"]["disable_unauthed_generate_root_endpoints"] = False
     return found
 
 
 def text(spec: VaultClusterSpec, ordinal: int, places: Places | None = None) -> str:
     """Return the configuration file of one server."""
     return json.dumps(configuration(spec, ordinal, places), indent=2, sort_keys=True) + "\n"
+
+
+def _opens_generate_root(spec: VaultClusterSpec) -> bool:
+    """Return whether the configuration must allow `sys/generate-root` without a token.
+
+    Without administrators nobody has a token after the initialisation, so the recovery keys would be useless. Rekeying
+    stays closed: a generated root token can do it.
+    """
+    return guards_generate_root(spec.software) and (spec.administrators is None or spec.unauthenticated_generate_root)
 
 
 def _listener(spec: VaultClusterSpec, own: Place) -> dict[str, Any]:

@@ -36,7 +36,7 @@ def roll(
 
     Args:
         cluster: the access to the pods.
-        find_problem: returns the reason why no server may be restarted now, empty if there is none.
+        find_problem: returns the reason why no ready server may be restarted now, empty if there is none.
         clock: a monotonic clock.
         pause: waits for a number of seconds.
         report: is called with each step, and with each new reason to wait.
@@ -53,7 +53,8 @@ def roll(
             return replaced
         why = "its controller has not processed the change" if step is None else step.why
         if isinstance(step, Replace):
-            why = find_problem()
+            # The cluster is never healthy while a server is down, and the restart of that server risks no quorum.
+            why = find_problem() if step.pod.ready else ""
             if not why:
                 report(f"{step.pod.name}: {step.why}; restarting it")
                 cluster.delete(step.pod.name)
