@@ -43,10 +43,12 @@ start_engine() {
     for path in /etc/docker/key.json /opt/containerd /run/containerd /run/docker; do
         [ -e "$path" ] || new_paths="$new_paths $path"
     done
+    # Not below `work`: the path of a socket can have only 104 characters.
+    sockets=$(mktemp -d /tmp/sightline-docker.XXXXXX)
     # shellcheck disable=SC2086  # several options, or none
-    dockerd $options --data-root "$work/data" --exec-root "$work/exec" --pidfile "$work/pid" --host "unix://$work/sock" >"$work/dockerd.log" 2>&1 &
+    dockerd $options --data-root "$work/data" --exec-root "$sockets/exec" --pidfile "$work/pid" --host "unix://$sockets/sock" >"$work/dockerd.log" 2>&1 &
     daemon=$!
-    export DOCKER_HOST="unix://$work/sock"
+    export DOCKER_HOST="unix://$sockets/sock"
     for _ in $(seq 100); do docker info >/dev/null 2>&1 && break; sleep 0.2; done
     docker info >/dev/null 2>&1 || { tail -n 5 "$work/dockerd.log" >&2; echo "error: dockerd did not start" >&2; exit 2; }
 }
@@ -55,7 +57,8 @@ start_engine() {
 stop_engine() {
     [ -n "$daemon" ] || return 0
     kill "$daemon" 2>/dev/null && wait "$daemon" 2>/dev/null || true
-    umount "$work/exec/netns/default" 2>/dev/null || true
+    umount "$sockets/exec/netns/default" 2>/dev/null || true
+    rm -rf "$sockets" || true
     [ -z "$network_saved" ] || restore_network
     for path in $new_paths; do find "$path" \( -name key.json -o -type d -empty \) -delete 2>/dev/null || true; done
 }
