@@ -22,6 +22,8 @@ from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
 from sightline_local.store import Store
 from sightline_signing.key_files import load_verifier
+from sightline_vault.configuration.objects import DesiredState
+from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.saved import PlanInputs, find_stale
 from sightline_vault.model import read_spec
 from sightline_vault.render.documents import spec_text
@@ -29,7 +31,7 @@ from sightline_vault.seal import record
 from sightline_vault.snapshots import manifest
 from tests.local.kit import Clock, total
 from tests.support.service import running
-from tests.vault.configuration.test_plan import as_wanted, planned
+from tests.vault.configuration.test_plan import as_wanted
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -39,7 +41,6 @@ if TYPE_CHECKING:
     from sightline_service.settings import ServiceSettings
 
 STORED = Path(__file__).parent / "stored"
-POLICIES = Path(__file__).parents[1] / "vault" / "rendered" / "hub" / "network" / "policies.json"
 
 
 def unpack(name: str, folder: Path) -> Path:
@@ -62,14 +63,18 @@ def test_a_vault_cluster_is_read_whole() -> None:
     """Written again, the spec of `sightline/vault-cluster/v1` says the same."""
     text = (STORED / "cluster.yaml").read_text()
     spec, findings = read_spec(text, "cluster.yaml")
-    assert findings == []
+    assert [each.message for each in findings] == [
+        f"the pods of {cluster} have no address of Vault" for cluster in ("nonprod", "prod")
+    ]
     assert spec is not None
-    assert yaml.safe_load(spec_text(spec)) == yaml.safe_load(text)
+    written = yaml.safe_load(spec_text(spec))
+    assert (written.pop("unauthenticated_generate_root"), written["certificates"].pop("names")) == (False, [])
+    assert written == yaml.safe_load(text)
 
 
 def test_declared_flows_still_hold() -> None:
     """Those of `sightline/flows/v1` match the policies of the same cluster."""
-    assert run(["kube", "flows", str(POLICIES), "--declared", str(STORED / "flows.json")]) == 0
+    assert run(["kube", "flows", str(STORED / "policies.json"), "--declared", str(STORED / "flows.json")]) == 0
 
 
 def test_a_saved_plan_of_datadog_objects_is_read_whole() -> None:
@@ -89,7 +94,11 @@ def test_a_snapshot_of_datadog_objects_is_read_whole() -> None:
 def test_a_saved_plan_of_vault_is_applicable() -> None:
     """Nothing has changed since, so nothing speaks against applying it."""
     made = PlanInputs("text", "c1", prune=False, destroy=())
-    assert find_stale((STORED / "vault-plan.json").read_text(), made, planned(as_wanted())) == []
+    spec, _ = read_spec((STORED / "cluster.yaml").read_text(), "cluster.yaml")
+    assert (
+        find_stale((STORED / "vault-plan.json").read_text(), made, plan(DesiredState(spec), as_wanted().reading()))
+        == []
+    )
 
 
 def test_a_manifest_of_a_vault_snapshot_is_verified() -> None:

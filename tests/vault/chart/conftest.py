@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -10,7 +10,7 @@ import yaml
 
 from sightline_vault.render.documents import yaml_text
 from sightline_vault.render.values import values
-from tests.vault.chart.clusters import CHART, hub, openbao
+from tests.vault.chart.clusters import CHART, hub, openbao, vault_2
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -21,8 +21,10 @@ if TYPE_CHECKING:
 
 CLUSTERS: dict[str, Callable[[], VaultClusterSpec]] = {
     "vault": lambda: hub(namespace="chart-vault"),
-    "openbao": lambda: replace(openbao(), namespace="chart-openbao"),
+    "openbao": lambda: openbao(namespace="chart-openbao"),
+    "vault-2": lambda: vault_2(namespace="chart-vault-2"),
     "three": lambda: hub(name="keep", namespace="chart-keep", nodes=3),
+    "vault-admins": lambda: hub(namespace="chart-admins"),
     "rights": lambda: hub(namespace="chart-rights"),
 }
 """Each in a namespace of its own: the API server is the whole session's."""

@@ -16,8 +16,9 @@ from sightline_kube.judging import judge
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_vault.lint import lint
 from sightline_vault.model import Naming
+from sightline_vault.render.parts import render_all
 from sightline_vault.render.server import configuration
-from tests.vault.chart.clusters import CHART
+from tests.vault.chart.clusters import CHART, hub
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -89,8 +90,7 @@ def test_what_the_cluster_relies_on_stands_in_it(chart: Callable[[str], Rendered
     }
     grace = spec["template"]["spec"]["terminationGracePeriodSeconds"]
     assert grace > server["lifecycle"]["preStop"]["sleep"]["seconds"]
-    (role,) = [each for each in made.objects if each["kind"] == "Role"]
-    assert role["rules"] == [
+    assert made.find("Role", "keep")["rules"] == [
         {
             "apiGroups": [""],
             "resources": ["pods"],
@@ -114,7 +114,7 @@ def cluster(kube_apiserver: KubeApiServer) -> KubeApiServer:
     return kube_apiserver
 
 
-@pytest.mark.parametrize("name", NAMES)
+@pytest.mark.parametrize("name", [*NAMES, "vault-2"])
 def test_the_api_server_takes_every_object_and_makes_every_pod(
     name: str, chart: Callable[[str], Rendered], cluster: KubeApiServer
 ) -> None:
@@ -128,7 +128,7 @@ def test_the_api_server_takes_every_object_and_makes_every_pod(
         if each["kind"] == "ServiceAccount":
             _post(cluster, each, space).expect()
     pods = [pod for each in made.objects for pod in _pods(each)]
-    assert len(pods) == 4
+    assert len(pods) == 6
     for pod in pods:
         _post(cluster, pod, space).expect()
         worse = copy.deepcopy(pod)
@@ -170,6 +170,55 @@ def test_the_servers_may_label_their_own_pods_and_review_tokens_and_no_more(
         ("get", "secrets", "vault-tls"),
     ]
     assert not [each for each in more if may(*each)]
+
+
+def test_only_the_administrators_get_a_token_of_their_account(chart, cluster):
+    """They get none of another account, such as the servers'."""
+    made = chart("vault-admins")
+    space = made.spec.namespace
+    cluster.namespace(space, enforce="restricted")
+    for each in made.objects:
+        if each["kind"] in {"Role", "RoleBinding"}:
+            _post(cluster, each, space).expect()
+
+    def may(group, account):
+        asked = {"namespace": space, "verb": "create", "resource": "serviceaccounts", "subresource": "token"}
+        body = {"spec": {"user": "ada", "groups": [group], "resourceAttributes": asked | {"name": account}}}
+        return cluster.ask("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", body).expect()["status"][
+            "allowed"
+        ]
+
+    cluster.server.until(lambda: may("platform-admins", "vault-admin"), 10, "let the administrators in")
+    assert not may("platform-admins", "vault")
+    assert not may("developers", "vault-admin")
+
+
+def test_another_cluster_takes_the_reviewer_who_may_only_review_tokens(cluster):
+    """The objects are created in the order of the file."""
+    objects = list(yaml.safe_load_all(render_all(hub(namespace="chart-remote"))["clusters/prod/reviewer.yaml"]))
+    paths = PATHS | {"Namespace": "api/v1/namespaces", "Secret": "api/v1/namespaces/{}/secrets"}
+    for each in objects:
+        cluster.ask("POST", f"/{paths[each['kind']].format('chart-remote')}?fieldValidation=Strict", each).expect()
+    token = cluster.token_of("chart-remote", "vault-reviewer")
+    review = ("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
+    cluster.server.until(lambda: cluster.ask(*review, token=token).ok, 10, "let the reviewer review")
+    assert cluster.ask("GET", "/api/v1/namespaces/chart-remote/secrets", token=token).status == 403
+
+
+def test_the_load_balancer_is_internal_and_its_name_is_in_the_certificate(chart):
+    """Only the other clusters' pods may connect to it."""
+    made = chart("vault")
+    service = made.find("Service", "vault-external")
+    assert service["metadata"]["annotations"]["service.beta.kubernetes.io/aws-load-balancer-scheme"] == "internal"
+    assert service["spec"]["loadBalancerSourceRanges"] == ["10.1.0.0/17", "10.2.0.0/17"]
+    assert "vault.sightline.example" in made.find("Certificate", "vault-tls")["spec"]["dnsNames"]
+
+
+def test_an_image_that_needs_ipc_lock_runs_a_copy_of_its_program(chart):
+    """The restricted profile forbids the capability."""
+    for name, program, first in (("vault", "vault", "reload"), ("vault-2", "/sightline/bin/vault", "program")):
+        pod = chart(name).find("StatefulSet", "vault")["spec"]["template"]["spec"]
+        assert (pod["containers"][0]["command"][0], pod["initContainers"][0]["name"]) == (program, first)
 
 
 def _post(cluster: KubeApiServer, thing: dict[str, Any], space: str, query: str = "") -> Answer:

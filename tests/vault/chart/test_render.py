@@ -20,7 +20,7 @@ from sightline_vault.render.server import configuration
 from sightline_vault.render.values import values
 from sightline_vault.render.writing import MANIFEST, Difference, compare, write
 from tests.support.golden import UPDATE
-from tests.vault.chart.clusters import HUB, ROOT, hub, openbao
+from tests.vault.chart.clusters import CHART, HUB, ROOT, hub, openbao
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -33,6 +33,8 @@ def test_the_rendered_hub_is_what_its_model_renders() -> None:
     files = parts.render_all(hub())
     servers = [json.loads(files.pop(f"servers/{name}.json")) for name in Naming(hub()).pods]
     assert servers == [server["configuration"] for server in yaml.safe_load(files["values.yaml"])["servers"]]
+    for name in [name for name in files if name.startswith("chart/")]:
+        assert files.pop(name) == (CHART.parent / name).read_text()
     if UPDATE:
         write(RENDERED, files)
     assert compare(RENDERED, files) == Difference((), (), ())

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
 
 CODES = [each for each in examples("VLT") if "VLT200" <= each < "VLT250"]
+NOW = dt.datetime.fromtimestamp(1_800_000_000, dt.UTC)
 
 
 def findings(folder: Path, vault: dict[str, Any]) -> list[Diagnostic]:
@@ -28,7 +30,7 @@ def findings(folder: Path, vault: dict[str, Any]) -> list[Diagnostic]:
     spec, found = read_spec_file(file)
     assert spec is not None, found
     reviewers = {name: Secret(text) for name, text in vault.get("reviewers", {}).items()}
-    request = PlanRequest(str(file), file.read_text(), spec, reviewers=reviewers, **vault.get("options", {}))
+    request = PlanRequest(str(file), file.read_text(), spec, reviewers=reviewers, now=NOW, **vault.get("options", {}))
     made = request.build_plan(Canned(vault.get("get")))
     problems = list(made.problems)
     saved = folder / "plan.json"
@@ -49,7 +51,7 @@ def test_the_bad_example_gives_this_code_alone_and_the_answer_of_the_page(
     hold_answer(code, render(found, {str(folder / "cluster.yaml"): (folder / "cluster.yaml").read_text()}))
 
 
-@pytest.mark.parametrize("code", ["VLT200", "VLT201", "VLT202", "VLT204"])
+@pytest.mark.parametrize("code", ["VLT200", "VLT201", "VLT202", "VLT204", "VLT205"])
 def test_the_good_example_has_no_findings(code: str, tmp_path: Path) -> None:
     """With the file at fault replaced by what the page recommends."""
     for each in (EXAMPLES / code).iterdir():

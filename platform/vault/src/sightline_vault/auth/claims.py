@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import binascii
 import json
+import re
 from typing import Any
 
 from sightline_vault.auth.evidence import Token
@@ -32,13 +33,14 @@ def read(jwt: str) -> Token:
     bound = bound if isinstance(bound, dict) else {}
     account = bound.get("serviceaccount")
     account = account if isinstance(account, dict) else {}
-    name = account.get("name") or claims.get(f"{_OLD}service-account.name")
+    subject = re.fullmatch(r"system:serviceaccount:([^:]+):([^:]+)", _text(claims.get("sub")))
+    name = account.get("name") or claims.get(f"{_OLD}service-account.name") or (subject and subject[2])
     if not name:
         return Token(problem="no service account: it is another kind of token")
     return Token(
         issuer=_text(claims.get("iss")),
         audiences=_texts(claims.get("aud")),
-        namespace=_text(bound.get("namespace") or claims.get(f"{_OLD}namespace")),
+        namespace=_text(bound.get("namespace") or claims.get(f"{_OLD}namespace") or (subject and subject[1])),
         service_account=_text(name),
         uid=_text(account.get("uid") or claims.get(f"{_OLD}service-account.uid")),
         expires=_time(claims.get("exp")),

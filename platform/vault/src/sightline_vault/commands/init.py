@@ -59,8 +59,7 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
         return ExitCode.NO
     if holder is not None and holder not in {key.operator for key in keys}:
         raise SightlineError(f"unknown operator {holder}", where=str(spec), help="use one of `operators`")
-    naming = Naming(model)
-    client = open_client(flags, default=[naming.api(ordinal) for ordinal in range(model.nodes)], token=False)
+    client = open_client(flags, default=Naming(model).apis, token=False)
     initialisation = Initialisation(
         cluster=model.name,
         keys=keys,
@@ -74,6 +73,8 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     with client:
         done = initialisation.run(client.with_token(None), record.read(to))
     _print_result(console, done, to)
+    if holder is None:
+        console.note(_describe_login(model))
     return ExitCode.OK
 
 
@@ -94,11 +95,25 @@ def _configure(spec: VaultClusterSpec, console: Console) -> Callable[[VaultClien
                 f"{len(failed)} changes of the configuration failed",
                 where=", ".join(f"{outcome.change.kind} {outcome.change.key}" for outcome in failed),
                 why="; ".join(dict.fromkeys(outcome.error for outcome in failed)),
-                help="generate a root token with the recovery keys, then run `sightline vault apply`",
+                help="log in, or generate a root token (runbook new-root-token), then run `sightline vault apply`",
             )
         console.note("applied the configuration of the spec")
+        console.findings(planned.problems, {})
 
     return configure
+
+
+def _describe_login(spec: VaultClusterSpec) -> str:
+    from sightline_core.outputs import shell
+    from sightline_vault.model.naming import ADMIN_ROLE, Naming
+
+    if spec.administrators is None:
+        return "the spec has no `administrators`: each change needs a new root token, generated with the recovery keys"
+    names = Naming(spec)
+    create = ("kubectl", "-n", spec.namespace, "create", "token", names.admin_account)
+    path = f"auth/{names.auth_path(spec.local.name)}/login"
+    login = shell.command("vault", "write", "-field=token", path, f"role={ADMIN_ROLE}", "jwt=-")
+    return f"log in with: export VAULT_TOKEN=$({shell.command(*create, '--audience', spec.local.audience)} | {login})"
 
 
 def _print_result(console: Console, done: Record, to: Path) -> None:

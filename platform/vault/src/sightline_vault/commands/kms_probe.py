@@ -33,11 +33,13 @@ def command(
     alive: Path | None,
 ) -> int:
     """Check the key regularly."""
+    import os
     import time
 
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import Naming
     from sightline_vault.seal.aws_kms import KmsClient
+    from sightline_vault.seal.failures import Failure
     from sightline_vault.seal.probe import Outcome, Prober, format_log, probe, send
     from sightline_vault.seal.stop_signal import StopSignal
 
@@ -63,6 +65,10 @@ def command(
             alive,
         )
         if once:
-            return ExitCode.OK if prober.run_once().ok else ExitCode.NO
+            outcome = prober.run_once()
+            if outcome.failure in {Failure.DENIED, Failure.CREDENTIALS} and "KUBERNETES_SERVICE_HOST" not in os.environ:
+                job = f"kubectl -n {model.namespace} create job kms-check --from=cronjob/{naming.kms_check}"
+                console.note(f"only the cluster's pods may use the key: run `{job}`")
+            return ExitCode.OK if outcome.ok else ExitCode.NO
         prober.run(stop.is_running)
     return ExitCode.OK

@@ -50,9 +50,8 @@ REVIEWER_MISSING = Code(
     "missing token reviewer",
     "Vault needs a token to review logins from another cluster, but none is configured. All logins would be denied.",
     fix=(
-        "In that cluster, create a service account with the cluster role `system:auth-delegator`, and run"
-        " `sightline vault apply SPEC --reviewer CLUSTER=FILE` with its token. Renew it before it "
-        "expires."
+        "Apply the rendered `clusters/CLUSTER/reviewer.yaml` in that cluster, and run"
+        " `sightline vault apply SPEC --reviewer CLUSTER=FILE` with the token in its Secret."
     ),
 )
 

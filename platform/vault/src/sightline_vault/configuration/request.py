@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+import datetime as dt
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 import click
@@ -12,6 +13,7 @@ from sightline_vault.client.health import ALWAYS_200
 from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.reading import CachedReader, ReadClient
+from sightline_vault.configuration.reviewers import find_unfit_reviewers
 from sightline_vault.configuration.saved import PlanInputs
 
 if TYPE_CHECKING:
@@ -35,6 +37,7 @@ class PlanRequest:
     reviewers: Mapping[str, Secret] = field(default_factory=dict)
     prune: bool = False
     destroy: tuple[str, ...] = ()
+    now: dt.datetime = field(default_factory=lambda: dt.datetime.now(dt.UTC))
 
     def build_plan(self, client: ReadClient) -> Plan[Change]:
         """Compare the spec with Vault.
@@ -48,7 +51,8 @@ class PlanRequest:
                 raise click.UsageError(f"--reviewer {name}: unknown cluster; use one of {', '.join(names)}")
         documents, _ = load_all(self.text, self.file)
         state = DesiredState(self.spec, self.reviewers, documents[0])
-        return plan(state, CachedReader(client), prune=self.prune, destroy=self.destroy)
+        planned = plan(state, CachedReader(client), prune=self.prune, destroy=self.destroy)
+        return replace(planned, problems=(*planned.problems, *find_unfit_reviewers(state, self.now)))
 
     def record_inputs(self, client: ReadClient) -> PlanInputs:
         """Return the inputs to save with a plan, which must be the same when it is applied."""

@@ -105,8 +105,7 @@ def run_apply(
 
 def _connect(request: PlanRequest, flags: Flags, console: Console) -> VaultClient:
     """Return a client. The default addresses are those of the servers in the spec."""
-    naming = Naming(request.spec)
-    client = open_client(flags, default=[naming.api(number) for number in range(request.spec.nodes)])
+    client = open_client(flags, default=Naming(request.spec).apis)
     console.note(f"connecting to {', '.join(client.connection.addresses)}")
     return client
 

@@ -17,7 +17,8 @@ AFTER = ("audit",)
 DESTROYS = False
 FIXED: frozenset[str] = frozenset()
 
-_BUILTIN = {"root", "default"}
+_BUILTIN = {"root", "default", "default-ceiling"}
+"""Vault 2.0 added the last one."""
 _LIST = "sys/policies/acl"
 
 
@@ -31,10 +32,10 @@ def wanted(state: DesiredState) -> Iterator[DesiredObject]:
 
 def actual(reading: Reading, state: DesiredState) -> dict[str, dict[str, Any]]:
     """Return all policies, without built-in ones. One with more than capabilities has its text instead of paths."""
-    del state
     found = {}
+    builtin = _BUILTIN - {policy.name for policy in state.spec.policies}
     for name in reading.keys(_LIST):
-        if name not in _BUILTIN:
+        if name not in builtin:
             text = str((reading.data(f"{_LIST}/{name}") or {}).get("policy", ""))
             paths = from_text(text)
             found[name] = {"paths": {"(text)": text} if paths is None else paths}

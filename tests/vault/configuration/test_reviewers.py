@@ -1,0 +1,35 @@
+"""A reviewer's token that will stop working is reported before it is applied."""
+
+from __future__ import annotations
+
+import base64
+import datetime as dt
+import json
+
+import pytest
+
+from sightline_vault.client import Secret
+from sightline_vault.configuration.objects import DesiredState
+from sightline_vault.configuration.reviewers import find_unfit_reviewers
+from tests.vault.configuration.canned import hub
+
+NOW = 1_800_000_000
+
+
+@pytest.mark.parametrize(
+    ("claims", "expected"),
+    [
+        ({}, []),
+        ({"exp": NOW + 365 * 86400}, []),
+        ({"exp": NOW + 3600}, [("warning", "expires in 60 minutes: then all logins will be denied")]),
+        ({"exp": NOW + 86400}, [("warning", "expires in 24 hours: then all logins will be denied")]),
+        ({"exp": NOW - 1}, [("error", "has expired")]),
+        ({"aud": ["vault"]}, [("warning", "has the audience `vault`, which the API server refuses")]),
+    ],
+)
+def test_a_token_is_judged_by_its_claims(claims, expected):
+    payload = base64.urlsafe_b64encode(json.dumps({"sub": "system:serviceaccount:vault:r", **claims}).encode())
+    state = DesiredState(hub(), {"prod": Secret(f"e30.{payload.decode().rstrip('=')}.x")})
+    found = find_unfit_reviewers(state, dt.datetime.fromtimestamp(NOW, dt.UTC))
+    prefix = "the reviewer's token for prod "
+    assert [(each.severity.value, each.message.removeprefix(prefix)) for each in found] == expected
