@@ -267,7 +267,7 @@ class Network:
     pod_identity: str = "169.254.170.23/32"
     injector: bool = True
     datadog_namespace: str = "datadog"
-    datadog_labels: Mapping[str, str] = field(default_factory=lambda: {"app.kubernetes.io/name": "datadog-agent"})
+    datadog_labels: Mapping[str, str] = field(default_factory=lambda: {"agent.datadoghq.com/component": "agent"})
 
 
 @spec_class
