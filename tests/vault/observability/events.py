@@ -6,17 +6,22 @@ Their shapes are those that a real server of 1.21.0 wrote, hashed and raw. A can
 from __future__ import annotations
 
 import base64
+import dataclasses
 import json
 import random
+import re
 import urllib.parse
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import yaml
+
 from sightline_vault.model.naming import Naming
-from sightline_vault.model.reading import read_spec_file
+from sightline_vault.model.reading import read_spec, read_spec_file
 from sightline_vault.observability.audit.scrub import Scrubber
 from sightline_vault.observability.audit.vocabulary import vocabulary
+from sightline_vault.observability.logs import RULES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -217,3 +222,27 @@ def _event(chance: random.Random) -> Event:
         cut = chance.randrange(1, len(line))
         return Event(line[:cut], denied=False)
     return Event(line, event["type"] == "response" and error in DENIED)
+
+
+def apply_rules(line: str) -> str | None:
+    """Return a line of a server's output as the Datadog Agent sends it; None if it drops the line."""
+    mask, include = RULES
+    masked = re.sub(mask["pattern"], mask["replace_placeholder"].replace("${1}", r"\1"), line)
+    return masked if re.search(include["pattern"], masked) else None
+
+
+def minimal(**fields: Any) -> str:
+    """Return the text of a spec of three servers that has only the required fields, and these."""
+    whole = yaml.safe_load(HUB.read_text())
+    required = {each.name for each in dataclasses.fields(hub()) if each.default is each.default_factory}
+    kept = {name: value for name, value in whole.items() if name in {"version", *required}}
+    kept |= {"nodes": 3, "clusters": whole["clusters"][:1], "snapshots": {"bucket": "vault-snapshots"}}
+    return yaml.safe_dump(kept | fields)
+
+
+def spec_of(text: str) -> VaultClusterSpec:
+    """Return a spec that has no finding."""
+    spec, findings = read_spec(text, "cluster.yaml")
+    assert spec is not None
+    assert not findings, findings
+    return spec

@@ -8,7 +8,9 @@ tests:
     series:
       - {check: vault.unsealed, tags: &node [env:prod, service:vault, "pod_name:vault-1"], interval: 1m, statuses: OKx9 CRITICALx10 OKx10}
       - {check: vault.can_connect, tags: *node, interval: 1m, statuses: OKx9 CRITICALx10 OKx10}
+      - {check: vault.in_cluster, tags: *node, interval: 1m, statuses: OKx9 CRITICALx10 OKx10}
     expect:
+      - {monitor: vault-detached, group: "pod_name:vault-1", states: {9m: OK, 14m..18m: ALERT, 22m: OK}}
       - monitor: vault-sealed
         group: pod_name:vault-1
         states: {9m: OK, 13m..18m: ALERT, 22m: OK}
@@ -40,7 +42,8 @@ tests:
   - name: the leader changes six times
     lasts: 3h
     series:
-      - {metric: vault.vault.core.leadership.lost.count, tags: &all [env:prod, service:vault], type: count, values: 0x29 1x6 0x145}
+      - {metric: vault.is_leader, tags: [env:prod, service:vault, "pod_name:vault-0"], type: gauge, values: 1x29 0 1 0 1 0 1x145}
+      - {metric: vault.is_leader, tags: [env:prod, service:vault, "pod_name:vault-1"], type: gauge, values: 0x29 1 0 1 0 1 0x145}
     expect:
       - {monitor: vault-leader-changes, states: {29m: OK, 40m: ALERT, 110m: OK}}
 
@@ -64,7 +67,7 @@ tests:
     lasts: 60m
     series:
       - {check: vault.openmetrics.health, tags: *node, interval: 1m, statuses: OKx19 CRITICALx10 OKx30}
-      - {metric: vault.vault.audit.sink.failure.count, tags: *all, type: count, values: 0x9 3x20 0x31}
+      - {metric: vault.vault.audit.sink.failure.count, tags: &all [env:prod, service:vault], type: count, values: 0x9 3x20 0x31}
       - {metric: vault.vault.audit.log.request.failure.count, tags: *all, type: count, values: 0x19 3x10 0x31}
       - {metric: vault.vault.audit.log.response.failure.count, tags: *all, type: count, values: 0x60}
     expect:

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import http.server
-import threading
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
-from sightline_vault.observability import server_status
-from sightline_vault.observability.collect import Collector, ServerStatus
-from sightline_vault.observability.exposition import samples
+from sightline_vault.client.health import Health
+from sightline_vault.observability.collect import Collector, parse_samples
 from sightline_vault.observability.metric_map import metrics
+from sightline_vault.observability.server_status import ServerStatus
 
 TEXT = """\
 # HELP vault_core_response_status_code vault_core_response_status_code
@@ -25,7 +24,7 @@ vault_autopilot_healthy 1
 vault_core_unsealed{cluster=""} 1
 vault_not_in_the_map{a="b,c=\\"d\\""} 3 1700000000
 """
-HEALTH = {"initialized": True, "sealed": False, "standby": False}
+HEALTH = Health("https://localhost:8200", "active")
 
 
 def sent(collector: Collector, status: ServerStatus) -> dict[str, Any]:
@@ -59,18 +58,36 @@ def test_gauges_quantiles_and_what_counters_grew_by_are_sent() -> None:
     assert third["vault.vault.core.response_status_code.count"]["points"][0]["value"] == 3
 
 
+def test_what_a_server_counted_before_it_led_is_not_sent() -> None:
+    """It was sealed after a restart, and its readiness probes failed: that is no error of the API now."""
+    collector, errors = Collector([]), 'vault_core_response_status_code{code="503",type="5xx"} %d\n'
+    name = "vault.vault.core.response_status_code.count"
+    sent(collector, ServerStatus("vault-0", HEALTH, errors % 1))
+    standby = sent(collector, ServerStatus("vault-0", replace(HEALTH, state="standby"), ""))
+    assert list(standby) == ["vault.is_leader"]
+    assert name not in sent(collector, ServerStatus("vault-0", HEALTH, errors % 40))
+    sent(collector, ServerStatus("vault-0", HEALTH, refused="Vault answered 500"))
+    assert sent(collector, ServerStatus("vault-0", HEALTH, errors % 42))[name]["points"][0]["value"] == 2
+
+
 @pytest.mark.parametrize(
-    ("health", "states"),
+    ("state", "critical"),
     [
-        (HEALTH, {"vault.can_connect": 0, "vault.unsealed": 0, "vault.initialized": 0}),
-        (HEALTH | {"sealed": True}, {"vault.can_connect": 0, "vault.unsealed": 2, "vault.initialized": 0}),
-        (None, {"vault.can_connect": 2}),
+        ("active", set()),
+        ("standby", set()),
+        ("sealed", {"vault.unsealed"}),
+        ("uninitialised", {"vault.unsealed", "vault.initialized"}),
+        ("disconnected", {"vault.in_cluster"}),
+        ("removed", {"vault.in_cluster"}),
+        ("silent", {"vault.can_connect"}),
     ],
 )
-def test_a_server_is_told_sealed_or_silent_by_service_checks(health: dict[str, Any] | None, states: object) -> None:
-    """A sealed server has no metrics, so its health is what tells."""
-    runs = Collector(["env:prod"]).checks(ServerStatus("vault-1", health, why="refused"), 100)
-    assert {each["check"]: each["status"] for each in runs} == states
+def test_each_state_fails_its_own_service_check(state: str, critical: set[str]) -> None:
+    """Only the leader has metrics, so the health of a server is what tells."""
+    runs = Collector(["env:prod"]).checks(ServerStatus("vault-1", replace(HEALTH, state=state, why="why")), 100)
+    assert {each["check"]: each["message"] for each in runs if each["status"]} == dict.fromkeys(
+        critical, f"{state}: why"
+    )
     assert all(each["tags"] == ["env:prod", "pod_name:vault-1"] for each in runs)
 
 
@@ -87,8 +104,8 @@ def test_metrics_that_are_refused_are_told_where_they_were_asked_for() -> None:
 
 def test_labels_may_hold_what_separates_them() -> None:
     """A comma, an equals sign and quotes inside of a value are its own."""
-    found = {each.name: each.labels for each in samples(TEXT % (1, 1, 1))}
-    assert found["vault_not_in_the_map"] == (("a", 'b,c="d"'),)
+    found = {name: labels for name, labels, _ in parse_samples(TEXT % (1, 1, 1))}
+    assert found["vault_not_in_the_map"] == ('a:b,c="d"',)
 
 
 def test_every_metric_of_the_map_has_one_name_in_datadog() -> None:
@@ -96,29 +113,3 @@ def test_every_metric_of_the_map_has_one_name_in_datadog() -> None:
     names = [each.datadog for each in metrics().values()]
     assert len(names) == len(set(names))
     assert all(each.startswith("vault.vault.") for each in names)
-
-
-@pytest.mark.parametrize("text", [b"[]", b"null", b"5", b"[" * 9000, b"<html>"])
-def test_who_answers_in_the_place_of_a_server_is_no_server(text: bytes) -> None:
-    """A proxy's page counts as silence, and its words are not taken for a seal's."""
-
-    class Page(http.server.BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            self.send_response(200)
-            self.send_header("Content-Length", str(len(text)))
-            self.end_headers()
-            self.wfile.write(text)
-
-        def log_message(self, *_: object) -> None:
-            """Say nothing."""
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Page) as server:
-        thread = threading.Thread(target=server.serve_forever, args=(0.05,))
-        thread.start()
-        where = f"http://127.0.0.1:{server.server_port}"
-        try:
-            found = server_status.read_status("vault-0", where, ca=None, server_name="", token=None, timeout=5)
-        finally:
-            server.shutdown()
-            thread.join()
-    assert (found.health, bool(found.why)) == (None, True)

@@ -18,12 +18,12 @@ from sightline_datadog.testing.report import run_files
 from sightline_slo.compile import compile_specs
 from sightline_vault.model.naming import Naming
 from sightline_vault.observability import monitors, slos
-from sightline_vault.observability.agent import pod_annotations, token_agent
-from sightline_vault.observability.audit.second_device import RULES
-from sightline_vault.observability.logs_pipeline import pipeline
+from sightline_vault.observability.agent import helm_values, operator_patch, pod_annotations, token_agent
+from sightline_vault.observability.logs import RULES, pipeline
 from sightline_vault.observability.metric_map import metrics
+from sightline_vault.render.helpers import arguments
 from sightline_vault.render.parts.observability import render
-from tests.vault.observability.events import hub
+from tests.vault.observability.events import hub, minimal, spec_of
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
@@ -110,6 +110,8 @@ def test_the_agent_asks_over_tls_with_a_token_and_takes_no_event_unscrubbed() ->
     (instance,) = checks["vault"]["instances"]
     assert instance["api_url"].startswith("https://")
     assert instance["tls_verify"] is True
+    assert instance["allow_redirects"] is False
+    assert "metrics" not in arguments(hub())
     assert instance["client_token_path"] == token_agent(hub())["auto_auth"]["sinks"][0]["sink"]["config"]["path"]
     assert {"vault_autopilot_healthy": "vault.autopilot.healthy"} in instance["extra_metrics"]
     assert json.loads(told["ad.datadoghq.com/server.logs"])[0]["log_processing_rules"] == list(RULES)
@@ -130,3 +132,56 @@ def test_the_pipeline_maps_fields_that_records_have_and_parses_nothing() -> None
     kinds = {each["type"] for each in pipeline(hub())["processors"]}
     assert all(each.endswith("-remapper") for each in kinds)
     assert {"date-remapper", "status-remapper", "trace-id-remapper", "attribute-remapper"} <= kinds
+
+
+def test_a_minimal_spec_is_monitored_without_a_token_for_the_agent() -> None:
+    """The sidecar logs in as the servers' account, may only read metrics, and sends to the Agent's Service."""
+    spec = spec_of(minimal())
+    assert "ad.datadoghq.com/server.checks" not in pod_annotations(spec)
+    options = dict(each.split("=") for each in arguments(spec)["metrics"][3:])
+    (role,) = [each for each in spec.roles if each.name == options["--login"]]
+    (policy,) = [each for each in spec.policies if each.name in role.policies]
+    assert (role.service_accounts, dict(policy.paths)) == ((Naming(spec).service_account,), {"sys/metrics": ("read",)})
+    service = options["--statsd"].partition(".")[0]
+    assert helm_values(spec)["agents"]["localService"]["overrideName"] == service
+    assert operator_patch(spec)["spec"]["global"]["localService"]["nameOverride"] == service
+
+
+@pytest.mark.parametrize(
+    ("fields", "key", "expected"),
+    [
+        ({"seal": {"key": "seal", "probe_every_s": 120}}, "kms", "min(last_4m)"),
+        ({"snapshots": {"bucket": "saves", "drill_schedule": "0 4 * * 1"}}, "drill-missing", "sum(last_8d)"),
+        ({"snapshots": {"bucket": "saves", "drill_schedule": "0 4 1 * *"}}, "drill-missing", "sum(last_1mo)"),
+    ],
+)
+def test_a_slower_schedule_is_not_missing_data(fields: dict[str, Any], key: str, expected: str) -> None:
+    """The window of the monitor follows the spec."""
+    spec = spec_of(minimal(**fields))
+    assert next(each for each in monitors.watches(spec) if each.key == key).query.startswith(expected)
+    assert list(check(monitors.documents(spec))) == []
+
+
+def test_one_slow_request_of_an_idle_cluster_is_not_a_slow_api(tmp_path: Path) -> None:
+    """The 99th percentile is then that of the snapshots alone. The same latency under load pages."""
+    rendered(hub(), tmp_path)
+    tags, name = ["env:prod", "service:vault"], "vault.vault.core.handle.request"
+    tests = [
+        {
+            "name": f"{requests} requests a minute",
+            "lasts": "20m",
+            "series": [
+                {"metric": f"{name}.quantile", "tags": [*tags, "quantile:0.99"], "type": "gauge", "values": "900x20"},
+                {"metric": f"{name}.count", "tags": tags, "type": "count", "values": f"{requests}x20"},
+            ],
+            "expect": [{"monitor": "vault-latency-page-fast", "states": {"16m": state}}],
+        }
+        for requests, state in ((5, "OK"), (100, "ALERT"))
+    ]
+    for path in (tmp_path / "observability" / "datadog").iterdir():
+        if path.name not in {"slo.vault-latency.json", "monitor.vault-latency-page-fast.json"}:
+            path.unlink()
+    (tmp_path / "a.test.yaml").write_text(json.dumps({"documents": "observability/datadog", "tests": tests}))
+    report = run_files([tmp_path / "a.test.yaml"], "*")
+    assert not report.failed, "\n".join(report.lines(timeline=True))
+    assert not report.findings

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_vault.model.naming import Naming
-from sightline_vault.observability.agent import ROLE, token_agent
+from sightline_vault.model.naming import AGENT_ROLE, Naming
+from sightline_vault.observability.agent import token_agent
 from tests.support.servers.fixtures import require
 from tests.vault.observability.events import hub
 
@@ -33,7 +33,7 @@ def test_the_agents_token_reads_metrics_and_nothing_else(
     from tests.support.servers.program import need
 
     spec, kube = hub(), kube_apiserver
-    (role,) = [each for each in spec.roles if each.name == ROLE]
+    (role,) = [each for each in spec.roles if each.name == AGENT_ROLE]
     mount = Naming(spec).auth_path(role.cluster)
     (namespace,), (account,) = role.namespaces, role.service_accounts
     for name in (namespace, "reviewing"):
@@ -64,7 +64,7 @@ def test_the_agents_token_reads_metrics_and_nothing_else(
             "token_policies": [policy.name],
             "token_ttl": "5m",
         }
-        put(f"auth/{mount}/role/{ROLE}", told)
+        put(f"auth/{mount}/role/{AGENT_ROLE}", told)
         token = tmp_path / "token"
         made = token_agent(spec)
         made["vault"] = {"address": node.site.api, "ca_cert": str(node.site.ca)}

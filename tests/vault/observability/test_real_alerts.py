@@ -2,20 +2,14 @@
 
 from __future__ import annotations
 
-import json
-import os
-import subprocess
-import sys
 import time
-from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
-from urllib.request import Request, urlopen
 
 import pytest
 
-from sightline_vault.render.parts.observability import render
 from tests.support.servers.fixtures import require
+from tests.vault.observability.backend import call, pushed, serving, started, states, within
 from tests.vault.observability.events import CANARY, HUB, hub
 
 if TYPE_CHECKING:
@@ -26,32 +20,12 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.real_servers
 
-SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
-
-
-@contextmanager
-def started(*words: str, environ: dict[str, str] | None = None) -> Iterator[subprocess.Popen[str]]:
-    """Run a command of ours until the end of the block."""
-    env = {**os.environ, **(environ or {})}
-    process = subprocess.Popen(
-        [SIGHTLINE, *words], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, env=env
-    )
-    try:
-        yield process
-    finally:
-        process.terminate()
-        process.communicate(timeout=30)
-
 
 @pytest.fixture
 def backend(tmp_path: Path) -> Iterator[dict[str, str]]:
-    """`sightline local serve`, looking at monitors each second and following what the shipper writes."""
-    pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
-    ports = [word for name in ("api", "agent", "otlp", "dogstatsd") for word in (f"--{name}-port", "0")]
-    options = ["--data", str(tmp_path / "local"), "--evaluate-every", "1s", "--tail", str(tmp_path / "shipped*.jsonl")]
-    with started("local", "serve", *options, *ports) as process:
-        assert process.stdout is not None
-        yield json.loads(process.stdout.readline())
+    """The addresses of the local backend."""
+    with serving(tmp_path) as addresses:
+        yield addresses
 
 
 @pytest.fixture
@@ -66,43 +40,6 @@ def cluster(tmp_path: Path, moto: Moto) -> Iterator[VaultCluster]:
         yield made
 
 
-def call(address: str, path: str, body: object = None) -> Any:
-    """Ask the backend."""
-    data = None if body is None else json.dumps(body).encode()
-    asked = Request(f"{address}{path}", data, {"Content-Type": "application/json"})  # noqa: S310 - our own address
-    with urlopen(asked, timeout=10) as answer:  # noqa: S310 - our own address
-        return json.loads(answer.read())
-
-
-def states(address: str) -> dict[str, str]:
-    """Return the state of each monitor by the last words of its name."""
-    found = call(address, "/api/v1/monitor")
-    return {each["name"].partition(": ")[2]: each["overall_state"] for each in found}
-
-
-def within(seconds: float, check: Callable[[], bool], what: Callable[[], object]) -> float:
-    """Wait until it holds; return how long that took."""
-    began = time.monotonic()
-    while not check():
-        assert time.monotonic() - began < seconds, what()
-        time.sleep(0.2)
-    return time.monotonic() - began
-
-
-def pushed(address: str, tmp_path: Path) -> None:
-    """Plan and apply what the model renders, SLOs and dashboard among it."""
-    for name, text in render(hub()).items():
-        path = tmp_path / "build" / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, encoding="utf-8")
-    env = {**os.environ, "DD_HOST": address}
-    plan = tmp_path / "plan.json"
-    documents = tmp_path / "build" / "observability" / "datadog"
-    words = [SIGHTLINE, "datadog", "plan", str(documents), "--project", "vault", "--out", str(plan)]
-    assert subprocess.run(words, env=env, capture_output=True, check=False).returncode == 1
-    subprocess.run([SIGHTLINE, "datadog", "apply", str(plan)], env=env, capture_output=True, check=True)
-
-
 def test_an_audit_device_that_fails_pages_before_vault_stops_and_when_it_does(
     cluster: VaultCluster, backend: dict[str, str], tmp_path: Path
 ) -> None:
@@ -115,7 +52,7 @@ def test_an_audit_device_that_fails_pages_before_vault_stops_and_when_it_does(
         node.ask("PUT", f"sys/audit/{name}", {"type": "file", "options": options}, token=cluster.root).expect()
 
     enable("file", file_path=str(tmp_path / "audit.log"))
-    pushed(address, tmp_path)
+    pushed(address, tmp_path, hub())
     look = ["vault", "metrics", str(HUB), "--address", node.site.api, "--ca-file", str(node.site.ca)]
     with started(*look, "--token-file", str(token), "--to", address, "--every", "1"):
 
@@ -155,7 +92,7 @@ def test_a_sealed_and_a_killed_server_and_a_surge_of_denials_page(
     log, shipped = tmp_path / "audit.log", tmp_path / "shipped.jsonl"
     told = {"type": "file", "options": {"file_path": str(log)}}
     node.ask("PUT", "sys/audit/file", told, token=cluster.root).expect()
-    pushed(address, tmp_path)
+    pushed(address, tmp_path, hub())
     assert [each["title"] for each in call(address, "/api/v1/dashboard")["dashboards"]] == ["Vault: vault (prod)"]
 
     look = ["vault", "metrics", str(HUB), "--address", node.site.api, "--ca-file", str(node.site.ca)]

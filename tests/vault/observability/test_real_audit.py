@@ -12,11 +12,10 @@ from typing import TYPE_CHECKING, Any, Self
 import pytest
 
 from sightline_vault.observability.audit import rotate
-from sightline_vault.observability.audit.counting import DENIED, count_events
 from sightline_vault.observability.audit.follow import Follower
-from sightline_vault.observability.audit.second_device import apply_rules
+from sightline_vault.observability.audit.ship import DENIED, count_events
 from tests.support.servers.fixtures import require
-from tests.vault.observability.events import CANARY, hub, scrubber, secrets
+from tests.vault.observability.events import CANARY, apply_rules, hub, scrubber, secrets
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

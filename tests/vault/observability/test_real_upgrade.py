@@ -1,12 +1,13 @@
 """The upgrade of docs/runbooks/vault/upgrade.md on real servers of two versions.
 
-The newer one is `vault-next`: named by SIGHTLINE_VAULT_NEXT, such as a 1.21.1 built as platform/tools/vault is.
+The newer one is `vault-next` of `make tools`, or the one that SIGHTLINE_VAULT_NEXT names.
 """
 
 from __future__ import annotations
 
 import threading
 import time
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -15,8 +16,6 @@ from tests.support.servers.fixtures import require
 from tests.vault.observability.events import hub
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 
@@ -60,6 +59,8 @@ def test_servers_are_replaced_by_a_newer_version_without_a_lost_write(tmp_path: 
     from tests.support.servers import vault_cluster
     from tests.support.servers.program import need
 
+    if Path(need("vault")).samefile(need("vault-next")):
+        pytest.skip("vault is vault-next, so there is nothing to upgrade")
     seal = KmsSeal(moto.url, moto.create_key())
     with vault_cluster.vault_cluster(tmp_path, seal, render=by_model(hub())) as cluster:
         cluster.ask("PUT", "sys/mounts/secret", {"type": "kv"}).expect()

@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from sightline_vault.observability.audit.counting import DENIED, EVENTS, RAW, count_events
-from sightline_vault.observability.audit.second_device import RULES, apply_rules
-from tests.vault.observability.events import CANARY, events, planted, scrubber, secrets
+from sightline_vault.observability.audit.ship import DENIED, EVENTS, RAW, count_events
+from sightline_vault.observability.logs import RULES
+from tests.vault.observability.events import CANARY, apply_rules, events, planted, scrubber, secrets
 
 EVENT: dict[str, Any] = {
     "time": "2026-11-25T09:53:22.280079087Z",

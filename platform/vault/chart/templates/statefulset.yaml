@@ -125,7 +125,19 @@ spec:
             {{- if .Values.copyProgram }}
             - {name: programs, mountPath: {{ .Values.folders.programs }}, readOnly: true}
             {{- end }}
+        {{- if .Values.arguments.metrics }}
+        # Sends the server's health and metrics. It starts after the server and ends before it, so a restart pages nobody.
+        - {{ include "helper" (dict "root" . "name" "metrics" "arguments" .Values.arguments.metrics "memory" 96) | indent 10 | trim }}
+          volumeMounts:
+            - {name: tls, mountPath: {{ .Values.folders.tls }}, readOnly: true}
+            - {name: login, mountPath: {{ .Values.folders.token }}, readOnly: true}
+            - {name: model, mountPath: {{ .Values.folders.spec }}, readOnly: true}
+        {{- end }}
       volumes:
+        {{- if .Values.arguments.metrics }}
+        - name: login
+          {{- include "login" . | nindent 10 }}
+        {{- end }}
         {{- if .Values.copyProgram }}
         - name: programs
           emptyDir: {sizeLimit: 1Gi}

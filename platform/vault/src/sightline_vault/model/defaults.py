@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Severity
 from sightline_vault.model.cluster import Mount, Policy, Role
 from sightline_vault.model.names import Problem
-from sightline_vault.model.naming import ADMIN_ROLE, SNAPSHOT_ROLE, Naming
+from sightline_vault.model.naming import ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE, Naming
 from sightline_vault.model.paths import granting
 
 if TYPE_CHECKING:
@@ -21,18 +21,21 @@ if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
 
 CANARY_MOUNT = Mount("sightline", "kv", "canary of the restore drill", options={"version": "2"})
+_METRICS = {"sys/metrics": ("read",)}
 _EVERYTHING = {"*": ("create", "read", "update", "patch", "delete", "list", "sudo")}
 """Who may write policies can get any permission, so a narrower policy for `apply` would protect nothing."""
 
 
 def with_defaults(spec: VaultClusterSpec) -> VaultClusterSpec:
-    """Return the spec with the canary, and with the roles and policies `snapshot` and `admin`."""
+    """Return the spec with the canary, and with the roles and policies `snapshot`, `metrics` and `admin`."""
     if not any(cluster.local for cluster in spec.clusters):
         return spec
     names = Naming(spec)
     if _find_role(spec, SNAPSHOT_ROLE) is None:
         spec = _with_canary(spec)
         spec = _with_login(spec, Policy(SNAPSHOT_ROLE, _list_snapshot_paths(spec)), names.snapshot_account, "10m")
+    if not names.agent_scrapes and _find_role(spec, METRICS_ROLE) is None:
+        spec = _with_login(spec, Policy(METRICS_ROLE, _METRICS), names.service_account, "1h")
     if spec.administrators and _find_role(spec, ADMIN_ROLE) is None:
         spec = _with_login(spec, Policy(ADMIN_ROLE, _EVERYTHING), names.admin_account, spec.administrators.ttl)
     return spec
@@ -80,6 +83,8 @@ def _find_login_gaps(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, str]]:
         way_out = "set `canary: MOUNT/data/NAME` in a KV version 2 mount, and allow the role `snapshot` to write it"
         yield ("snapshots",), "no canary: every restore drill will fail", way_out
     logins = {SNAPSHOT_ROLE: (names.snapshot_account, _list_snapshot_paths(spec))}
+    if not names.agent_scrapes:
+        logins[METRICS_ROLE] = (names.service_account, {**_METRICS})
     if spec.administrators:
         logins[ADMIN_ROLE] = (names.admin_account, {})
     for name, (account, paths) in logins.items():
@@ -93,7 +98,8 @@ def _find_login_gaps(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, str]]:
         policies = [policy for policy in spec.policies if policy.name.lower() in map(str.lower, role.policies)]
         for path, capabilities in paths.items():
             if not all(granting(policies, path, capability) for capability in capabilities):
-                text = f"the role {name} cannot {' and '.join(capabilities)} {path}: no snapshot will be taken"
+                effect = "no snapshot will be taken" if name == SNAPSHOT_ROLE else "no metrics will be sent"
+                text = f"the role {name} cannot {' and '.join(capabilities)} {path}: {effect}"
                 yield ("roles", index), text, f"add the path to its policy, {remove}"
 
 

@@ -41,6 +41,10 @@ SPEC_FILE = "/etc/sightline/cluster.yaml"
 """The path of the spec in the pods."""
 SIGNER_FILE = "/etc/sightline/signer/key.pem"
 """The path of the private key that signs manifests and reports. The public key is beside it, with the suffix `.pub`."""
+METRICS_ROLE = "metrics"
+"""The role of the sidecar that sends the metrics of a server, and its policy."""
+AGENT_ROLE = "datadog"
+"""The role of the Datadog Agent, if its own check collects the metrics."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -237,6 +241,11 @@ class Naming:
     def statsd(self) -> str:
         """The DogStatsD address (`HOST:PORT`) for the jobs and sidecars."""
         return f"datadog-agent.{self.spec.network.datadog_namespace}.svc:{STATSD_PORT}"
+
+    @property
+    def agent_scrapes(self) -> bool:
+        """Whether the Datadog Agent's own check collects the metrics, instead of the sidecar `metrics`."""
+        return any((role.name.lower(), role.cluster) == (AGENT_ROLE, self.spec.local.name) for role in self.spec.roles)
 
     def runbook(self, name: str) -> str:
         """Return the URL of a runbook."""

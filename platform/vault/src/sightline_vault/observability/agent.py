@@ -1,4 +1,7 @@
-"""The configuration of the Datadog Agent: the annotations of the servers' pods, and the renewal of its Vault token.
+"""The configuration of the Datadog Agent.
+
+By default, it only receives DogStatsD and collects logs: neither its Helm chart nor its operator can add the container
+that would renew a Vault token. If the spec has the role `datadog`, its own Vault check replaces the sidecar `metrics`.
 
 https://docs.datadoghq.com/containers/kubernetes/integrations/ and
 https://github.com/DataDog/integrations-core/blob/master/vault/datadog_checks/vault/data/conf.yaml.example
@@ -9,9 +12,9 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.model.naming import API_PORT, Naming
+from sightline_vault.model.naming import AGENT_ROLE, API_PORT, Naming
 from sightline_vault.observability.audit.scrub import SOURCE
-from sightline_vault.observability.audit.second_device import RULES
+from sightline_vault.observability.logs import RULES
 from sightline_vault.observability.metric_map import metrics
 
 if TYPE_CHECKING:
@@ -19,13 +22,45 @@ if TYPE_CHECKING:
 
 TOKEN_FILE = "/var/run/vault-agent/token"  # noqa: S105 - a path
 AUTHORITY_FILE = "/etc/datadog-agent/vault-ca.crt"
-ROLE = "datadog"
-"""The role for the Agent, whose policy only allows to read sys/metrics."""
 
 
 def pod_annotations(spec: VaultClusterSpec) -> dict[str, str]:
-    """Return the annotations of the servers' pods, which configure the Agent's checks and logs."""
+    """Return the annotations of the servers' pods, for the Agent's logs and, if it has a role, its checks."""
     names = Naming(spec)
+    logs = {"server": [{"source": "vault", "service": spec.name, "log_processing_rules": list(RULES)}]}
+    for device in spec.audit:
+        if device.kind == "file":
+            logs[f"audit-{device.name}"] = [{"source": SOURCE, "service": spec.name}]
+    return {
+        **({"ad.datadoghq.com/server.checks": json.dumps(_configure_checks(names))} if names.agent_scrapes else {}),
+        "ad.datadoghq.com/tags": json.dumps(dict(each.split(":", 1) for each in names.tags)),
+        **{f"ad.datadoghq.com/{container}.logs": json.dumps(rules) for container, rules in logs.items()},
+    }
+
+
+def helm_values(spec: VaultClusterSpec) -> dict[str, Any]:
+    """Return the values for the chart `datadog/datadog`: the Service for DogStatsD, and the collection of logs."""
+    return {
+        "datadog": {"dogstatsd": {"nonLocalTraffic": True}, "logs": {"enabled": True}},
+        "agents": {"localService": {"overrideName": _name_service(spec)}},
+    }
+
+
+def operator_patch(spec: VaultClusterSpec) -> dict[str, Any]:
+    """Return the same as `helm_values`, as a merge patch for the operator's DatadogAgent."""
+    return {
+        "spec": {
+            "features": {"dogstatsd": {"nonLocalTraffic": True}, "logCollection": {"enabled": True}},
+            "global": {"localService": {"nameOverride": _name_service(spec)}},
+        }
+    }
+
+
+def _name_service(spec: VaultClusterSpec) -> str:
+    return Naming(spec).statsd.partition(".")[0]
+
+
+def _configure_checks(names: Naming) -> dict[str, Any]:
     # The Agent connects to the pod's IP address, so it needs a name that is in the certificate of every server.
     host = names.address.removeprefix("https://").rpartition(":")[0]
     # By default, the Agent does not add the pod as a tag.
@@ -39,30 +74,26 @@ def pod_annotations(spec: VaultClusterSpec) -> dict[str, str]:
         "headers": {"Host": host},
         "tls_use_host_header": True,
         "tags": tags,
-        "extra_metrics": [{each.prometheus: _name(each.datadog)} for each in metrics().values() if not each.mapped],
+        # A standby redirects to the leader. The check would send the token there, and count its metrics again.
+        "allow_redirects": False,
+        # The check reports all that a new leader has counted since its start, also the probes while it was sealed.
+        "exclude_metrics_by_labels": {"code": ["501", "503"]},
+        "extra_metrics": [
+            {each.prometheus: each.datadog.removeprefix("vault.")} for each in metrics().values() if not each.mapped
+        ],
         **tls,
     }
     certificate = {"server": "%%host%%", "port": API_PORT, "server_hostname": host, "tags": tags, **tls}
-    checks = {"vault": {"instances": [vault]}, "tls": {"instances": [certificate]}}
-    logs = {"server": [{"source": "vault", "service": spec.name, "log_processing_rules": list(RULES)}]}
-    for device in spec.audit:
-        if device.kind == "file":
-            logs[f"audit-{device.name}"] = [{"source": SOURCE, "service": spec.name}]
-    return {
-        "ad.datadoghq.com/server.checks": json.dumps(checks),
-        "ad.datadoghq.com/tags": json.dumps(dict(each.split(":", 1) for each in names.tags)),
-        **{f"ad.datadoghq.com/{container}.logs": json.dumps(rules) for container, rules in logs.items()},
-    }
+    return {"vault": {"instances": [vault]}, "tls": {"instances": [certificate]}}
 
 
 def token_agent(spec: VaultClusterSpec) -> dict[str, Any]:
     """Return the configuration of the `vault agent` sidecar that writes the Datadog Agent's token to a file."""
     names = Naming(spec)
-    local = next(each for each in spec.clusters if each.local)
     login = {
         "type": "kubernetes",
-        "mount_path": f"auth/{names.auth_path(local.name)}",
-        "config": {"role": ROLE, "token_path": "/var/run/secrets/vault/token"},
+        "mount_path": f"auth/{names.auth_path(spec.local.name)}",
+        "config": {"role": AGENT_ROLE, "token_path": "/var/run/secrets/vault/token"},
     }
     return {
         "vault": {"address": names.address, "ca_cert": AUTHORITY_FILE},
@@ -71,8 +102,3 @@ def token_agent(spec: VaultClusterSpec) -> dict[str, Any]:
             "sinks": [{"sink": {"type": "file", "config": {"path": TOKEN_FILE, "mode": 288}}}],
         },
     }
-
-
-def _name(datadog: str) -> str:
-    """Return a metric name without the prefix `vault.`, which the Agent's check adds."""
-    return datadog.removeprefix("vault.")

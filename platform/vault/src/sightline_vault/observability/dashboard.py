@@ -2,32 +2,40 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
 from sightline_vault.model.naming import Naming
 from sightline_vault.observability import signals, slos
-from sightline_vault.observability.audit.counting import DENIED, EVENTS
-from sightline_vault.observability.audit.ship import BEHIND, USED
+from sightline_vault.observability.audit.ship import BEHIND, DENIED, EVENTS, USED
 from sightline_vault.observability.collect import CERTIFICATE, IS_LEADER
 from sightline_vault.observability.metric_map import metrics
-from sightline_vault.observability.widgets import group, number, slo, timeseries
+from sightline_vault.observability.monitors.servers import count_elections
 from sightline_vault.seal.probe import LATENCY, OK
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_vault.model.cluster import VaultClusterSpec
-    from sightline_vault.observability.widgets import Widget
 
 _AT = "$env,$service"
+COLUMNS = 12
+
+
+@dataclass(frozen=True, slots=True)
+class Widget:
+    """The definition of a widget, and its width. All widgets in a group have the same height."""
+
+    definition: Mapping[str, Any]
+    width: int
 
 
 def document(spec: VaultClusterSpec) -> Document:
     """Return the dashboard."""
     placed, top = [], 0
     for title, widgets in _groups(spec):
-        made, top = group(title, widgets, top=top)
+        made, top = _group(title, widgets, top=top)
         placed.append(made)
     body: dict[str, Any] = {
         "title": f"Vault: {spec.name} ({spec.env})",
@@ -49,76 +57,135 @@ def _groups(spec: VaultClusterSpec) -> Iterator[tuple[str, Sequence[Widget]]]:
     availability, latency = slos.keys(spec)
     leads = f"{_AT},is_leader:true"
     handled, logged = known["vault_core_handle_request"], known["vault_audit_log_request"]
-    yield "SLOs", (slo("API availability", availability), slo("API latency", latency))
+    yield "SLOs", (_slo("API availability", availability), _slo("API latency", latency))
     yield (
         "Servers",
         (
-            number("Leaders", f"sum:{IS_LEADER}{{{_AT}}}"),
-            number("Failure tolerance", f"min:{known['vault_autopilot_failure_tolerance']}{{{leads}}}"),
-            number("Certificate: days left", f"min:{CERTIFICATE}{{{_AT}}}", least=True),
-            number("KMS key works", f"min:{OK}{{{_AT}}}", least=True),
-            timeseries("Leader", {"leader": f"max:{IS_LEADER}{{{_AT}}} by {{pod_name}}"}),
-            timeseries("Requests", {"requests": f"sum:{handled}.count{{{_AT}}} by {{pod_name}}.as_count()"}),
-            timeseries(
+            _number("Leaders", f"sum:{IS_LEADER}{{{_AT}}}"),
+            _number("Failure tolerance", f"min:{known['vault_autopilot_failure_tolerance']}{{{leads}}}"),
+            _number("Certificate: days left", f"min:{CERTIFICATE}{{{_AT}}}", least=True),
+            _number("KMS key works", f"min:{OK}{{{_AT}}}", least=True),
+            _timeseries("Leader", {"leader": f"max:{IS_LEADER}{{{_AT}}} by {{pod_name}}"}),
+            _timeseries("Requests", {"requests": f"sum:{handled}.count{{{_AT}}} by {{pod_name}}.as_count()"}),
+            _timeseries(
                 "Request latency, ms",
                 {"p99": f"max:{handled}.quantile{{{_AT},quantile:0.99}} by {{pod_name}}"},
                 limit=alerts.latency_ms,
             ),
-            timeseries("KMS latency, s", {"slowest": f"max:{LATENCY}{{{_AT}}}"}),
+            _timeseries("KMS latency, s", {"slowest": f"max:{LATENCY}{{{_AT}}}"}),
         ),
     )
     yield (
         "Raft",
         (
-            timeseries(
+            _timeseries(
                 "Commit time, ms",
                 {"p99": f"max:{known['vault_raft_commitTime']}.quantile{{{_AT},quantile:0.99}}"},
                 limit=alerts.commit_ms,
             ),
-            timeseries(
+            _timeseries(
                 "Healthy servers", {"healthy": f"min:{known['vault_autopilot_node_healthy']}{{{leads}}} by {{node_id}}"}
             ),
-            timeseries(
-                "Leadership losses", {"lost": f"sum:{known['vault_core_leadership_lost']}.count{{{_AT}}}.as_count()"}
-            ),
+            _timeseries("Elections", {"elected": count_elections(_AT)}),
         ),
     )
     yield (
         "Audit",
         (
-            timeseries("Requests by outcome", {"events": f"sum:{EVENTS}{{{_AT}}} by {{outcome}}.as_count()"}),
-            timeseries(
+            _timeseries("Requests by outcome", {"events": f"sum:{EVENTS}{{{_AT}}} by {{outcome}}.as_count()"}),
+            _timeseries(
                 "Denied requests",
                 {"denied": f"sum:{DENIED}{{{_AT}}} by {{mount_point}}.as_count()"},
                 limit=alerts.denied_in_5m,
             ),
-            timeseries("Volume used, %", {"used": f"max:{USED}{{{_AT}}}"}, limit=alerts.audit_used_percent),
-            timeseries("Not shipped yet, bytes", {"waiting": f"max:{BEHIND}{{{_AT}}}"}),
-            timeseries("Write time, ms", {"p99": f"max:{logged}.quantile{{{_AT},quantile:0.99}}"}),
+            _timeseries("Volume used, %", {"used": f"max:{USED}{{{_AT}}}"}, limit=alerts.audit_used_percent),
+            _timeseries("Not shipped yet, bytes", {"waiting": f"max:{BEHIND}{{{_AT}}}"}),
+            _timeseries("Write time, ms", {"p99": f"max:{logged}.quantile{{{_AT},quantile:0.99}}"}),
         ),
     )
     yield (
         "Leases and tokens",
         (
-            timeseries("Leases", {"leases": f"max:{known['vault_expire_num_leases']}{{{leads}}}"}, limit=alerts.leases),
-            timeseries("Tokens created", {"tokens": f"sum:{known['vault_token_creation']}.count{{{_AT}}}.as_count()"}),
+            _timeseries(
+                "Leases", {"leases": f"max:{known['vault_expire_num_leases']}{{{leads}}}"}, limit=alerts.leases
+            ),
+            _timeseries("Tokens created", {"tokens": f"sum:{known['vault_token_creation']}.count{{{_AT}}}.as_count()"}),
         ),
     )
     yield (
         "Snapshots and restore drills",
         (
-            timeseries("Snapshots", {"taken": f"sum:{signals.SNAPSHOT_TAKEN}{{{_AT}}}.as_count()"}),
-            timeseries(
+            _timeseries("Snapshots", {"taken": f"sum:{signals.SNAPSHOT_TAKEN}{{{_AT}}}.as_count()"}),
+            _timeseries(
                 "Restore drills",
                 {
                     "passed": f"sum:{signals.DRILL_PASSED}{{{_AT}}}.as_count()",
                     "failed": f"sum:{signals.DRILL_FAILED}{{{_AT}}}.as_count()",
                 },
             ),
-            timeseries(
+            _timeseries(
                 "Restore time, s",
                 {"seconds": f"max:{signals.DRILL_SECONDS}{{{_AT}}}"},
                 limit=spec.snapshots.recovery_time_s,
             ),
         ),
     )
+
+
+def _timeseries(title: str, queries: Mapping[str, str], *, limit: float | None = None) -> Widget:
+    """Return a chart of queries, with a line at the alert threshold."""
+    named = [{"data_source": "metrics", "name": name, "query": query} for name, query in queries.items()]
+    request = {
+        "response_format": "timeseries",
+        "queries": named,
+        "formulas": [{"formula": name, "alias": name} for name in queries],
+        "display_type": "line",
+    }
+    definition: dict[str, Any] = {"type": "timeseries", "title": title, "show_legend": True, "requests": [request]}
+    if limit is not None:
+        definition["markers"] = [{"value": f"y = {limit:g}", "display_type": "error dashed", "label": "alert"}]
+    return Widget(definition, 4)
+
+
+def _number(title: str, query: str, *, least: bool = False) -> Widget:
+    """Return a widget with the last value, or with the minimum in the selected time."""
+    asked = {"data_source": "metrics", "name": "q", "query": query, "aggregator": "min" if least else "last"}
+    request = {"response_format": "scalar", "queries": [asked], "formulas": [{"formula": "q"}]}
+    shown = {"type": "query_value", "title": title, "precision": 1, "autoscale": True, "requests": [request]}
+    return Widget(shown, 2)
+
+
+def _slo(title: str, key: str) -> Widget:
+    """Return a widget for an SLO. The placeholder of its ID is replaced when it is pushed."""
+    definition = {
+        "type": "slo",
+        "title": title,
+        "view_type": "detail",
+        "view_mode": "overall",
+        "time_windows": ["30d"],
+        "show_error_budget": True,
+        "slo_id": f"${{slo:{key}}}",
+    }
+    return Widget(definition, 6)
+
+
+def _group(title: str, widgets: Sequence[Widget], *, top: int, height: int = 3) -> tuple[dict[str, Any], int]:
+    """Return a group of widgets at the row `top`, and the next free row."""
+    placed, left, row = [], 0, 0
+    for each in widgets:
+        if left + each.width > COLUMNS:
+            left, row = 0, row + height
+        layout = {"x": left, "y": row, "width": each.width, "height": height}
+        placed.append({"definition": dict(each.definition), "layout": layout})
+        left += each.width
+    definition = {
+        "type": "group",
+        "title": title,
+        "layout_type": "ordered",
+        "background_color": "vivid_blue",
+        "show_title": True,
+        "widgets": placed,
+    }
+    # The title bar of a group is one row high.
+    whole = row + height + 1
+    return {"definition": definition, "layout": {"x": 0, "y": top, "width": COLUMNS, "height": whole}}, top + whole

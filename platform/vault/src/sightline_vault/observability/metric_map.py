@@ -31,3 +31,8 @@ def metrics() -> Mapping[str, Metric]:
     """Return the metrics by their Prometheus name."""
     found: dict[str, Any] = json.loads((resources.files(__package__) / "metric_map.json").read_text(encoding="utf-8"))
     return {each["prometheus"]: Metric(**each) for each in found["metrics"]}
+
+
+def datadog_name(prometheus: str) -> str:
+    """Return the name of a metric in Datadog, without the suffix of a counter or a summary."""
+    return metrics()[prometheus].datadog

@@ -14,7 +14,8 @@ if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
 
 AVAILABILITY, LATENCY = "availability", "latency"
-
+_BUSY = 300
+"""The number of requests in 5 minutes from which their latency counts."""
 
 _SCENARIOS = (
     {
@@ -36,7 +37,9 @@ def slos(spec: VaultClusterSpec) -> dict[str, Any]:
     naming, alerts = Naming(spec), spec.alerts
     alerting = {"page_alert": {"notify": [*alerts.page]}, "ticket_alert": {"notify": [*alerts.ticket]}}
     where = f"env:{spec.env},service:{spec.name}"
-    slow = metrics()["vault_core_handle_request"].datadog
+    handled = metrics()["vault_core_handle_request"].datadog
+    # In an idle cluster, the 99th percentile is the duration of the only request, such as a snapshot.
+    busy = f"clamp_max(cutoff_min(sum:{handled}.count{{{where}}}.as_count(), {_BUSY}), 1)"
     return {
         "version": "sightline/v1",
         "service": spec.name,
@@ -58,7 +61,7 @@ def slos(spec: VaultClusterSpec) -> dict[str, Any]:
                 "runbook": naming.runbook("slow-commits"),
                 "sli": {
                     "time_slice": {
-                        "datadog": f"max:{slow}.quantile{{{where},quantile:0.99}}",
+                        "datadog": f"max:{handled}.quantile{{{where},quantile:0.99}} * {busy}",
                         "comparator": "<=",
                         "threshold": alerts.latency_ms,
                     }

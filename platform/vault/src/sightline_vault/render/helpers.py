@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_vault.model.naming import SNAPSHOT_ROLE, SPEC_FILE, TLS_FOLDER, Naming
+from sightline_vault.model.naming import API_PORT, METRICS_ROLE, SNAPSHOT_ROLE, SPEC_FILE, TLS_FOLDER, Naming
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
@@ -14,7 +14,7 @@ ALIVE_FILE = "/tmp/alive"  # noqa: S108 - in a pod, whose /tmp is its own
 
 
 def arguments(spec: VaultClusterSpec) -> dict[str, list[str]]:
-    """Return the arguments by container: reload, probe, check, snapshot and drill."""
+    """Return the arguments by container: reload, metrics, probe, check, snapshot and drill."""
     names = Naming(spec)
     login = [
         *(f"--address={address}" for address in names.apis),
@@ -22,8 +22,14 @@ def arguments(spec: VaultClusterSpec) -> dict[str, list[str]]:
         f"--login-mount={names.auth_path(spec.local.name)}",
         f"--login={SNAPSHOT_ROLE}",
     ]
+    own = [f"--address=https://localhost:{API_PORT}", f"--ca-file={TLS_FOLDER}/ca.crt", f"--login={METRICS_ROLE}"]
     return {
         "reload": ["vault", "reload", SPEC_FILE],
+        **(
+            {}
+            if names.agent_scrapes
+            else {"metrics": ["vault", "metrics", SPEC_FILE, *own, f"--statsd={names.statsd}"]}
+        ),
         "probe": ["vault", "kms-probe", SPEC_FILE, f"--alive={ALIVE_FILE}"],
         "check": ["vault", "kms-probe", SPEC_FILE, "--once", "--statsd="],
         "snapshot": ["vault", "snapshot", "take", SPEC_FILE, "--prune", *login],

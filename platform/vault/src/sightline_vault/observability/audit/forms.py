@@ -1,4 +1,7 @@
-"""Validates values that the server generates, such as times, UUIDs and hashes, and which contain no secret."""
+"""Validates values that the server generates, such as times, UUIDs and hashes, and which contain no secret.
+
+A form is a function that returns its argument if it is valid, else None.
+"""
 
 from __future__ import annotations
 
@@ -8,9 +11,6 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-
-Form = "Callable[[object], object]"
-"""A function that returns its argument if it is valid, else None."""
 
 _TIME = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(?:\.[0-9]{1,9})?Z")
 _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")

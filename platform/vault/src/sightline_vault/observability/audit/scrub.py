@@ -23,8 +23,6 @@ if TYPE_CHECKING:
 SOURCE = "vault-audit"
 _CLASSES = ("secret", "auth", "system")
 _TOKENS = ("service", "batch", "default", "default-service", "default-batch")
-_RIGHTS = ("acl", "rgp", "egp", "root", "")
-OUTCOMES = ("ok", "denied", "error")
 _LEVELS = {"ok": "info", "denied": "warning", "error": "error"}
 _REFUSALS = frozenset({"denied", "invalid_token", "no_token", "bad_login"})
 

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
-from sightline_vault.observability.audit.counting import count_events
 from sightline_vault.observability.audit.rotate import used_percent
+from sightline_vault.observability.audit.vocabulary import HIDDEN
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterable, Mapping
     from pathlib import Path
 
     from sightline_vault.dogstatsd import Dogstatsd
@@ -18,6 +19,12 @@ if TYPE_CHECKING:
     from sightline_vault.observability.audit.scrub import Scrubber
     from sightline_vault.observability.audit.sinks import Sink
 
+EVENTS = "vault.audit.events"
+DENIED = "vault.audit.denied"
+"""Denied requests, for which Vault has no metric (hashicorp/vault#28607)."""
+RAW = "vault.audit.raw"
+"""Events with a token that is not hashed."""
+_UNREADABLE = "vault.audit.unreadable"
 USED = "vault.audit.volume.used"
 """Gauge: used percentage of the audit volume."""
 BEHIND = "vault.audit.behind"
@@ -73,6 +80,25 @@ class Shipper:
         """Send the gauges `USED` and `BEHIND`."""
         self.metrics.gauge(USED, used_percent(self.path))
         self.metrics.gauge(BEHIND, self.follower.behind())
+
+
+def count_events(records: Iterable[Mapping[str, Any]]) -> Counter[tuple[str, tuple[str, ...]]]:
+    """Return the counts by metric and tags. Only responses are counted, as each request has one, also if denied."""
+    counts: Counter[tuple[str, tuple[str, ...]]] = Counter()
+    for record in records:
+        if record["outcome"] == "unknown":
+            counts[_UNREADABLE, ()] += 1
+            continue
+        if record.get("raw"):
+            counts[RAW, ()] += 1
+        if record["type"] != "response":
+            continue
+        request = record["request"]
+        tags = tuple(f"{name}:{request.get(name, HIDDEN)}" for name in ("operation", "mount_type", "mount_point"))
+        counts[EVENTS, (f"outcome:{record['outcome']}", *tags)] += 1
+        if record["outcome"] == "denied":
+            counts[DENIED, tags] += 1
+    return counts
 
 
 def run(

@@ -1,37 +1,24 @@
-"""The monitors of a cluster. Each module in this package has a function `watches(spec, at)`.
-
-`at` is the scope of the queries, such as `env:prod,service:vault`.
-"""
+"""The monitors of a cluster. The functions that define them take the scope of the queries: `env:prod,service:vault`."""
 
 from __future__ import annotations
 
-import pkgutil
-from importlib import import_module
-from typing import TYPE_CHECKING, Protocol, cast
+from typing import TYPE_CHECKING
 
 from sightline_datadog.documents import Document, Kind
 from sightline_vault.model.naming import Naming
+from sightline_vault.observability.monitors.data import watch_audit, watch_leases, watch_snapshots
+from sightline_vault.observability.monitors.servers import watch_keys, watch_raft, watch_servers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from sightline_vault.model.cluster import VaultClusterSpec
     from sightline_vault.observability.monitors.watch import Watch
 
 
-class Subject(Protocol):
-    """The interface of a module."""
-
-    def watches(self, spec: VaultClusterSpec, at: str) -> Iterable[Watch]:
-        """Yield the monitors."""
-
-
 def watches(spec: VaultClusterSpec) -> list[Watch]:
     """Return all monitors of a cluster, sorted by key."""
-    names = [each.name for each in pkgutil.iter_modules(__path__) if each.name != "watch"]
-    subjects = [cast("Subject", import_module(f"{__name__}.{name}")) for name in names]
+    subjects = (watch_servers, watch_raft, watch_keys, watch_audit, watch_leases, watch_snapshots)
     scope = ",".join(Naming(spec).tags[:2])
-    return sorted((each for subject in subjects for each in subject.watches(spec, scope)), key=lambda each: each.key)
+    return sorted((each for subject in subjects for each in subject(spec, scope)), key=lambda each: each.key)
 
 
 def documents(spec: VaultClusterSpec) -> list[Document]:

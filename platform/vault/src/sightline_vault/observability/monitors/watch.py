@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
+import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any
 
 from sightline_vault.model.naming import Naming
 
@@ -13,14 +15,15 @@ if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
 
 _SILENT = "show_and_notify_no_data"
+_RUNS = re.compile(r"\.last\((\d+)\)\.count_by_status\(\)$")
 
 
 @dataclass(frozen=True, slots=True)
 class Watch:
     """A monitor.
 
-    `page` is true for urgent alerts. `runbook` is a page in docs/runbooks/vault. With `silent`, missing data is an
-    alert, too.
+    `query` ends with the threshold, or is a `check`. `page` is true for urgent alerts. `runbook` is a page in
+    docs/runbooks/vault. With `silent`, missing data is an alert, too.
     """
 
     key: str
@@ -29,8 +32,7 @@ class Watch:
     says: str
     runbook: str
     page: bool
-    thresholds: Mapping[str, float]
-    type: Literal["query alert", "service check"] = "query alert"
+    warning: float | None = None
     silent: bool = False
     options: Mapping[str, Any] = field(default_factory=dict)
 
@@ -38,15 +40,19 @@ class Watch:
         """Return the monitor in the form of Datadog's API."""
         names = Naming(spec)
         called = spec.alerts.page if self.page else spec.alerts.ticket
-        options: dict[str, Any] = {"thresholds": dict(self.thresholds), "include_tags": False, **self.options}
-        if self.type == "query alert":
+        options: dict[str, Any] = {"include_tags": False, **self.options}
+        if runs := _RUNS.search(self.query):
+            options["thresholds"] = {"critical": int(runs[1]) - 1, "ok": 1}
+        else:
+            warning = {} if self.warning is None else {"warning": self.warning}
+            options["thresholds"] = {"critical": json.loads(self.query.rpartition(" ")[2]), **warning}
             options["require_full_window"] = False
         if self.silent:
             options["on_missing_data"] = _SILENT
         if self.page:
             options |= {"renotify_interval": 60, "renotify_statuses": ["alert"]}
         return {
-            "type": self.type,
+            "type": "service check" if runs else "query alert",
             "name": f"{spec.name} ({spec.env}): {self.title}",
             "query": self.query,
             "message": f"{self.says}\n\nRunbook: {names.runbook(self.runbook)}\n\n{' '.join(called)}",
@@ -56,7 +62,7 @@ class Watch:
         }
 
 
-def check(name: str, at: str, last: int) -> str:
-    """Return the query for a service check, grouped by server."""
+def check(name: str, at: str, failures: int) -> str:
+    """Return the query for a service check that fails several times in a row, grouped by server."""
     over = ",".join(f'"{each}"' for each in at.split(","))
-    return f'"{name}".over({over}).by("pod_name").last({last}).count_by_status()'
+    return f'"{name}".over({over}).by("pod_name").last({failures + 1}).count_by_status()'

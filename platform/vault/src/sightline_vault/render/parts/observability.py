@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_core.envelope import dumps
 from sightline_datadog.directory import file_name, to_json
 from sightline_vault.observability import agent, dashboard, monitors, slos
-from sightline_vault.observability.logs_pipeline import pipeline
+from sightline_vault.observability.logs import pipeline
 from sightline_vault.render.documents import yaml_text
 
 if TYPE_CHECKING:
@@ -27,6 +27,8 @@ def render(spec: VaultClusterSpec) -> Mapping[str, str]:
         **{f"observability/datadog/{file_name(each)}": to_json(each) for each in documents},
         "observability/slos.yaml": slo_specs,
         "observability/logs/pipeline.json": dumps(pipeline(spec)),
+        "observability/agent/helm-values.json": dumps(agent.helm_values(spec)),
+        "observability/agent/operator-patch.json": dumps(agent.operator_patch(spec)),
         "observability/agent/annotations.json": dumps(agent.pod_annotations(spec)),
         "observability/agent/token-agent.json": dumps(agent.token_agent(spec)),
     }

@@ -1,0 +1,182 @@
+"""A healthy cluster of a minimal spec triggers no monitor. `make test-platform-next` runs it with the newer Vault."""
+
+from __future__ import annotations
+
+import socket
+import threading
+import time
+from contextlib import ExitStack, contextmanager
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+import pytest
+
+from sightline_core.cli import run
+from sightline_signing.key_files import generate
+from sightline_vault.model import Naming
+from sightline_vault.observability.metric_map import metrics
+from sightline_vault.testing import KmsSeal, by_model
+from tests.support.servers.fixtures import require
+from tests.support.servers.kube_apiserver import ISSUER
+from tests.support.servers.moto import CREDENTIALS, REGION
+from tests.support.servers.program import need
+from tests.support.servers.vault_cluster import servers
+from tests.vault.observability.backend import call, pushed, serving, started, states, within
+from tests.vault.observability.events import hub, minimal, spec_of
+from tests.vault.snapshots.estates import s3_client
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+    from sightline_vault.model import VaultClusterSpec
+    from tests.support.servers.kube_apiserver import KubeApiServer
+    from tests.support.servers.moto import Moto
+
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
+
+WITH_DATA = (
+    "no leader",
+    "a server does not respond",
+    "a server is sealed",
+    "a server is cut off from the cluster",
+    "a server refuses to return metrics",
+    "autopilot reports an unhealthy cluster",
+    "the failure tolerance is too low",
+    "the KMS key of the seal does not work",
+    "a server cannot reach KMS",
+    "a certificate was not renewed",
+    "the audit volume is almost full",
+    "too many leases",
+    "no snapshot was taken",
+    "no successful restore drill",
+    "a restore takes too long",
+)
+
+
+@contextmanager
+def audit_socket() -> Iterator[str]:
+    """Receive the events of a socket audit device."""
+
+    def drain(listening: socket.socket) -> None:
+        try:
+            with listening.accept()[0] as connection:
+                threading.Thread(target=drain, args=(listening,), daemon=True).start()
+                while connection.recv(1 << 16):
+                    pass
+        except OSError:
+            return
+
+    with socket.create_server(("127.0.0.1", 0)) as listening:
+        threading.Thread(target=drain, args=(listening,), daemon=True).start()
+        yield f"127.0.0.1:{listening.getsockname()[1]}"
+        listening.shutdown(socket.SHUT_RDWR)
+
+
+def write_spec(path: Path, kube: KubeApiServer, audit: str) -> VaultClusterSpec:
+    """Write a minimal spec with what this machine needs: it has no /vault/audit, and its disk may be full and slow."""
+    local = {"name": "main", "local": True, "api": kube.url, "api_cidrs": ["127.0.0.1/32"], "issuer": ISSUER}
+    text = minimal(
+        namespace="quiet",
+        region=REGION,
+        zones=[f"{REGION}{zone}" for zone in "abc"],
+        seal={"key": "quiet-seal"},
+        snapshots={"bucket": "quiet-snapshots"},
+        clusters=[{**local, "ca": kube.ca.read_text()}],
+        administrators={"users": ["ada"]},
+        audit=[{"name": "stdout", "kind": "stdout"}, {"name": "socket", "kind": "socket", "address": audit}],
+        certificates={"issuer": "platform-ca", "duration": "24h", "renew_before": "8h"},
+        autopilot={"server_stabilization_time": "1s"},
+        alerts={"audit_used_percent": 125, "commit_ms": 10_000},
+    )
+    path.write_text(text)
+    return spec_of(text)
+
+
+def test_a_healthy_cluster_triggers_no_monitor(
+    tmp_path: Path, moto: Moto, kube_apiserver: KubeApiServer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """After the installation, an administrator's login and apply, a step-down and a drill; with all the sidecars."""
+    require("vault")
+    kube, file, log = kube_apiserver, str(tmp_path / "cluster.yaml"), tmp_path / "audit.log"
+    for name, value in {**CREDENTIALS, "AWS_ENDPOINT_URL": moto.url, "AWS_EC2_METADATA_DISABLED": "true"}.items():
+        monkeypatch.setenv(name, value)
+    with ExitStack() as stack:
+        spec = write_spec(tmp_path / "cluster.yaml", kube, stack.enter_context(audit_socket()))
+        names, key = Naming(spec), moto.create_key()
+        moto.kms("CreateAlias", AliasName=names.seal_key, TargetKeyId=key)
+        where = {"LocationConstraint": REGION}
+        bucket = spec.snapshots.bucket
+        s3_client(moto).create_bucket(Bucket=bucket, ObjectLockEnabledForBucket=True, CreateBucketConfiguration=where)
+        generate(tmp_path / "key.pem")
+        kube.namespace("quiet")
+        for account in (names.service_account, names.snapshot_account, names.admin_account):
+            kube.service_account("quiet", account)
+            (tmp_path / f"{account}.jwt").write_text(kube.token_of("quiet", account, ["vault"]))
+        kube.bind("system:auth-delegator", "quiet", names.service_account)
+        (tmp_path / "reviewer").write_text(kube.token_of("quiet", names.service_account))
+
+        cluster = stack.enter_context(servers(tmp_path / "vault", KmsSeal(moto.url, key), render=by_model(spec)))
+        cluster.start()
+        cluster.initialise()
+        backend = stack.enter_context(serving(tmp_path))
+        api, statsd = backend["api"], f"--statsd={backend['dogstatsd']}"
+        at = [*(f"--address={node.site.api}" for node in cluster.nodes), f"--ca-file={cluster.nodes[0].site.ca}"]
+
+        def login(role: str, account: str) -> list[str]:
+            return [*at, f"--login={role}", f"--login-token={tmp_path / account}.jwt"]
+
+        mount, apply = "--login-mount=kubernetes/main", ["vault", "apply", file, "--yes"]
+        (tmp_path / "root").write_text(cluster.root)
+        cluster.leader()
+        assert run([*apply, *at, f"--token-file={tmp_path / 'root'}", f"--reviewer=main={tmp_path / 'reviewer'}"]) == 0
+        cluster.ask("PUT", "sys/audit/file", {"type": "file", "options": {"file_path": str(log)}}).expect()
+        for sidecar in (
+            ["metrics", file, *login("metrics", names.service_account), "--every=1"],
+            ["audit-ship", file, str(log), f"--to={tmp_path / 'shipped.jsonl'}"],
+            ["kms-probe", file, "--every=2"],
+        ):
+            stack.enter_context(started("vault", *sidecar, statsd))
+        job = [file, f"--key={tmp_path / 'key.pem'}", f"--folder={tmp_path}", statsd]
+        assert run(["vault", "snapshot", "take", *job, *login("snapshot", names.snapshot_account), mount]) == 0
+        trusted = f"--public-key={tmp_path / 'key.pem.pub'}"
+        assert run(["vault", "snapshot", "drill", *job, trusted, f"--program={need('vault')}"]) == 0
+        cluster.healthy()
+
+        def query(text: str) -> list[dict[str, str]]:
+            end = int(time.time()) + 10
+            return list(
+                call(api, f"/api/v1/query?from={end - 600}&to={end}&query={text.replace(' ', '%20')}")["series"]
+            )
+
+        def find_leaders(metric: str) -> set[str]:
+            found = query(f"max:{metric}{{service:vault}} by {{pod_name,is_leader}}")
+            assert all("is_leader:true" in each["scope"] for each in found)
+            return {pod for pod in names.pods for each in found if pod in each["scope"]}
+
+        # The guide pushes the monitors last, when every source has reported.
+        tolerant = "vault.vault.autopilot.failure_tolerance{service:vault}"
+        within(60, lambda: any(each["pointlist"][-1][1] == 1 for each in query(f"min:{tolerant}")), lambda: tolerant)
+        pushed(api, tmp_path, replace(spec, audit=hub().audit))
+
+        def is_quiet() -> bool:
+            found = states(api)
+            assert set(found.values()) <= {"OK", "No Data"}, {k: v for k, v in found.items() if v != "OK"}
+            return all(found[each] == "OK" for each in WITH_DATA)
+
+        within(60, is_quiet, lambda: states(api))
+        assert run([*apply, *login("admin", names.admin_account), mount]) == 0
+        first = cluster.leader()
+        assert find_leaders("vault.vault.core.active") == {first.site.name}
+        cluster.ask("PUT", "sys/step-down").expect()
+        # Counters are sent from the second check of the new leader on.
+        counted = "vault.vault.core.response_status_code.count"
+        within(60, lambda: is_quiet() and len(find_leaders(counted)) > 1, lambda: states(api))
+        # The monitors see an interval of 10 s once it has begun, and are evaluated each second.
+        until = time.monotonic() + 3
+        within(60, lambda: is_quiet() and time.monotonic() > until, lambda: states(api))
+        assert call(api, f"/api/v1/events?start=0&end={int(time.time()) + 10}&sources=alert")["events"] == []
+
+        text = cluster.leader().ask("GET", "sys/metrics?format=prometheus", token=cluster.root).body
+        types = dict(line.split()[2:] for line in text.decode().splitlines() if line.startswith("# TYPE"))
+        assert {name for name, each in metrics().items() if types.get(name) != each.kind} <= RARE
