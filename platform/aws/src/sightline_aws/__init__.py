@@ -1,1 +1,1 @@
-"""Declares the AWS resources of a component, and makes IAM and KMS policies from them. Nothing here calls AWS."""
+"""Declares the AWS resources of a component, and makes their policies and their template. Nothing here calls AWS."""

@@ -9,30 +9,47 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_aws.names import identifier
+
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
     from sightline_aws.needs import AwsNeeds, Role
 
-_VERSION = "2012-10-17"
+Statement = dict[str, Any]
+Text = str | dict[str, Any]
+"""A string, or a function of CloudFormation that gives one."""
+
 ADMINISTRATION = (
-    *(
-        "kms:CreateAlias",
-        "kms:DeleteAlias",
-        "kms:UpdateAlias",
-        "kms:Describe*",
-        "kms:Enable*",
-        "kms:List*",
-        "kms:Put*",
-        "kms:Revoke*",
-    ),
-    *("kms:Disable*", "kms:Get*", "kms:TagResource", "kms:UntagResource"),
+    *("kms:CreateAlias", "kms:DeleteAlias", "kms:UpdateAlias", "kms:UpdateKeyDescription"),
+    *("kms:Describe*", "kms:Enable*", "kms:Disable*", "kms:Get*", "kms:List*", "kms:Put*", "kms:Revoke*"),
+    *("kms:TagResource", "kms:UntagResource"),
     *("kms:ScheduleKeyDeletion", "kms:CancelKeyDeletion", "kms:RotateKeyOnDemand"),
 )
 """The administrators' actions of AWS's default policy, except kms:CreateGrant, which would let them use the key."""
 
 
-def role_policy(role: Role, arns: Mapping[str, str]) -> dict[str, Any]:
+def document(statements: list[Statement]) -> dict[str, Any]:
+    """Return a policy."""
+    return {"Version": "2012-10-17", "Statement": statements}
+
+
+def allow(
+    sid: str, actions: Iterable[str], on: Text, principal: Any = None, condition: Mapping[str, Any] | None = None
+) -> Statement:
+    """Return a statement that allows actions; `principal` is an ARN or several, and absent in a role's policy."""
+    statement: Statement = {"Sid": sid, "Effect": "Allow"}
+    if principal is not None:
+        statement["Principal"] = {"AWS": principal}
+    return statement | {"Action": sorted(actions), "Resource": on} | ({"Condition": condition} if condition else {})
+
+
+def below(bucket: Text, pattern: str) -> Text:
+    """Return the ARN of objects in a bucket."""
+    return f"{bucket}/{pattern}" if isinstance(bucket, str) else {"Fn::Join": ["/", [bucket, pattern]]}
+
+
+def role_policy(role: Role, arns: Mapping[str, Text]) -> dict[str, Any]:
     """Return the permission policy of a role.
 
     Args:
@@ -44,40 +61,32 @@ def role_policy(role: Role, arns: Mapping[str, str]) -> dict[str, Any]:
     """
     statements = []
     for number, grant in enumerate(role.grants, 1):
-        kind, name, *prefix = grant.on.split("/", 2)
-        arn = arns[f"{kind}/{name}"]
-        resource = f"{arn}/{prefix[0]}" if prefix else arn
-        statements.append(
-            {"Sid": f"Grant{number}", "Effect": "Allow", "Action": sorted(grant.actions), "Resource": resource}
-        )
-    return {"Version": _VERSION, "Statement": statements}
+        arn = arns[grant.resource]
+        statements.append(allow(f"Grant{number}", grant.actions, below(arn, grant.objects) if grant.objects else arn))
+    return document(statements)
 
 
-def trust_policy(role: Role, account: str, cluster_arn: str) -> dict[str, Any]:
+def trust_policy(role: Role, account: Text, cluster_arn: Text) -> dict[str, Any]:
     """Return the trust policy of a role: only EKS Pod Identity can assume it, for its service account and cluster."""
-    return {
-        "Version": _VERSION,
-        "Statement": [
-            {
-                "Sid": "PodIdentity",
-                "Effect": "Allow",
-                "Principal": {"Service": "pods.eks.amazonaws.com"},
-                "Action": ["sts:AssumeRole", "sts:TagSession"],
-                "Condition": {
-                    "StringEquals": {
-                        "aws:SourceAccount": account,
-                        "aws:RequestTag/kubernetes-namespace": role.namespace,
-                        "aws:RequestTag/kubernetes-service-account": role.service_account,
-                    },
-                    "ArnEquals": {"aws:SourceArn": cluster_arn},
-                },
-            }
-        ],
+    statement = {
+        "Sid": "PodIdentity",
+        "Effect": "Allow",
+        "Principal": {"Service": "pods.eks.amazonaws.com"},
+        "Action": ["sts:AssumeRole", "sts:TagSession"],
+        "Condition": {
+            "StringEquals": {
+                "aws:SourceAccount": account,
+                "aws:RequestTag/kubernetes-namespace": role.namespace,
+                "aws:RequestTag/kubernetes-service-account": role.service_account,
+            },
+            "ArnEquals": {"aws:SourceArn": cluster_arn},
+        },
     }
+    return document([statement])
 
 
 def key_policy(
-    needs: AwsNeeds, key: str, role_arns: Mapping[str, str], administrators: tuple[str, ...]
+    needs: AwsNeeds, key: str, role_arns: Mapping[str, Text], administrators: Iterable[str] | dict[str, Any]
 ) -> dict[str, Any]:
     """Return the key policy: administrators manage the key but cannot use it, and roles have their grants.
 
@@ -86,26 +95,10 @@ def key_policy(
     Raises:
         KeyError: a role's ARN is missing.
     """
-    statements: list[dict[str, Any]] = [
-        {
-            "Sid": "Administration",
-            "Effect": "Allow",
-            "Principal": {"AWS": sorted(administrators)},
-            "Action": sorted(ADMINISTRATION),
-            "Resource": "*",
-        }
-    ]
+    managers = administrators if isinstance(administrators, dict) else sorted(administrators)
+    statements = [allow("Administration", ADMINISTRATION, "*", managers)]
     for role in needs.roles:
-        actions = sorted({action for each in role.grants if each.on == f"key/{key}" for action in each.actions})
+        actions = {action for each in role.grants if each.on == f"key/{key}" for action in each.actions}
         if actions:
-            sid = "Use" + "".join(part.capitalize() for part in role.name.split("-"))
-            statements.append(
-                {
-                    "Sid": sid,
-                    "Effect": "Allow",
-                    "Principal": {"AWS": role_arns[role.name]},
-                    "Action": actions,
-                    "Resource": "*",
-                }
-            )
-    return {"Version": _VERSION, "Statement": statements}
+            statements.append(allow(f"Use{identifier(role.name)}", actions, "*", role_arns[role.name]))
+    return document(statements)

@@ -1,20 +1,25 @@
 """The AWS resources that a component needs: keys, buckets, roles and endpoints.
 
-A component declares them as `AwsNeeds`. The package that provisions clusters reads the JSON of it.
+A component declares them as `AwsNeeds`. `cloudformation` makes a template of that value; other tools read its JSON.
 """
 
 from __future__ import annotations
 
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
+from typing import Annotated
 
 from sightline_core.envelope import dumps
+from sightline_core.spec import Pattern, spec_class
 
 VERSION = "sightline/aws-needs/v1"
 
 
-@dataclass(frozen=True, slots=True)
+@spec_class
 class Key:
-    """A symmetric KMS key; `deletion_window_days` is 7 to 30."""
+    """A symmetric KMS key with the alias `alias/NAME`; `deletion_window_days` is 7 to 30.
+
+    A `multi_region` key gets a replica in the region of the buckets' replicas. An existing key cannot become one.
+    """
 
     name: str
     why: str
@@ -23,12 +28,13 @@ class Key:
     multi_region: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@spec_class
 class Bucket:
     """A private, versioned S3 bucket that is encrypted by `key`, the name of a declared key.
 
-    Versions cannot be deleted for `lock_days` (object lock in compliance mode; 0 = no lock), and are deleted after
-    `expire_days` (0 = never). Objects are replicated to `replica_region`.
+    Versions cannot be deleted for `lock_days` (object lock in compliance mode; 0 = no lock). The component deletes
+    its objects after `expire_days` (0 = never), and the bucket's lifecycle then removes their versions. Objects are
+    replicated to `replica_region`.
     """
 
     name: str
@@ -39,15 +45,25 @@ class Bucket:
     replica_region: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@spec_class
 class Grant:
     """Allowed actions on a resource: `key/NAME`, `bucket/NAME` (the bucket) or `bucket/NAME/PREFIX*` (its objects)."""
 
     on: str
     actions: tuple[str, ...]
 
+    @property
+    def resource(self) -> str:
+        """`key/NAME` or `bucket/NAME`. The name of a key may contain `/`."""
+        return "/".join(self.on.split("/")[:2]) if self.on.startswith("bucket/") else self.on
 
-@dataclass(frozen=True, slots=True)
+    @property
+    def objects(self) -> str:
+        """The pattern of the objects, in the syntax of IAM; empty for a key or the bucket itself."""
+        return self.on[len(self.resource) + 1 :]
+
+
+@spec_class
 class Role:
     """An IAM role for the pods of a service account, by EKS Pod Identity."""
 
@@ -58,7 +74,7 @@ class Role:
     grants: tuple[Grant, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@spec_class
 class Endpoint:
     """A VPC endpoint of a service such as `kms`, which network policies can allow."""
 
@@ -66,15 +82,20 @@ class Endpoint:
     why: str
 
 
-@dataclass(frozen=True, slots=True)
+@spec_class
 class AwsNeeds:
     """All AWS resources of a component."""
 
-    component: str
+    component: Annotated[str, Pattern(".+", help="name the component")]
     keys: tuple[Key, ...] = ()
     buckets: tuple[Bucket, ...] = ()
     roles: tuple[Role, ...] = ()
     endpoints: tuple[Endpoint, ...] = ()
+
+    @property
+    def replica_region(self) -> str:
+        """The region of the buckets' replicas; empty if there are none."""
+        return next((each.replica_region for each in self.buckets if each.replica_region), "")
 
 
 def render(needs: AwsNeeds) -> str:

@@ -1,19 +1,20 @@
-"""Reads the declaration of AWS resources from JSON or YAML."""
+"""Reads the declaration of AWS resources from JSON or YAML, and checks its names, references and grants."""
 
 from __future__ import annotations
 
-from dataclasses import MISSING, fields
-from typing import TYPE_CHECKING, Any, TypeVar
+import re
+from typing import TYPE_CHECKING
 
-from sightline_aws.needs import VERSION, AwsNeeds, Bucket, Endpoint, Grant, Key, Role
-from sightline_aws.validation import find_problems
+from sightline_aws.needs import VERSION, AwsNeeds
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, Span, has_errors, page
-from sightline_core.located import load_all
-from sightline_core.suggest import suggestion
+from sightline_core.spec import Codes, read_spec_text
 
 if TYPE_CHECKING:
-    from sightline_core.located import Located, Path
+    from collections.abc import Container, Mapping
+
+    from sightline_aws.needs import Grant
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_core.spec import Spec
 
 INVALID = Code(
     "NEED001",
@@ -28,89 +29,90 @@ UNSAFE = Code(
     fix="List the actions, and declare each key, bucket and endpoint that the role uses.",
 )
 
-_T = TypeVar("_T", Key, Bucket, Role, Endpoint, Grant)
-_TYPES = {"str": (str, "text"), "bool": (bool, "true or false"), "int": (int, "an integer"), "tuple": (list, "a list")}
+_SERVICES = {"key": "kms", "bucket": "s3"}
+_NAMES = {
+    "keys": (r"(?!aws/)[A-Za-z0-9/_-]{1,250}", "use letters, digits, /, _ and -, and do not begin with aws/"),
+    "buckets": (r"[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?", "use lower-case letters, digits, . and -"),
+    "roles": (r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", "use lower-case letters, digits and -"),
+}
+_ACTION = re.compile(r"(?P<service>[a-z0-9-]+):[A-Z][A-Za-z0-9]*")
 
 
 def read_needs(text: str, file: str) -> tuple[AwsNeeds | None, list[Diagnostic]]:
     """Return the needs and all findings; None instead of the needs if a field is invalid (NEED001)."""
-    documents, findings = load_all(text, file)
-    if len(documents) != 1:
-        span = documents[1].span if documents else Span(file, 1, 1, 1, 1)
-        if not has_errors(findings):
-            findings.append(_finding(INVALID, span, "only one document is allowed", f"begin with `version: {VERSION}`"))
+    spec, findings = read_spec_text(AwsNeeds, text, file, Codes(INVALID), version=VERSION, nulls=True)
+    if spec is None:
         return None, findings
-    reader = _Reader(documents[0])
-    needs = reader.needs()
-    findings += reader.findings
-    if has_errors(findings):
-        return None, findings
-    findings += [
-        _finding(UNSAFE, documents[0].span_of(each.path), each.message, each.help) for each in find_problems(needs)
-    ]
-    return needs, findings
+    declared = _check_names(spec)
+    _check_storage(spec, declared["keys"])
+    _check_roles(spec, declared)
+    return spec.value, findings
 
 
-class _Reader:
-    def __init__(self, document: Located) -> None:
-        self.document = document
-        self.findings: list[Diagnostic] = []
+def _check_names(spec: Spec[AwsNeeds]) -> dict[str, set[str]]:
+    """Report invalid and duplicate names; return the names of each kind."""
+    declared: dict[str, set[str]] = {kind: set() for kind in (*_NAMES, "endpoints")}
+    for kind, names in declared.items():
+        for each in getattr(spec.value, kind):
+            name = each.service if kind == "endpoints" else each.name
+            if name in names:
+                spec.report(UNSAFE, f"duplicate {name} under {kind}", spec.span(each), help="remove one of the two")
+            names.add(name)
+            if kind in _NAMES and not re.fullmatch(_NAMES[kind][0], name):
+                spec.report(UNSAFE, f"invalid name `{name}`", spec.span(each, "name"), help=_NAMES[kind][1])
+    return declared
 
-    def needs(self) -> AwsNeeds:
-        value = self._fields(self.document.value, (), ("version", *(field.name for field in fields(AwsNeeds))))
-        if isinstance(self.document.value, dict) and value.get("version") != VERSION:
-            self._report(("version",), "unsupported version", f"use `version: {VERSION}`")
-        component = value.get("component")
-        if not isinstance(component, str) or not component:
-            self._report(("component",), "missing field `component`", "add `component: NAME`")
-        return AwsNeeds(
-            str(component),
-            self._list(Key, value.get("keys"), ("keys",)),
-            self._list(Bucket, value.get("buckets"), ("buckets",)),
-            self._list(Role, value.get("roles"), ("roles",)),
-            self._list(Endpoint, value.get("endpoints"), ("endpoints",)),
+
+def _check_storage(spec: Spec[AwsNeeds], keys: Container[str]) -> None:
+    for key in spec.value.keys:
+        if not 7 <= key.deletion_window_days <= 30:
+            text = f"unsupported deletion window of {key.deletion_window_days} days"
+            spec.report(UNSAFE, text, spec.span(key, "deletion_window_days"), help="use 7 to 30 days")
+    region = spec.value.replica_region
+    for bucket in spec.value.buckets:
+        if bucket.key not in keys:
+            spec.report(UNSAFE, f"unknown key {bucket.key}", spec.span(bucket, "key"), help="declare it under `keys`")
+        if 0 < bucket.expire_days <= bucket.lock_days:
+            text = f"versions expire after {bucket.expire_days} days, but are locked for {bucket.lock_days}"
+            fix = "set the expiration after the end of the lock"
+            spec.report(UNSAFE, text, spec.span(bucket, "expire_days"), help=fix)
+        if bucket.replica_region not in {"", region}:
+            text = f"another bucket is replicated to {region}"
+            spec.report(UNSAFE, text, spec.span(bucket, "replica_region"), help="use one region for all replicas")
+
+
+def _check_roles(spec: Spec[AwsNeeds], declared: Mapping[str, Container[str]]) -> None:
+    accounts = set()
+    for role in spec.value.roles:
+        if (role.namespace, role.service_account) in accounts:
+            text = f"{role.service_account} has another role already"
+            fix = "Pod Identity supports one role per service account"
+            spec.report(UNSAFE, text, spec.span(role, "service_account"), help=fix)
+        accounts.add((role.namespace, role.service_account))
+        if not role.grants:
+            spec.report(
+                UNSAFE, f"the role {role.name} has no grants", spec.span(role), help="add a grant, or remove it"
+            )
+        for grant in role.grants:
+            _check_grant(spec, grant, declared)
+
+
+def _check_grant(spec: Spec[AwsNeeds], grant: Grant, declared: Mapping[str, Container[str]]) -> None:
+    kind, _, name = grant.resource.partition("/")
+    if kind not in _SERVICES or name not in declared[f"{kind}s"]:
+        spec.report(UNSAFE, f"unknown resource {grant.on}", spec.span(grant, "on"), help="use key/… or bucket/…")
+        return
+    service = _SERVICES[kind]
+    if service not in declared["endpoints"]:
+        spec.report(
+            UNSAFE, f"no endpoint for {grant.on}", spec.span(grant, "on"), help=f"declare the endpoint {service}"
         )
-
-    def _list(self, kind: type[_T], value: Any, path: Path) -> tuple[_T, ...]:
-        if value is not None and not isinstance(value, list):
-            self._report(path, f"`{path[-1]}` must be a list", "use a list")
-            return ()
-        made = (self._one(kind, item, (*path, index)) for index, item in enumerate(value or ()))
-        return tuple(item for item in made if item is not None)
-
-    def _one(self, kind: type[_T], value: Any, path: Path) -> _T | None:
-        before = len(self.findings)
-        given = self._fields(value, path, tuple(field.name for field in fields(kind)))
-        values: dict[str, Any] = {}
-        for field in fields(kind):
-            found = given.get(field.name)
-            type_, name = _TYPES[str(field.type).partition("[")[0]]
-            if found is None:
-                if field.default is MISSING:
-                    self._report(path, f"missing field `{field.name}`", f"add `{field.name}`")
-            elif type(found) is not type_:
-                self._report((*path, field.name), f"`{field.name}` must be {name}", f"use {name}")
-            elif field.name == "grants":
-                values[field.name] = self._list(Grant, found, (*path, field.name))
-            else:
-                values[field.name] = tuple(map(str, found)) if isinstance(found, list) else found
-        return kind(**values) if len(self.findings) == before else None
-
-    def _fields(self, value: Any, path: Path, known: tuple[str, ...]) -> dict[str, Any]:
-        """Return the fields of a mapping, and report unknown ones; empty if it is not a mapping."""
-        if not isinstance(value, dict):
-            self._report(path, "must be a mapping", f"known fields: {', '.join(known)}")
-            return {}
-        for key in value:
-            if key not in known:
-                hint = suggestion(key, known, f"known fields: {', '.join(known)}")
-                span = self.document.key_span((*path, key))
-                self.findings.append(_finding(INVALID, span, f"unknown field `{key}`", hint))
-        return value
-
-    def _report(self, path: Path, message: str, help_text: str) -> None:
-        self.findings.append(_finding(INVALID, self.document.span_of(path), message, help_text))
-
-
-def _finding(code: str, span: Span, message: str, help_text: str) -> Diagnostic:
-    return Diagnostic(code, Severity.ERROR, message, span, help=help_text, url=page(code))
+    if not grant.actions:
+        spec.report(UNSAFE, f"the grant on {grant.on} has no actions", spec.span(grant, "actions"), help="add actions")
+    for index, action in enumerate(grant.actions):
+        found, span = _ACTION.fullmatch(action), spec.span(grant, "actions", index)
+        if found is None:
+            reason = "is too broad" if "*" in action else "is not an action"
+            spec.report(UNSAFE, f"`{action}` {reason}", span, help=f"use one such as {service}:…")
+        elif found["service"] != service:
+            spec.report(UNSAFE, f"unsupported action `{action}` for a {kind}", span, help=f"use actions of {service}")

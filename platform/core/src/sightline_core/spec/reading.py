@@ -48,9 +48,9 @@ class Spec(Generic[T]):
 
 
 def read_spec_text(
-    kind: type[T], text: str, file: str, codes: Codes, *, version: str
+    kind: type[T], text: str, file: str, codes: Codes, *, version: str, nulls: bool = False
 ) -> tuple[Spec[T] | None, list[Diagnostic]]:
-    """Read a text with one document, which has a `version` and the fields of a dataclass.
+    """Read a text with one document, which has a `version` and the fields of a dataclass; see `read_spec`.
 
     Returns:
         The spec, None if there are errors, and all findings.
@@ -64,7 +64,7 @@ def read_spec_text(
             code = codes.version or codes.value
             findings.append(Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code)))
         return None, findings
-    spec = read_spec(kind, documents[0], findings, codes, version=version)
+    spec = read_spec(kind, documents[0], findings, codes, version=version, nulls=nulls)
     return (None if has_errors(findings) else spec), findings
 
 

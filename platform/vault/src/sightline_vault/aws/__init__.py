@@ -1,6 +1,5 @@
-"""The AWS resources that a cluster requires, and their policies."""
+"""The AWS resources that a cluster requires."""
 
 from sightline_vault.aws.needs import needs
-from sightline_vault.aws.policies import Arns, bucket_policy, key_policy
 
-__all__ = ["Arns", "bucket_policy", "key_policy", "needs"]
+__all__ = ["needs"]

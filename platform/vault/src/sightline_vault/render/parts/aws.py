@@ -1,13 +1,15 @@
-"""Renders the required AWS resources, and their policies with a placeholder for each ARN."""
+"""Renders the required AWS resources: a CloudFormation template, and for other tools, policies with placeholders."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_aws import cloudformation
 from sightline_aws.iam import role_policy, trust_policy
 from sightline_aws.needs import render as as_json
+from sightline_aws.policies import Arns, bucket_policy, key_policy
 from sightline_core.envelope import dumps
-from sightline_vault.aws import Arns, bucket_policy, key_policy, needs
+from sightline_vault.aws import needs
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -17,13 +19,15 @@ if TYPE_CHECKING:
 
 def render(spec: VaultClusterSpec) -> Mapping[str, str]:
     """Return the files below `aws/`."""
-    asked, arns = needs(spec), Arns.unknown(spec)
-    files = {"aws/needs.json": as_json(asked)}
+    asked = needs(spec)
+    arns = Arns.unknown(asked, spec.region)
+    files = {"aws/needs.json": as_json(asked), "aws/cloudformation.json": cloudformation.render(asked, spec.region)}
     for key in asked.keys:
-        files[f"aws/keys/{key.name}.json"] = dumps(key_policy(spec, key.name, arns))
+        # An alias may have slashes, but no dots.
+        files[f"aws/keys/{key.name.replace('/', '.')}.json"] = dumps(key_policy(asked, key, arns))
     for bucket in asked.buckets:
-        files[f"aws/buckets/{bucket.name}.json"] = dumps(bucket_policy(spec, arns))
+        files[f"aws/buckets/{bucket.name}.json"] = dumps(bucket_policy(asked, bucket, arns))
     for role in asked.roles:
-        files[f"aws/roles/{role.name}.json"] = dumps(role_policy(role, arns.things))
+        files[f"aws/roles/{role.name}.json"] = dumps(role_policy(role, arns.resources))
         files[f"aws/roles/{role.name}.trust.json"] = dumps(trust_policy(role, "${account}", "${cluster}"))
     return files

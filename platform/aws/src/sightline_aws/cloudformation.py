@@ -1,0 +1,155 @@
+"""Makes one CloudFormation template of a component's resources, for its region and that of its replicas.
+
+A stack only creates resources in its own region. So the template has the resources of both, with conditions where they
+differ. The README has the order of the deployments.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from sightline_aws.names import identifier
+from sightline_aws.resources import Json, Stack, arn_of
+
+if TYPE_CHECKING:
+    from sightline_aws.needs import AwsNeeds
+
+_WIDTH = 200
+_NO_KEY = "none"
+_WITH_ARN = {"AWS::KMS::Key", "AWS::KMS::ReplicaKey", "AWS::S3::Bucket", "AWS::IAM::Role"}
+_PARAMETERS = {
+    "ClusterName": {
+        "Type": "String",
+        "Description": "The name of the EKS cluster, which needs the add-on eks-pod-identity-agent.",
+        "AllowedPattern": "[0-9A-Za-z][A-Za-z0-9_-]{0,99}",
+        "ConstraintDescription": "must be the name of an EKS cluster, not its ARN",
+    },
+    "KeyAdministrators": {
+        "Type": "CommaDelimitedList",
+        "Description": "The ARNs of the IAM roles or users that manage the keys and buckets. Include who deploys.",
+        # `root` would make administrators of all who have an IAM policy, and a session never equals aws:PrincipalArn.
+        "AllowedPattern": r"arn:aws[a-z-]*:iam::[0-9]{12}:(role|user)/[\w+=.@/-]+",
+        "ConstraintDescription": "must be ARNs of IAM roles or users, as aws iam get-role prints them",
+    },
+}
+
+
+def template(needs: AwsNeeds, region: str) -> Json:
+    """Return the template for a component in a region. The needs must have no findings of `reading.read_needs`."""
+    regions = [each for each in (region, needs.replica_region) if each]
+    assertion = {
+        "Assert": {"Fn::Contains": [regions, {"Ref": "AWS::Region"}]},
+        "AssertDescription": f"Deploy this template with --region {' or '.join(regions)}",
+    }
+    made: Json = {
+        "AWSTemplateFormatVersion": "2010-09-09",
+        "Description": f"Keys, buckets and roles of {needs.component}, written by Sightline",
+        "Parameters": dict(_PARAMETERS),
+        "Rules": {"Region": {"Assertions": [assertion]}},
+    }
+    resources = Stack(needs, region).resources()
+    outputs: Json = {}
+    if needs.replica_region:
+        keys = [identifier(each.name) for each in needs.keys if each.multi_region]
+        made["Parameters"] |= _replica_parameters(needs)
+        made["Conditions"] = _conditions(needs.replica_region, keys)
+        resources = _merge(resources, Stack(_replicated(needs), needs.replica_region, region).resources())
+        if keys:
+            outputs["ReplicaParameters"] = {
+                "Condition": "InPrimaryRegion",
+                "Description": f"Deploy to {needs.replica_region} again with these parameters, to replicate the keys.",
+                "Value": {"Fn::Sub": " ".join(f"{each}KeyId=${{{each}Key}}" for each in keys)},
+            }
+    for name, resource in resources.items():
+        if resource["Type"] in _WITH_ARN:
+            when = {"Condition": resource["Condition"]} if "Condition" in resource else {}
+            outputs[f"{name}Arn"] = {**when, "Value": arn_of(name)}
+    return made | {"Resources": resources, "Outputs": outputs}
+
+
+def render(needs: AwsNeeds, region: str) -> str:
+    """Return the template as JSON, with short values on one line.
+
+    `aws cloudformation deploy` needs a bucket for more than 51,200 bytes, which the usual indentation would exceed.
+    """
+    return _format(template(needs, region), "") + "\n"
+
+
+def _replicated(needs: AwsNeeds) -> AwsNeeds:
+    """Return what the second region has: replicated buckets, their keys, multi-Region keys, and their users."""
+    buckets = tuple(each for each in needs.buckets if each.replica_region)
+    keys = tuple(each for each in needs.keys if each.multi_region or any(one.key == each.name for one in buckets))
+    there = {f"bucket/{each.name}" for each in buckets} | {f"key/{each.name}" for each in keys}
+    roles = (replace(each, grants=tuple(one for one in each.grants if one.resource in there)) for each in needs.roles)
+    return replace(needs, keys=keys, buckets=buckets, roles=tuple(each for each in roles if each.grants))
+
+
+def _replica_parameters(needs: AwsNeeds) -> Json:
+    where = f"Only in {needs.replica_region}:"
+    recovery = {
+        "Type": "String",
+        "Description": f"{where} true gives the roles to the pods of the cluster ClusterName in that region.",
+        "AllowedValues": ["true", "false"],
+        "Default": "false",
+    }
+    keys = {
+        f"{identifier(each.name)}KeyId": {
+            "Type": "String",
+            "Description": f"{where} the ID of the key alias/{each.name}, from the output ReplicaParameters.",
+            "AllowedPattern": f"{_NO_KEY}|mrk-[0-9a-f-]{{32,36}}",
+            "Default": _NO_KEY,
+        }
+        for each in needs.keys
+        if each.multi_region
+    }
+    return {"Recovery": recovery, **keys}
+
+
+def _conditions(replica_region: str, keys: list[str]) -> Json:
+    there = {"Fn::Equals": [{"Ref": "AWS::Region"}, replica_region]}
+    recovering = {"Fn::Equals": [{"Ref": "Recovery"}, "true"]}
+    return {
+        "InPrimaryRegion": {"Fn::Not": [there]},
+        "HasCluster": {"Fn::Or": [{"Condition": "InPrimaryRegion"}, recovering]},
+        **{
+            f"{each}Replicated": {"Fn::And": [there, {"Fn::Not": [{"Fn::Equals": [{"Ref": f"{each}KeyId"}, _NO_KEY]}]}]}
+            for each in keys
+        },
+    }
+
+
+def _merge(primary: Json, replica: Json) -> Json:
+    """Return the resources of both regions. Those that only the replica has bring their own conditions."""
+    both = {
+        name: _either(resource, replica[name]) if name in replica else resource | {"Condition": "InPrimaryRegion"}
+        for name, resource in primary.items()
+    }
+    return both | {name: resource for name, resource in replica.items() if name not in primary}
+
+
+def _either(primary: Any, replica: Any) -> Any:
+    """Return a value that is `primary` in the first region and `replica` in the other, with few `Fn::If`."""
+    if primary == replica:
+        return primary
+    if _is_structure(primary) and _is_structure(replica):
+        nothing = {"Ref": "AWS::NoValue"}
+        return {key: _either(primary.get(key, nothing), replica.get(key, nothing)) for key in primary | replica}
+    if isinstance(primary, list) and isinstance(replica, list) and len(primary) == len(replica):
+        return [_either(*pair) for pair in zip(primary, replica, strict=True)]
+    return {"Fn::If": ["InPrimaryRegion", primary, replica]}
+
+
+def _is_structure(value: Any) -> bool:
+    return isinstance(value, dict) and not any(key == "Ref" or key.startswith("Fn::") for key in value)
+
+
+def _format(value: Any, indent: str) -> str:
+    line, inner = json.dumps(value), f"{indent} "
+    if len(line) <= _WIDTH or not isinstance(value, dict | list):
+        return line
+    if isinstance(value, list):
+        return "[\n" + ",\n".join(inner + _format(each, inner) for each in value) + f"\n{indent}]"
+    lines = (f"{inner}{json.dumps(key)}: {_format(each, inner)}" for key, each in value.items())
+    return "{\n" + ",\n".join(lines) + f"\n{indent}}}"

@@ -1,0 +1,268 @@
+"""CloudFormation for moto, which by itself skips most properties of a bucket, and some types, without a word.
+
+moto still has the API, the parameters, conditions, functions and outputs. Added here:
+
+- Each resource is made by `cloudformation_types`. A type or a property that is not handled fails the deployment, and
+  so do a cycle, a parameter that its pattern refuses, a rule that does not hold, and the replacement of a resource.
+- Updates follow parameters and conditions, and keep what is to be retained. There is no rollback.
+- EKS has Pod Identity associations. Their cluster must exist: see `Account.create_cluster`.
+- Bucket policies are stored but not enforced, as moto would deny every request for which a condition is not met.
+
+`in_process()` is for boto3 in this process. `serving(folder)` is a server, also for `aws cloudformation deploy`; so is
+`python -m tests.support.servers.cloudformation HOST PORT`.
+"""
+
+from __future__ import annotations
+
+import copy
+import json
+import re
+import sys
+import uuid
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
+from functools import cache, partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+from unittest.mock import patch
+
+from . import ports
+from .asking import ask
+from .cloudformation_types import FIXED, HANDLERS, Call, Json, Made
+from .moto import CREDENTIALS, Moto
+from .process import Server
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+ACCOUNT = "123456789012"
+_ATTRIBUTES = {"Type", "Properties", "Condition", "DeletionPolicy", "UpdateReplacePolicy"}
+
+
+@dataclass(frozen=True)
+class Account:
+    """The account of a moto with this CloudFormation: at a URL, or in this process."""
+
+    url: str | None
+
+    def client(self, service: str, region: str) -> Any:
+        return _client(self.url, service, region)
+
+    def create_cluster(self, name: str, region: str) -> None:
+        """Make an EKS cluster for the associations."""
+        role = f"arn:aws:iam::{ACCOUNT}:role/eks"
+        self.client("eks", region).create_cluster(name=name, roleArn=role, resourcesVpcConfig={})
+
+    def deploy(self, template: str, stack: str, region: str, **parameters: str) -> dict[str, str]:
+        """Create or update a stack by a change set, as the aws CLI does; return its outputs."""
+        api = self.client("cloudformation", region)
+        old = [each for each in api.describe_stacks()["Stacks"] if each["StackName"] == stack]
+        kept = {each["ParameterKey"] for one in old for each in one.get("Parameters", ())}
+        kept &= json.loads(template).get("Parameters", {}).keys() - parameters.keys()
+        change = api.create_change_set(
+            StackName=stack,
+            ChangeSetName=f"deploy-{uuid.uuid4().hex}",
+            ChangeSetType="UPDATE" if old else "CREATE",
+            TemplateBody=template,
+            Capabilities=["CAPABILITY_IAM"],
+            Parameters=[{"ParameterKey": key, "ParameterValue": value} for key, value in parameters.items()]
+            + [{"ParameterKey": key, "UsePreviousValue": True} for key in kept],
+        )
+        api.execute_change_set(ChangeSetName=change["Id"])
+        (made,) = api.describe_stacks(StackName=stack)["Stacks"]
+        return {each["OutputKey"]: each["OutputValue"] for each in made.get("Outputs", ())}
+
+    def associations(self, cluster: str, region: str) -> dict[tuple[str, str], str]:
+        """Return the ARN of the role of each namespace and service account."""
+        eks = self.client("eks", region)
+        found = [
+            eks.describe_pod_identity_association(clusterName=cluster, associationId=each["associationId"])
+            for each in eks.list_pod_identity_associations(clusterName=cluster)["associations"]
+        ]
+        described = [each["association"] for each in found]
+        return {(each["namespace"], each["serviceAccount"]): each["roleArn"] for each in described}
+
+
+@contextmanager
+def in_process() -> Iterator[Account]:
+    """Give boto3 in this process an empty account."""
+    from moto import mock_aws
+
+    with _adapted(None), mock_aws():
+        yield Account(None)
+
+
+@contextmanager
+def serving(folder: Path, within: float = 60, *, host: str = "127.0.0.1") -> Iterator[Moto]:
+    """Serve an empty account, like `moto.moto`; `Account(made.url)` deploys to it."""
+    (port,) = ports.free(1)
+    command = [sys.executable, "-m", __name__, host, str(port)]
+    environment = {**CREDENTIALS, "AWS_EC2_METADATA_DISABLED": "true", "PYTHONPATH": str(Path(__file__).parents[3])}
+    made = Moto(f"http://{host}:{port}", Server("moto", command, folder, environment))
+    try:
+        made.server.start()
+        made.server.until(lambda: ask("GET", f"{made.url}/moto-api/", timeout=5).ok, within)
+        yield made
+    finally:
+        made.server.close()
+
+
+@cache
+def _client(url: str | None, service: str, region: str) -> Any:
+    import boto3  # type: ignore[import-untyped]  # boto3 ships none
+
+    return boto3.client(service, region, endpoint_url=url, aws_access_key_id="testing", aws_secret_access_key="testing")
+
+
+@contextmanager
+def _adapted(url: str | None) -> Iterator[None]:
+    from moto.cloudformation import models, parsing
+    from moto.eks import urls
+    from moto.eks.responses import EKSResponse
+    from moto.iam.access_control import PermissionResult
+    from moto.s3.models import FakeBucket
+
+    paths = "{0}/clusters/(?P<name>[^/]+)/pod-identity-associations"
+    operations = [f"{each}_pod_identity_association" for each in ("create", "describe", "delete")]
+    patches: list[Any] = [
+        patch.object(parsing, "parse_and_create_resource", partial(_make, url)),
+        patch.object(parsing.ResourceMap, "validate_outputs", lambda _: None),
+        patch.object(parsing.ResourceMap, "create", lambda self, template: _converge(self, template, None)),
+        patch.object(parsing.ResourceMap, "update", _converge),
+        patch.object(parsing.ResourceMap, "delete", lambda self: _converge(self, {"Resources": {}}, None)),
+        patch.object(models.ChangeSet, "apply", lambda self: self.stack.update(self.template, None, self.parameters)),
+        patch.object(models.Stack, "stack_resources", property(lambda self: _made(self.resource_map).values())),
+        patch.object(FakeBucket, "get_permission", lambda *_: PermissionResult.NEUTRAL),
+        patch.dict(urls.url_paths, dict.fromkeys((f"{paths}$", paths + "/(?P<id>[^/]+)$"), EKSResponse.dispatch)),
+        patch.multiple(
+            EKSResponse, create=True, **dict.fromkeys((*operations, "list_pod_identity_associations"), _associate)
+        ),
+    ]
+    with ExitStack() as stack:
+        for each in patches:
+            stack.enter_context(each)
+        yield
+
+
+def _made(stack: Any) -> dict[str, Made]:
+    return {name: each for name, each in stack._parsed_resources.items() if isinstance(each, Made)}
+
+
+def _converge(stack: Any, template: Json, parameters: Mapping[str, Any] | None) -> bool:
+    """Make the resources of a stack (moto's `ResourceMap`) those of a template."""
+    stack.previous, stack.making = _made(stack), set()
+    stack._parsed_resources = {name: each for name, each in stack._parsed_resources.items() if "::" in name}
+    stack._parsed_resources["AWS::Partition"] = _partition(stack._region_name)
+    stack._template, stack._resource_json_map, stack.resolved_parameters = template, template["Resources"], {}
+    # A previous value comes back as the list that it was parsed to.
+    given = (parameters or stack.input_parameters).items()
+    stack.input_parameters = {name: ",".join(each) if isinstance(each, list) else each for name, each in given}
+    try:
+        stack.load()
+        _check_parameters(stack, template)
+        for name in template["Resources"]:
+            stack[name]
+    except Exception:
+        stack._parsed_resources = stack.previous | stack._parsed_resources
+        raise
+    for name, old in reversed(stack.previous.items()):
+        if name not in _made(stack) and old.remove and not old.resolved.get("DeletionPolicy", "").startswith("Retain"):
+            old.remove()
+    return True
+
+
+def _partition(region: str) -> str:
+    from moto.utilities.utils import get_partition
+
+    return get_partition(region)
+
+
+def _check_parameters(stack: Any, template: Json) -> None:
+    from moto.cloudformation.parsing import clean_json
+
+    for name, declared in template.get("Parameters", {}).items():
+        value = stack.resolved_parameters[name]
+        for each in value if isinstance(value, list) else [value]:
+            if not re.fullmatch(declared.get("AllowedPattern", ".*"), each) or each not in declared.get(
+                "AllowedValues", [each]
+            ):
+                raise _refusal(
+                    f"Parameter {name} failed to satisfy constraint: {declared.get('ConstraintDescription')}"
+                )
+    for rule in template.get("Rules", {}).values():
+        for assertion in rule["Assertions"]:
+            values, value = clean_json(assertion["Assert"]["Fn::Contains"], stack)
+            if value not in values:
+                raise _refusal(assertion["AssertDescription"])
+
+
+def _make(url: str | None, name: str, declared: Json, stack: Any, *, account_id: str, region_name: str) -> Made | None:
+    """Create or update one resource; moto calls this when the resource is first referred to."""
+    from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[import-untyped]  # botocore ships none
+    from moto.cloudformation.parsing import clean_json
+
+    assert account_id == ACCOUNT
+    if "Condition" in declared and not stack.lazy_condition_map[declared["Condition"]]:
+        if stack.making:
+            raise _refusal(f"Unresolved resource dependencies [{name}]")
+        return None
+    if name in stack.making:
+        raise _refusal(f"Circular dependency between resources: {sorted(stack.making)}")
+    stack.making.add(name)
+    resolved = clean_json(declared, stack)
+    stack.making.remove(name)
+    kind, old = resolved["Type"], stack.previous.get(name)
+    if old and old.resolved == resolved:
+        return old  # type: ignore[no-any-return]  # moto's object has no type for it
+    if kind not in HANDLERS:
+        raise _refusal(f"{name}: the type {kind} would be skipped")
+    given = copy.deepcopy(resolved["Properties"])
+    if old and (old.cf_resource_type != kind or any(old.resolved["Properties"].get(e) != given.get(e) for e in FIXED)):
+        raise _refusal(f"{name} would be replaced")
+    generated = f"{stack['AWS::StackName'][:25]}-{name[:25]}-{uuid.uuid4().hex[:12]}"
+    try:
+        made = HANDLERS[kind](
+            Call(lambda service, region=region_name: _client(url, service, region), region_name, generated, given, old)
+        )
+    except (AssertionError, BotoCoreError, ClientError) as error:
+        raise _refusal(f"{name}: {error}") from error
+    if skipped := [*given, *(resolved.keys() - _ATTRIBUTES)]:
+        raise _refusal(f"{name}: {', '.join(skipped)} would be skipped")
+    made.logical_resource_id, made.cf_resource_type, made.resolved = name, kind, resolved
+    return made
+
+
+def _refusal(message: str) -> Exception:
+    from moto.cloudformation.exceptions import ValidationError
+
+    return ValidationError(message=message)
+
+
+def _associate(response: Any) -> str:
+    """Answer the four operations of EKS on Pod Identity associations."""
+    from moto.core.exceptions import JsonRESTError
+
+    _, _, name, _, *ids = response.path.split("/")
+    cluster = response.eks_backend.describe_cluster(name)
+    known = vars(cluster).setdefault("associations", {})
+    if response.method == "POST":
+        asked, new = json.loads(response.body), f"a-{uuid.uuid4().hex[:17]}"
+        if any(all(each[key] == asked[key] for key in ("namespace", "serviceAccount")) for each in known.values()):
+            raise JsonRESTError("ResourceInUseException", "Association already exists")
+        arn = f"{cluster.arn.replace(':cluster/', ':podidentityassociation/')}/{new}"
+        known[new] = {**asked, "clusterName": name, "associationId": new, "associationArn": arn}
+        return json.dumps({"association": known[new]})
+    if not ids:
+        return json.dumps({"associations": list(known.values())})
+    return json.dumps({"association": known.pop(ids[0]) if response.method == "DELETE" else known[ids[0]]})
+
+
+def _serve(host: str, port: str) -> None:
+    from moto.server import main
+
+    with _adapted(f"http://{host}:{port}"):
+        main(["-H", host, "-p", port])
+
+
+if __name__ == "__main__":
+    _serve(*sys.argv[1:])
