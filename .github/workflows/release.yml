@@ -37,7 +37,7 @@ jobs:
         run: |
           export VERSION="${GITHUB_REF_NAME#v}"
           .make/images vault-helper --registry "$REGISTRY/${GITHUB_REPOSITORY_OWNER,,}" --tag "$VERSION-$ARCHITECTURE" \
-            --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --push
+            --platform "linux/$ARCHITECTURE" --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --push
         env:
           ARCHITECTURE: ${{ matrix.architecture }}
   publish:
