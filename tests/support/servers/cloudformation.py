@@ -132,6 +132,7 @@ def _adapted(url: str | None) -> Iterator[None]:
         patch.object(parsing.ResourceMap, "delete", lambda self: _converge(self, {"Resources": {}}, None)),
         patch.object(models.ChangeSet, "apply", lambda self: self.stack.update(self.template, None, self.parameters)),
         patch.object(models.Stack, "stack_resources", property(lambda self: _made(self.resource_map).values())),
+        patch("moto.kms.models.generate_key_id", _generate_key_id),
         patch.object(FakeBucket, "get_permission", lambda *_: PermissionResult.NEUTRAL),
         patch.dict(urls.url_paths, dict.fromkeys((f"{paths}$", paths + "/(?P<id>[^/]+)$"), EKSResponse.dispatch)),
         patch.multiple(
@@ -142,6 +143,11 @@ def _adapted(url: str | None) -> Iterator[None]:
         for each in patches:
             stack.enter_context(each)
         yield
+
+
+def _generate_key_id(multi_region: bool) -> str:  # noqa: FBT001 - moto's signature
+    """Return an ID of 36 characters, as AWS does: moto's own multi-Region IDs do not fit into its ciphertexts."""
+    return f"mrk-{uuid.uuid4().hex}" if multi_region else str(uuid.uuid4())
 
 
 def _made(stack: Any) -> dict[str, Made]:
