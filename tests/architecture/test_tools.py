@@ -169,6 +169,23 @@ def test_building_stops_when_its_time_is_over(checkout: Checkout) -> None:
     assert not list(checkout.cache.glob("sightline/tools/*first*/*"))
 
 
+def test_a_program_of_conda_forge_is_installed_once_or_named(checkout: Checkout) -> None:
+    """Without micromamba, or if it fails, the tests skip. It is asked for the pinned version, and not a second time."""
+    (checkout.root / "platform/tools/conda-forge.txt").write_text("# name, package, version\nnewer first 2.0.1\n")
+    if shutil.which("micromamba", path=checkout.environment()["PATH"]) is None:
+        assert "no newer 2.0.1, and no micromamba on the PATH" in checkout.run("newer").stderr
+    checkout.program("micromamba", "echo not found; exit 1")
+    done = checkout.run("newer")
+    assert (done.returncode, "could not install it: its tests will skip" in done.stderr) == (0, True)
+    assert not list(checkout.bin.iterdir())
+    checkout.program("micromamba", 'mkdir -p "$4/bin"; echo "$8" > "$4/bin/first"; chmod +x "$4/bin/first"')
+    assert checkout.run("newer").returncode == 0
+    checkout.program("micromamba", "exit 1")
+    assert checkout.run("newer").stderr == ""
+    assert (checkout.bin / "newer").read_text() == "first==2.0.1\n"
+    assert not list(checkout.cache.glob("sightline/tools/.*"))
+
+
 def test_an_unknown_name_is_refused_with_those_there_are(checkout: Checkout) -> None:
     """A typing error builds nothing."""
     done = checkout.run("fisrt")

@@ -146,6 +146,22 @@ def test_it_stands_still_where_a_server_does_not_come_back_or_autopilot_objects(
     assert told.count("waiting: 1 of 3 servers are restarting") == 1
 
 
+def test_a_broken_server_is_restarted_although_it_makes_autopilot_object() -> None:
+    """The cluster is unhealthy because of that server, so waiting for its health would never end."""
+    first, second, third = pods("new", "old", "new")
+    cluster = Simulated([first, replace(second, ready=False), third], [1])
+    ticks = iter(range(100))
+    roll(
+        cluster,
+        find_problem=lambda: "autopilot reports that no server may be down",
+        clock=lambda: float(next(ticks)),
+        pause=lambda _: None,
+        report=lambda _: None,
+        within=20,
+    )
+    assert cluster.deleted == ["vault-1"]
+
+
 @pytest.mark.real_servers
 def test_real_kubectl_finds_and_replaces_the_pods(kube_apiserver: KubeApiServer, tmp_path: Path) -> None:
     """Over a real API server; the test plays the controller and the kubelet: pods come back of the new revision."""

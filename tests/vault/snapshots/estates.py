@@ -56,7 +56,7 @@ class Estate:
 
 
 @contextmanager
-def estate(folder: Path, moto: Moto, *, count: int = 1) -> Iterator[Estate]:
+def estate(folder: Path, moto: Moto, *, count: int = 1, version: str = "") -> Iterator[Estate]:
     """Serve a cluster that holds what the model asks for, audited into a folder of the test."""
     from sightline_vault.testing import KmsSeal, by_model
     from tests.support.servers.moto import CREDENTIALS, REGION
@@ -67,6 +67,7 @@ def estate(folder: Path, moto: Moto, *, count: int = 1) -> Iterator[Estate]:
     spec = replace(
         base,
         region=REGION,
+        software=replace(base.software, version=version or base.software.version),
         seal=replace(base.seal, key=f"{name}-seal"),
         snapshots=replace(base.snapshots, bucket=name, replica_region="us-east-1"),
     )
@@ -79,7 +80,7 @@ def estate(folder: Path, moto: Moto, *, count: int = 1) -> Iterator[Estate]:
         Bucket=name, ObjectLockEnabledForBucket=True, CreateBucketConfiguration={"LocationConstraint": REGION}
     )
     key = generate(folder / "key.pem")
-    environ = {**CREDENTIALS, "AWS_ENDPOINT_URL": moto.url}
+    environ = {**CREDENTIALS, "AWS_ENDPOINT_URL": moto.url, "AWS_EC2_METADATA_DISABLED": "true"}
     with vault_cluster(folder / "vault", KmsSeal(moto.url, seal_key), count=count, render=by_model(spec)) as cluster:
         made = Estate(cluster, spec, folder, key, environ, seal_key)
         fill(made)

@@ -9,7 +9,7 @@ import pytest
 
 from sightline_signing import intoto
 from sightline_vault.observability import signals
-from sightline_vault.snapshots import drill_report, recovery
+from sightline_vault.snapshots import recovery, reporting
 from sightline_vault.snapshots.drill import Outcome, Restored, judged, late
 from sightline_vault.snapshots.faults import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError
 from sightline_vault.snapshots.manifest import Canary, Manifest
@@ -87,13 +87,13 @@ def test_the_objectives_are_the_models() -> None:
 def test_the_report_is_signed_and_told(ok: bool) -> None:  # noqa: FBT001 - a parameter of the test
     """The statement is about the snapshot's file; counts, times and an event go to Datadog."""
     key, heard, went = signer(), Heard(), outcome(ok=ok)
-    signed = drill_report.sign(went, [key])
+    signed = reporting.sign(went, [key])
     statement = intoto.verified(
-        signed, [key.verifier()], predicate_type=drill_report.PREDICATE, where="here", digest=MANIFEST.sha256
+        signed, [key.verifier()], predicate_type=reporting.PREDICATE, where="here", digest=MANIFEST.sha256
     )
     assert statement.predicate["ok"] is ok
-    assert json.loads(json.dumps(statement.predicate)) == drill_report.plain(went)
-    drill_report.publish(went, signed, heard)
+    assert json.loads(json.dumps(statement.predicate)) == reporting.plain(went)
+    reporting.report_drill(went, signed, heard)
     counted = signals.DRILL_PASSED if ok else signals.DRILL_FAILED
     assert heard.metrics == {counted: 1, signals.DRILL_AGE: 300, signals.DRILL_SECONDS: 8.5}
     assert heard.events[0][2] == ("success" if ok else "error")

@@ -193,6 +193,18 @@ def test_an_old_snapshot_of_another_cluster_fails_the_drill(made: Estate, capsys
     assert (code, [each["code"] for each in told["diagnostics"]]) == (1, ["VLT304", "VLT306"])
 
 
+def test_a_snapshot_that_was_chosen_for_its_age_pages_nobody(made: Estate, capsys: pytest.CaptureFixture[str]) -> None:
+    """The drill reports the age, but sends neither a failure nor a success."""
+    content, manifest = taken(made)
+    old = replace(manifest, taken_at=manifest.taken_at - dt.timedelta(days=2))
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as agent:
+        agent.bind(("127.0.0.1", 0))
+        code, told = drill_of(made, content, old, capsys, f"--statsd=127.0.0.1:{agent.getsockname()[1]}")
+        with pytest.raises(BlockingIOError):
+            agent.recv(65536, socket.MSG_DONTWAIT)
+    assert (code, [each["code"] for each in told["diagnostics"]]) == (1, ["VLT306"])
+
+
 def test_a_drill_that_is_killed_leaves_no_server_and_its_state_is_swept(made: Estate) -> None:
     """The kernel ends the server with the drill; the folder, which holds a cluster's state, goes with the next one."""
     assert run(["vault", "snapshot", "take", made.model, *made.asking, *made.signing]) == 0

@@ -5,17 +5,21 @@ from __future__ import annotations
 import datetime as dt
 import io
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_vault.snapshots import manifest as manifests
-from sightline_vault.snapshots.catalogue import Entry, entries, newest
+from sightline_vault.snapshots.catalogue import Entry, entries, find_entry, newest
 from sightline_vault.snapshots.faults import MANIFEST_MISMATCH, UNTRUSTED_MANIFEST, SnapshotError
 from sightline_vault.snapshots.manifest import SUFFIX, Canary
 from sightline_vault.snapshots.retention import find_expired, prune
 from sightline_vault.snapshots.upload import upload_snapshot
 from tests.vault.snapshots.files import FakeKms, snapshot
 from tests.vault.snapshots.makes import NOW, Killed, MemoryStore, manifest_of, signer
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
 
 KEY = signer()
 VERIFIERS = [KEY.verifier()]
@@ -94,7 +98,7 @@ def test_a_kill_at_any_operation_leaves_nothing_that_counts_or_all_of_it() -> No
 
 def entry(days: float, *, whole: bool = True) -> Entry:
     at = NOW - dt.timedelta(days=days)
-    return Entry(f"k{days:g}", 1, at, replace(MANIFEST, taken_at=at) if whole else None, "" if whole else "broken")
+    return Entry(f"k{days:g}", 1, at, lambda: (replace(MANIFEST, taken_at=at), "") if whole else (None, "broken"))
 
 
 def test_the_newest_whole_ones_are_kept_whatever_their_age() -> None:
@@ -103,6 +107,33 @@ def test_the_newest_whole_ones_are_kept_whatever_their_age() -> None:
     assert [each.key for each in find_expired(found, NOW, 35)] == ["k100", "k102", "k105"]
     assert find_expired([entry(day) for day in range(35)], NOW, 35) == []
     assert [each.key for each in find_expired([entry(day) for day in range(38)], NOW, 35)] == ["k36", "k37"]
+
+
+class CountingStore(MemoryStore):
+    """Counts the objects that are read."""
+
+    gets = 0
+
+    def get(self, key: str) -> Iterator[bytes]:
+        self.gets += 1
+        return super().get(key)
+
+
+def test_only_the_manifests_that_decide_are_read() -> None:
+    """None while nothing is old, else until three are valid; one for the newest. A name without a date is ignored."""
+    store = CountingStore()
+    keys = [put(store, at=NOW - dt.timedelta(days=age)) for age in range(12)]
+    store.objects["raft/vault/20269999T000000Z-000000000099-aaaaaaaaaaaa.snap"] = b"x"
+    store.objects[f"{keys[1]}{SUFFIX}"] = b"damaged"
+    for keep_days, expired, gets in ((35, [], 0), (9, keys[10:], 4), (0, [keys[1], *keys[4:]], 4)):
+        store.gets = 0
+        found = find_expired(entries(store, "raft/", VERIFIERS), NOW, keep_days)
+        assert ([each.key for each in found], store.gets) == (expired, gets)
+    for name, key in (("newest", keys[0]), (keys[5], keys[5]), (f"{store.name}/{keys[5]}", keys[5])):
+        store.gets = 0
+        chosen = find_entry(store, "raft/", name, VERIFIERS)
+        assert chosen is not None
+        assert (chosen.key, chosen.whole, chosen.why, store.gets) == (key, True, "", 1)
 
 
 def test_what_is_locked_stays_and_a_killed_prune_is_finished_by_the_next() -> None:

@@ -91,13 +91,6 @@ def connect(flags: Mapping[str, Any], default: Sequence[str], environ: Mapping[s
     )
 
 
-def addresses_of(spec: VaultClusterSpec) -> list[str]:
-    """Return the API addresses of all servers, which resolve only in their Kubernetes cluster."""
-    from sightline_vault.model import Naming
-
-    return [Naming(spec).api(ordinal) for ordinal in range(spec.nodes)]
-
-
 def describe_port_forward(spec: VaultClusterSpec) -> str:
     """Return how to reach the leader from outside of the Kubernetes cluster."""
     from sightline_vault.model.naming import API_PORT, Naming

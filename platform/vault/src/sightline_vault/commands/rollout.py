@@ -14,9 +14,10 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.client.options import addresses_of, client_options, describe_port_forward, open_client
+from sightline_vault.client.options import client_options, describe_port_forward, open_client
 from sightline_vault.commands._model import model_of
 from sightline_vault.commands._options import spec_argument
+from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -70,7 +71,7 @@ def _health_check(model: VaultClusterSpec, flags: dict[str, Any], console: Conso
     from sightline_vault.client.autopilot import state
     from sightline_vault.client.health import health
 
-    client = open_client(flags, default=addresses_of(model), token=False)
+    client = open_client(flags, default=Naming(model).apis, token=False)
     if client.token is None:
         console.warn("no token: servers count as healthy once unsealed, without autopilot's state")
         return lambda: ""

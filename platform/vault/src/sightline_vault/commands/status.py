@@ -16,9 +16,10 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.client.options import addresses_of, client_options, describe_port_forward, open_client
+from sightline_vault.client.options import client_options, describe_port_forward, open_client
 from sightline_vault.commands._model import model_of
 from sightline_vault.commands._options import json_option
+from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:
     from sightline_vault.client import VaultClient
@@ -38,7 +39,7 @@ def command(spec: Path | None, *, as_json: bool, **flags: Any) -> int:
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json) if spec else None
-    client = open_client(flags, default=addresses_of(model) if model else (), token=False)
+    client = open_client(flags, default=Naming(model).apis if model else (), token=False)
     nodes = [health(client, each) for each in client.connection.addresses]
     if all(each.state == "silent" for each in nodes):
         raise SightlineError(

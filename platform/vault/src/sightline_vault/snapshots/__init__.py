@@ -2,12 +2,13 @@
 
 | module | what it does |
 |---|---|
-| `gzip_member`, `tar_members`, `checksums`, `structure` | read a complete snapshot in constant memory |
-| `sealed`, `protobuf` | decrypt the sealed checksums with KMS, without Vault |
+| `archive`, `structure` | read a complete snapshot in constant memory |
+| `sealed`, `aws` | decrypt the sealed checksums with KMS, without Vault |
 | `manifest` | the signed metadata of a snapshot |
 | `checking` | all checks together, as findings |
 | `source`, `take`, `unnamed_file` | stream a snapshot from the leader into a file |
 | `store`, `s3`, `catalogue`, `retention`, `upload` | upload, verify, list and delete snapshots in a bucket |
 | `restore` | restore into the confirmed cluster |
-| `temporary_server`, `recovery`, `drill`, `drill_report` | test a restore in a temporary server |
+| `temporary_server`, `recovery`, `drill` | test a restore in a temporary server |
+| `reporting` | metrics, events, and the signed report of a drill |
 """

@@ -7,32 +7,51 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from sightline_vault.snapshots import manifest as manifests
 from sightline_vault.snapshots.faults import SnapshotError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
     from sightline_signing.signer import Verifier
     from sightline_vault.snapshots.manifest import Manifest
     from sightline_vault.snapshots.store import Store
 
+NEWEST = "newest"
 LARGEST_MANIFEST = 64 * 1024
 _NAME = re.compile(r"(\d{8}T\d{6}Z)-(\d{12,})-([0-9a-f]{12})\.snap")
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Entry:
-    """A snapshot in the store. `why` is the reason why it cannot be restored, empty if it can."""
+    """A snapshot in the store, by its name. Its manifest is fetched once, when one of the properties needs it.
+
+    `fetch` returns the trusted manifest, if any, and the reason why the snapshot cannot be restored, if any.
+    """
 
     key: str
     size: int
     taken_at: dt.datetime
-    manifest: Manifest | None
-    why: str = ""
+    fetch: Callable[[], tuple[Manifest | None, str]] = field(compare=False, repr=False)
+
+    @cached_property
+    def _fetched(self) -> tuple[Manifest | None, str]:
+        return self.fetch()
+
+    @property
+    def manifest(self) -> Manifest | None:
+        """The manifest, if it is trusted."""
+        return self._fetched[0]
+
+    @property
+    def why(self) -> str:
+        """The reason why it cannot be restored, empty if it can."""
+        return self._fetched[1]
 
     @property
     def whole(self) -> bool:
@@ -53,7 +72,7 @@ def entries(
     since: dt.datetime | None = None,
     until: dt.datetime | None = None,
 ) -> Iterator[Entry]:
-    """Yield the snapshots with a prefix, newest first. Each manifest is fetched only when its entry is needed.
+    """Yield the snapshots with a prefix, newest first, by their names alone.
 
     Raises:
         SightlineError: The store cannot be read.
@@ -62,12 +81,15 @@ def entries(
     found = []
     for key in sizes:
         match = _NAME.fullmatch(key.rpartition("/")[2])
-        if match is not None:
-            at = dt.datetime.strptime(match[1], "%Y%m%dT%H%M%SZ").replace(tzinfo=dt.UTC)
+        if match is None:
+            continue
+        # Digits that are no date are not the name of a snapshot.
+        with suppress(ValueError):
+            at = dt.datetime.fromisoformat(match[1])
             if (since is None or at >= since) and (until is None or at <= until):
                 found.append((at, key))
     for at, key in sorted(found, reverse=True):
-        yield _entry(store, key, at, sizes, verifiers)
+        yield Entry(key, sizes[key], at, partial(_fetch_manifest, store, key, sizes, verifiers))
 
 
 def newest(store: Store, prefix: str, verifiers: Sequence[Verifier]) -> Entry | None:
@@ -75,18 +97,28 @@ def newest(store: Store, prefix: str, verifiers: Sequence[Verifier]) -> Entry | 
     return next((each for each in entries(store, prefix, verifiers) if each.whole), None)
 
 
-def _entry(store: Store, key: str, at: dt.datetime, sizes: dict[str, int], verifiers: Sequence[Verifier]) -> Entry:
-    size, where = sizes[key], f"{key}{manifests.SUFFIX}"
+def find_entry(store: Store, prefix: str, name: str, verifiers: Sequence[Verifier]) -> Entry | None:
+    """Return the snapshot with a key or a URL (`s3://BUCKET/KEY`), or the newest one for `newest`."""
+    if name == NEWEST:
+        return newest(store, prefix, verifiers)
+    key = name.removeprefix(f"{store.name}/")
+    return next((each for each in entries(store, key, verifiers) if each.key == key), None)
+
+
+def _fetch_manifest(
+    store: Store, key: str, sizes: dict[str, int], verifiers: Sequence[Verifier]
+) -> tuple[Manifest | None, str]:
+    where = f"{key}{manifests.SUFFIX}"
     if where not in sizes:
-        return Entry(key, size, at, None, "no manifest: the upload was not completed")
+        return None, "no manifest: the upload was not completed"
     if sizes[where] > LARGEST_MANIFEST:
-        return Entry(key, size, at, None, "the manifest is too long")
+        return None, "the manifest is too long"
     try:
         manifest = manifests.read(b"".join(store.get(where)), verifiers, f"{store.name}/{where}")
     except SnapshotError as error:
-        return Entry(key, size, at, None, error.message)
+        return None, error.message
     if key.rpartition("/")[2] != manifest.name:
-        return Entry(key, size, at, manifest, "the manifest is of another snapshot")
-    if size != manifest.size:
-        return Entry(key, size, at, manifest, f"{size} bytes, but {manifest.size} in the manifest")
-    return Entry(key, size, at, manifest)
+        return manifest, "the manifest is of another snapshot"
+    if sizes[key] != manifest.size:
+        return manifest, f"{sizes[key]} bytes, but {manifest.size} in the manifest"
+    return manifest, ""

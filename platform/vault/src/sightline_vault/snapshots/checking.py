@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sightline_vault.snapshots.archive import PIECE
 from sightline_vault.snapshots.faults import SnapshotError
 from sightline_vault.snapshots.manifest import Manifest, compare
 from sightline_vault.snapshots.sealed import check_sealed
@@ -16,8 +17,6 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_vault.snapshots.sealed import Kms
-
-PIECE = 64 * 1024
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ Requires credentials of KMS and S3 only: see `recovery`.
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, BinaryIO
 
 from sightline_core.errors import SightlineError
@@ -15,12 +15,12 @@ from sightline_vault.snapshots.checking import check_reading
 from sightline_vault.snapshots.faults import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError, finding
 from sightline_vault.snapshots.recovery import RecoveryKey
 from sightline_vault.snapshots.take import hash_canary
-from sightline_vault.snapshots.temporary_server import run_temporary_server
+from sightline_vault.snapshots.temporary_server import adapt_spec, run_temporary_server
 from sightline_vault.snapshots.unnamed_file import open_unnamed_file
 
 if TYPE_CHECKING:
     import datetime as dt
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Mapping
     from pathlib import Path
 
     from sightline_core.diagnostics import Diagnostic
@@ -77,38 +77,25 @@ class Outcome:
         return not self.findings
 
 
-@dataclass(slots=True)
-class _Stopwatch:
-    clock: Callable[[], float]
-    began: float = field(init=False)
-
-    def __post_init__(self) -> None:
-        self.began = self.clock()
-
-    @property
-    def seconds(self) -> float:
-        return self.clock() - self.began
-
-
 def drill(store: Store, entry: Entry, manifest: Manifest, spec: VaultClusterSpec, context: DrillContext) -> Outcome:
     """Restore a snapshot into a temporary server, and check the restored data.
 
     Raises:
         SightlineError: The store or KMS does not respond, so the snapshot could not be tested.
     """
-    began_at, watch = context.now(), _Stopwatch(context.clock)
+    began_at, began = context.now(), context.clock()
     where = f"{store.name}/{entry.key}"
     rpo = (began_at - manifest.taken_at).total_seconds()
     with open_unnamed_file(context.folder) as file:
         recovery = RecoveryKey()
         context.tell(f"fetching {where}, {manifest.size} bytes")
-        reading = structure.read(_save(store.get(entry.key), file), recovery.find)
+        reading = structure.read(store.get(entry.key), recovery.find, copy=file)
         findings = list(check_reading(reading, where, manifest, context.kms).findings)
         restored, rto = None, None
         if not findings:
             try:
                 restored = _restore(spec, manifest, file, recovery, context)
-                rto = watch.seconds
+                rto = context.clock() - began
             except SnapshotError as error:
                 findings.append(error.finding(where))
     if restored is not None:
@@ -165,9 +152,10 @@ def _restore(
     spec: VaultClusterSpec, manifest: Manifest, file: BinaryIO, recovery: RecoveryKey, context: DrillContext
 ) -> Restored:
     key = recovery.open(context.kms)
+    spec = adapt_spec(spec, context.program, context.folder)
     try:
         with run_temporary_server(spec, context.program, context.folder, context.now(), context.environ) as server:
-            context.tell("the temporary server is unsealed; restoring")
+            context.tell(f"the temporary server ({spec.software.version}) is unsealed; restoring")
             server_status = server.restore(file, max(spec.snapshots.recovery_time_s, 60))
             root = server.generate_root(key)
             data = _read_data(root, manifest.canary.path if manifest.canary else "")
@@ -185,10 +173,3 @@ def _read_data(root: VaultClient, canary: str) -> tuple[frozenset[str], dict[str
     secret = (root.read(canary) or {}).get("data") if canary else None
     value = secret.get("data") if isinstance(secret, dict) else None
     return policies, mounts, hash_canary(value) if value else ""
-
-
-def _save(pieces: Iterator[bytes], file: BinaryIO) -> Iterator[bytes]:
-    for piece in pieces:
-        file.write(piece)
-        yield piece
-    file.flush()

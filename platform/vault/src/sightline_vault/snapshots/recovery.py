@@ -11,8 +11,7 @@ import base64
 from typing import TYPE_CHECKING
 
 from sightline_vault.snapshots.faults import NOT_RESTORED, SnapshotError
-from sightline_vault.snapshots.protobuf import fields, varint
-from sightline_vault.snapshots.sealed import open_blob, read_blob
+from sightline_vault.snapshots.sealed import LONGEST_VARINT, fields, open_blob, read_blob, varint
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -20,7 +19,6 @@ if TYPE_CHECKING:
     from sightline_vault.snapshots.sealed import Kms
 
 ENTRY = b"core/recovery-key"
-_LONGEST_LENGTH = 10
 _LONGEST_ENTRY = 16 * 2**20
 """Longer entries are invalid: Raft's `max_entry_size` is 1 MiB by default."""
 
@@ -57,7 +55,7 @@ def entries(state: Iterator[bytes]) -> Iterator[bytes]:
     for piece in state:
         waiting += piece
         at = 0
-        while len(waiting) - at >= _LONGEST_LENGTH:
+        while len(waiting) - at >= LONGEST_VARINT:
             try:
                 size, begin = varint(waiting, at)
             except ValueError:

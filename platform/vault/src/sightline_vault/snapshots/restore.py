@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_vault.snapshots.manifest import Manifest
-    from sightline_vault.snapshots.source import ServerStatus, Target
+    from sightline_vault.snapshots.source import ServerStatus, VaultTarget
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ class Waiting:
     sleep: Callable[[float], None] = field(default=time.sleep)
 
 
-def plan(target: Target, manifest: Manifest, servers: tuple[str, ...], *, force: bool) -> Plan:
+def plan(target: VaultTarget, manifest: Manifest, servers: tuple[str, ...], *, force: bool) -> Plan:
     """Return what a restore would do. `servers` are those in the snapshot (`Meta.servers`).
 
     Raises:
@@ -113,7 +113,7 @@ def describe(planned: Plan) -> list[str]:
     return lines
 
 
-def restore(target: Target, planned: Plan, file: BinaryIO, waiting: Waiting | None = None) -> None:
+def restore(target: VaultTarget, planned: Plan, file: BinaryIO, waiting: Waiting | None = None) -> None:
     """Upload the snapshot to the leader, and wait until all servers have the restored data.
 
     If it is interrupted, the target has either its old data or the restored data. It may be repeated.
@@ -139,7 +139,7 @@ def restore(target: Target, planned: Plan, file: BinaryIO, waiting: Waiting | No
         waiting.sleep(waiting.pause_s)
 
 
-def _find_not_ready(target: Target, cluster_id: str) -> list[str]:
+def _find_not_ready(target: VaultTarget, cluster_id: str) -> list[str]:
     servers = [(address, target.server_status(address)) for address in target.addresses]
     not_ready = [address for address, status in servers if status is None or status.cluster_id != cluster_id]
     if not not_ready and not any(status is not None and status.leads for _, status in servers):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from sightline_vault.snapshots.manifest import SUFFIX
@@ -19,15 +20,14 @@ KEEP = 3
 
 
 def find_expired(found: Iterable[Entry], now: dt.datetime, keep_days: int, keep: int = KEEP) -> list[Entry]:
-    """Return the snapshots that may be deleted. `found` is sorted, newest first."""
-    before = now - dt.timedelta(days=keep_days)
-    old = []
-    whole = 0
-    for entry in found:
-        whole += entry.whole
-        if entry.taken_at < before and not (entry.whole and whole <= keep):
-            old.append(entry)
-    return old
+    """Return the snapshots that may be deleted. `found` is sorted, newest first.
+
+    Their age is in their names. Manifests are read only if one is old, and only until `keep` valid ones are found.
+    """
+    listed = list(found)
+    old = [entry for entry in listed if entry.taken_at < now - dt.timedelta(days=keep_days)]
+    kept = list(islice((entry for entry in listed if entry.whole), keep)) if old else []
+    return [entry for entry in old if entry not in kept]
 
 
 def prune(store: Store, old: Iterable[Entry]) -> tuple[list[str], list[str]]:

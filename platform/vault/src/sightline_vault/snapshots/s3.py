@@ -13,26 +13,32 @@ import hashlib
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, BinaryIO
 
-from sightline_vault.snapshots.aws import client, code_of, failed, pages
+from sightline_vault.snapshots.archive import PIECE
+from sightline_vault.snapshots.aws import ERRORS, client, code_of, failed
 from sightline_vault.snapshots.store import Listed, LockedError, ObjectExistsError, Stat
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from sightline_core.errors import SightlineError
+
 PART = 8 * 2**20
 """The size of a part. S3 allows 10,000 parts, so the largest file has 78 GiB."""
-PIECE = 64 * 1024
 _TAKEN = {"PreconditionFailed", "ConditionalRequestConflict"}
 _MISSING = {"404", "NoSuchKey", "NotFound"}
 
 
 class S3Store:
-    """A bucket with object lock; `key` is the ID, alias or ARN of the KMS key for encryption."""
+    """A bucket with object lock; `key` is the ID, alias or ARN of the KMS key for encryption.
 
-    def __init__(self, bucket: str, region: str, key: str, made: Any = None) -> None:
+    For `if_denied`, see `aws.failed`.
+    """
+
+    def __init__(self, bucket: str, region: str, key: str, made: Any = None, *, if_denied: str = "") -> None:
         self._bucket = bucket
         self._key = key
         self._client = made or client("s3", region)
+        self._if_denied = if_denied
 
     @property
     def name(self) -> str:
@@ -51,10 +57,10 @@ class S3Store:
                     **self._at(key), Body=first, IfNoneMatch="*", **_sum(first), **self._rules(locked_until)
                 )
             self._lock(key, locked_until)
-        except self._errors() as error:
+        except ERRORS as error:
             if code_of(error) in _TAKEN:
                 raise ObjectExistsError(key) from error
-            raise failed(error, "cannot write the object", f"{self.name}/{key}") from error
+            raise self._failed(error, "cannot write the object", key) from error
 
     def get(self, key: str) -> Iterator[bytes]:
         """See `Store`."""
@@ -64,27 +70,27 @@ class S3Store:
                 yield from body.iter_chunks(PIECE)
             finally:
                 body.close()
-        except self._errors() as error:
-            raise failed(error, "cannot read the object", f"{self.name}/{key}") from error
+        except ERRORS as error:
+            raise self._failed(error, "cannot read the object", key) from error
 
     def stat(self, key: str) -> Stat | None:
         """See `Store`."""
         try:
             head = self._client.head_object(**self._at(key))
-        except self._errors() as error:
+        except ERRORS as error:
             if code_of(error) in _MISSING:
                 return None
-            raise failed(error, "cannot read the object's metadata", f"{self.name}/{key}") from error
+            raise self._failed(error, "cannot read the object's metadata", key) from error
         until = head.get("ObjectLockRetainUntilDate") if head.get("ObjectLockMode") == "COMPLIANCE" else None
         return Stat(head["ContentLength"], until, str(head.get("ServerSideEncryption", "")))
 
     def list(self, prefix: str) -> Iterator[Listed]:
         """See `Store`."""
         try:
-            for each in pages(self._client, "list_objects_v2", "Contents", Bucket=self._bucket, Prefix=prefix):
-                yield Listed(each["Key"], each["Size"])
-        except self._errors() as error:
-            raise failed(error, "cannot list the bucket", f"{self.name}/{prefix}") from error
+            for page in self._client.get_paginator("list_objects_v2").paginate(Bucket=self._bucket, Prefix=prefix):
+                yield from (Listed(each["Key"], each["Size"]) for each in page.get("Contents", ()))
+        except ERRORS as error:
+            raise self._failed(error, "cannot list the bucket", prefix) from error
 
     def delete(self, key: str) -> None:
         """See `Store`. Adds a delete marker; the bucket's lifecycle deletes the version later.
@@ -96,8 +102,8 @@ class S3Store:
             raise LockedError(key)
         try:
             self._client.delete_object(**self._at(key))
-        except self._errors() as error:
-            raise failed(error, "cannot delete the object", f"{self.name}/{key}") from error
+        except ERRORS as error:
+            raise self._failed(error, "cannot delete the object", key) from error
 
     def _at(self, key: str) -> dict[str, str]:
         return {"Bucket": self._bucket, "Key": key}
@@ -131,7 +137,7 @@ class S3Store:
             )
         except BaseException:
             # Without this, the parts would stay in the bucket, at a cost, but not be listed.
-            with suppress(*self._errors()):
+            with suppress(*ERRORS):
                 self._client.abort_multipart_upload(**self._at(key), UploadId=upload)
             raise
 
@@ -142,10 +148,8 @@ class S3Store:
             retention = {"Mode": "COMPLIANCE", "RetainUntilDate": locked_until}
             self._client.put_object_retention(**self._at(key), Retention=retention, ChecksumAlgorithm="SHA256")
 
-    def _errors(self) -> tuple[type[Exception], ...]:
-        from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[import-untyped]  # botocore ships none
-
-        return BotoCoreError, ClientError
+    def _failed(self, error: Exception, what: str, key: str) -> SightlineError:
+        return failed(error, what, f"{self.name}/{key}", self._if_denied)
 
 
 def _sum(body: bytes) -> Mapping[str, str]:

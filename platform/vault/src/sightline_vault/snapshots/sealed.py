@@ -2,7 +2,7 @@
 
 Format: `github.com.hashicorp.go.kms.wrapping.v2.types.proto` of <https://github.com/hashicorp/go-kms-wrapping> (fields
 1 ciphertext, 2 iv, 5 key_info; of that 1 mechanism, 3 key_id, 5 wrapped_key) and its `wrappers/awskms`. OpenBao uses
-the same.
+the same. Protobuf's wire format: <https://protobuf.dev/programming-guides/encoding>.
 """
 
 from __future__ import annotations
@@ -10,16 +10,18 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 
-from sightline_vault.snapshots.checksums import parse_checksums
 from sightline_vault.snapshots.faults import SEALED_CHECKSUM, SnapshotError
-from sightline_vault.snapshots.protobuf import fields
-from sightline_vault.snapshots.structure import SEALED
+from sightline_vault.snapshots.structure import SEALED, parse_checksums
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from sightline_vault.snapshots.structure import ValidSnapshot
 
 ENVELOPE = 1
 """`AwsKmsEnvelopeAesGcmEncrypt`."""
+_VARINT, _FIXED64, _BYTES, _FIXED32 = 0, 1, 2, 5
+LONGEST_VARINT = 10
 
 
 class KmsDecryptError(Exception):
@@ -91,9 +93,49 @@ def check_sealed(whole: ValidSnapshot, kms: Kms) -> str:
         SightlineError: KMS does not respond.
     """
     blob = read_blob(whole.sealed)
-    if dict(parse_checksums(open_blob(blob, kms), SEALED)) != dict(whole.sums):
+    if parse_checksums(open_blob(blob, kms), SEALED) != dict(whole.sums):
         raise _fault(f"`{SEALED}` is of another snapshot than `{SEALED.removesuffix('.sealed')}`")
     return blob.key
+
+
+def varint(data: bytes, at: int) -> tuple[int, int]:
+    """Return a number of protobuf, and the position after it.
+
+    Raises:
+        ValueError: The number is truncated.
+    """
+    value = 0
+    for shift, byte in enumerate(data[at : at + LONGEST_VARINT]):
+        value |= (byte & 0x7F) << (7 * shift)
+        if byte < 0x80:
+            return value, at + shift + 1
+    raise ValueError("truncated number")
+
+
+def fields(message: bytes) -> Iterator[tuple[int, int | bytes]]:
+    """Yield the number and value of each field of a protobuf message; values of a fixed size are bytes.
+
+    Raises:
+        ValueError: The message is invalid.
+    """
+    at = 0
+    while at < len(message):
+        tag, at = varint(message, at)
+        number, kind = tag >> 3, tag & 7
+        if kind == _VARINT:
+            value, at = varint(message, at)
+            yield number, value
+            continue
+        if kind == _BYTES:
+            size, at = varint(message, at)
+        elif kind in {_FIXED64, _FIXED32}:
+            size = 8 if kind == _FIXED64 else 4
+        else:
+            raise ValueError(f"unknown wire type {kind}")
+        if at + size > len(message):
+            raise ValueError("truncated field")
+        yield number, message[at : at + size]
+        at += size
 
 
 def _bytes(values: dict[int, int | bytes], number: int) -> bytes:

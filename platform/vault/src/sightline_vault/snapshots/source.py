@@ -7,6 +7,9 @@ from typing import TYPE_CHECKING, BinaryIO, Protocol
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError
+from sightline_vault.client.client import expected
+from sightline_vault.client.errors import VaultError
+from sightline_vault.client.health import health, read_leader
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -19,7 +22,7 @@ RESTORE_S = 600.0
 """The timeout of a restore: the leader reads and checks the whole snapshot before it responds."""
 STREAM_S = 120.0
 """The read timeout of a snapshot: with gigabytes of data, the first byte takes a while."""
-_STATUS_200 = {"standbyok": "true", "sealedcode": "200", "uninitcode": "200"}
+_HEALTH_S = 3.0
 
 
 class InterruptedStreamError(Exception):
@@ -50,7 +53,7 @@ class Source(Protocol):
         """The API addresses of all servers."""
 
     def server_status(self, address: str) -> ServerStatus | None:
-        """Return the state of a server; None if it does not respond, is sealed or is not initialised."""
+        """Return the state of a server; None unless it is the leader, or a standby that reaches it."""
 
     def stream(self, address: str) -> Iterator[bytes]:
         """Yield a snapshot of this server.
@@ -62,23 +65,6 @@ class Source(Protocol):
 
     def write_canary(self, path: str, value: Mapping[str, str]) -> bool:
         """Write a secret, and return whether it succeeded."""
-
-
-class Target(Source, Protocol):
-    """A cluster that a snapshot is restored into."""
-
-    def restore(self, address: str, file: BinaryIO, *, force: bool) -> None:
-        """Upload a snapshot to the leader, which verifies it first. `force` skips the sealed checksums.
-
-        Raises:
-            SightlineError: The leader refused the snapshot, or did not respond.
-        """
-
-    def holdings(self) -> tuple[tuple[str, ...], tuple[str, ...]] | None:
-        """Return the mounts and the policies; None without permission."""
-
-    def servers(self) -> tuple[str, ...] | None:
-        """Return the node IDs of Raft; None without permission."""
 
 
 class VaultSource:
@@ -94,20 +80,12 @@ class VaultSource:
 
     def server_status(self, address: str) -> ServerStatus | None:
         """See `Source`."""
-        client = self._client.with_token(None).at(address)
-        try:
-            health = client.ask("GET", "sys/health", query=_STATUS_200, timeout_s=3)
-            leader = client.ask("GET", "sys/leader", timeout_s=3)
-        except SightlineError:
+        found = health(self._client, address, _HEALTH_S)
+        if not found.serves:
             return None
-        state = health.body if isinstance(health.body, dict) else {}
-        if not health.ok or state.get("sealed") or not state.get("initialized"):
-            return None
-        lead = leader.body if leader.ok and isinstance(leader.body, dict) else {}
-        since = str(lead.get("active_time", "")) if lead.get("is_self") and not state.get("standby") else ""
-        return ServerStatus(
-            address, since, str(state.get("cluster_id", "")), str(state.get("cluster_name", "")), str(state["version"])
-        )
+        lead = read_leader(self._client, address, _HEALTH_S) if found.state == "active" else {}
+        since = str(lead.get("active_time", "")) if lead.get("is_self") else ""
+        return ServerStatus(address, since, found.cluster_id, found.cluster_name, found.version)
 
     def stream(self, address: str) -> Iterator[bytes]:
         """See `Source`."""
@@ -133,20 +111,20 @@ class VaultSource:
 
 
 class VaultTarget(VaultSource):
-    """Implements `Target` with the Vault client."""
+    """A cluster that a snapshot is restored into."""
 
     def restore(self, address: str, file: BinaryIO, *, force: bool) -> None:
-        """See `Target`."""
-        from sightline_vault.client.client import expected
+        """Upload a snapshot to the leader, which verifies it first. `force` skips the sealed checksums.
 
+        Raises:
+            SightlineError: The leader refused the snapshot, or did not respond.
+        """
         path = FORCED if force else SNAPSHOT
         file.seek(0)
         expected(self._client.at(address).upload(path, file, timeout_s=RESTORE_S), "POST", path)
 
     def holdings(self) -> tuple[tuple[str, ...], tuple[str, ...]] | None:
-        """See `Target`."""
-        from sightline_vault.client.errors import VaultError
-
+        """Return the mounts and the policies; None without permission."""
         try:
             mounts = self._client.read("sys/mounts") or {}
             policies = self._client.list("sys/policies/acl")
@@ -155,14 +133,30 @@ class VaultTarget(VaultSource):
         return tuple(sorted(mounts.get("data") or ())), tuple(sorted(policies))
 
     def servers(self) -> tuple[str, ...] | None:
-        """See `Target`."""
-        from sightline_vault.client.errors import VaultError
-
+        """Return the node IDs of Raft; None without permission."""
         try:
             raft = (self._client.read("sys/storage/raft/configuration") or {}).get("data") or {}
         except VaultError:
             return None
         return tuple(sorted(str(server["node_id"]) for server in raft.get("config", {}).get("servers") or ()))
+
+
+def require_initialised(client: VaultClient) -> None:
+    """Raise a SightlineError if servers respond, but none of them is initialised."""
+    empty = []
+    for address in client.connection.addresses:
+        state = health(client, address, _HEALTH_S).state
+        if state == "uninitialised":
+            empty.append(address)
+        elif state != "silent":
+            return
+    if empty:
+        raise SightlineError(
+            "the cluster is not initialised yet",
+            where=", ".join(empty),
+            why="snapshots can only be taken from, or restored into, an initialised cluster",
+            help="run `sightline vault init`",
+        )
 
 
 def find_leader(source: Source) -> ServerStatus | None:

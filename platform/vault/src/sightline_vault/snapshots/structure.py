@@ -7,18 +7,17 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, BinaryIO
 
-from sightline_vault.snapshots.checksums import parse_checksums
+from sightline_vault.snapshots.archive import decompress, read_members
 from sightline_vault.snapshots.faults import SnapshotError, corrupt_error
-from sightline_vault.snapshots.gzip_member import decompress
-from sightline_vault.snapshots.tar_members import read_members
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
-    from sightline_vault.snapshots.tar_members import Member
+    from sightline_vault.snapshots.archive import Member
 
 META = "meta.json"
 STATE = "state.bin"
@@ -26,6 +25,7 @@ SUMS = "SHA256SUMS"
 SEALED = "SHA256SUMS.sealed"
 MEMBERS = (META, STATE, SUMS, SEALED)
 SUMMED = (META, STATE)
+_SUM_LINE = re.compile(r"([0-9a-f]{64})  (\S+)")
 _SMALL = 8192
 """The maximum size of all files but `state.bin`; Vault has the same limit."""
 
@@ -64,8 +64,9 @@ class Reading:
 class _Measured:
     """Yields pieces, and computes their SHA-256 and size. A second loop continues after the first one."""
 
-    def __init__(self, pieces: Iterable[bytes]) -> None:
+    def __init__(self, pieces: Iterable[bytes], copy: BinaryIO | None = None) -> None:
         self._source = iter(pieces)
+        self._copy = copy
         self._digest = hashlib.sha256()
         self.size = 0
 
@@ -73,6 +74,8 @@ class _Measured:
         for piece in self._source:
             self._digest.update(piece)
             self.size += len(piece)
+            if self._copy is not None:
+                self._copy.write(piece)
             yield piece
 
     @property
@@ -107,14 +110,17 @@ class _Files:
         self.digests[member.name] = summed.sha256
 
 
-def read(pieces: Iterable[bytes], state: Callable[[Iterator[bytes]], None] | None = None) -> Reading:
+def read(
+    pieces: Iterable[bytes], state: Callable[[Iterator[bytes]], None] | None = None, *, copy: BinaryIO | None = None
+) -> Reading:
     """Read a snapshot. An invalid file is read to its end, too, for its SHA-256 and size.
 
     Args:
         pieces: the content of the file.
         state: is called with the content of `state.bin`; it need not read all of it.
+        copy: gets the content of the file.
     """
-    measured = _Measured(pieces)
+    measured = _Measured(pieces, copy)
     files = _Files(state)
     whole: ValidSnapshot | None = None
     fault: SnapshotError | None = None
@@ -126,14 +132,34 @@ def read(pieces: Iterable[bytes], state: Callable[[Iterator[bytes]], None] | Non
         fault = error
     for _ in measured:
         pass
+    if copy is not None:
+        copy.flush()
     return Reading(measured.sha256, measured.size, whole, fault)
+
+
+def parse_checksums(content: bytes, name: str) -> dict[str, str]:
+    """Return the digest of each file name. The plain and the sealed file have these lines in different orders.
+
+    Raises:
+        SnapshotError: A line is invalid, a name is duplicate, or the last line is truncated.
+    """
+    found: dict[str, str] = {}
+    lines = content.decode("ascii", "backslashreplace").split("\n")
+    if lines.pop():
+        raise corrupt_error(f"`{name}` is truncated")
+    for line in lines:
+        match = _SUM_LINE.fullmatch(line)
+        if match is None or match[2] in found:
+            raise corrupt_error(f"invalid line in `{name}`", line[:100])
+        found[match[2]] = match[1]
+    return found
 
 
 def _check(files: _Files) -> tuple[Meta, dict[str, str]]:
     missing = [name for name in MEMBERS if name not in files.sizes]
     if missing:
         raise corrupt_error(f"missing {' and '.join(f'`{name}`' for name in missing)}", _why_missing(missing))
-    sums = dict(parse_checksums(files.contents[SUMS], SUMS))
+    sums = parse_checksums(files.contents[SUMS], SUMS)
     if sorted(sums) != sorted(SUMMED):
         raise corrupt_error(f"`{SUMS}` must have the checksums of {META} and {STATE}")
     for name, digest in sums.items():

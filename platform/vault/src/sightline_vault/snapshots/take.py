@@ -25,7 +25,7 @@ from sightline_vault.snapshots.unnamed_file import open_unnamed_file
 
 if TYPE_CHECKING:
     import datetime as dt
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Mapping
     from pathlib import Path
 
     from sightline_vault.snapshots.sealed import Kms
@@ -98,14 +98,7 @@ def _take_once(job: Job, leader: ServerStatus, file: BinaryIO) -> Manifest:
     canary = _write_canary(job)
     # Before the request: later writes may be missing in the snapshot.
     at = job.now().replace(microsecond=0)
-
-    def save() -> Iterator[bytes]:
-        for piece in job.source.stream(leader.address):
-            file.write(piece)
-            yield piece
-
-    reading = read(save())
-    file.flush()
+    reading = read(job.source.stream(leader.address), copy=file)
     os.fsync(file.fileno())
     checked = check_reading(reading, leader.address, kms=job.kms)
     if reading.whole is None or not checked.ok:

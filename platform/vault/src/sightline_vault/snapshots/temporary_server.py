@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import ctypes
 import os
+import re
 import shutil
 import signal
 import socket
@@ -16,14 +17,13 @@ import subprocess
 import tempfile
 import time
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, BinaryIO, TypeVar
+from typing import TYPE_CHECKING, BinaryIO, TypeVar
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import ONCE
 from sightline_vault.client import Connection, Secret, VaultClient
-from sightline_vault.client.client import expected
 from sightline_vault.model.naming import AUDIT_FOLDER
 from sightline_vault.render.places import Place, Places
 from sightline_vault.render.server import text
@@ -43,6 +43,7 @@ START_S = 60.0
 PAUSE_S = 0.1
 _LOG_LINES = 12
 _PREFIX = "drill-"
+_RELEASE = re.compile(r"(Vault|OpenBao) v(\d+\.\d+\.\d+)")
 _PR_SET_PDEATHSIG = 1
 """prctl(2)"""
 _PASSED = ("AWS_", "PATH", "TZ", "SSL_CERT_")
@@ -81,16 +82,46 @@ class TemporaryServer:
             SightlineError: The server refused the key.
         """
         path = "sys/generate-root"
-        attempt = expected(self.client.ask("PUT", f"{path}/attempt", {}), "PUT", path).body
-        progress: dict[str, Any] = attempt
+        # The restore has invalidated the token.
+        client = self.client.with_token(None)
+        progress = attempt = client.write(f"{path}/attempt", method="PUT")
         for share in recovery.shares(key, int(attempt["required"])):
-            body = {"key": share, "nonce": attempt["nonce"]}
-            progress = expected(self.client.ask("PUT", f"{path}/update", body), "PUT", path).body
+            progress = client.write(f"{path}/update", {"key": share, "nonce": attempt["nonce"]}, method="PUT")
         return self.client.with_token(Secret(recovery.decode_token(progress["encoded_token"], attempt["otp"])))
 
     def tail(self) -> str:
         """Return the last lines of the log."""
         return "\n".join(self.log.read_text(encoding="utf-8", errors="replace").splitlines()[-_LOG_LINES:])
+
+
+def adapt_spec(spec: VaultClusterSpec, program: Path, home: Path) -> VaultClusterSpec:
+    """Return the spec of a temporary server, which allows `sys/generate-root` without a token.
+
+    The setting for that depends on the version of the program, which is not the spec's before an upgrade.
+
+    Raises:
+        SightlineError: The program does not run, or is neither Vault nor OpenBao.
+    """
+    advice = "use --program with the program of Vault or OpenBao, or with a copy if it has file capabilities"
+    try:
+        done = subprocess.run(  # noqa: S603 - the program that the caller names
+            [str(program), "version"],
+            env={"HOME": str(home), "PATH": os.environ.get("PATH", os.defpath)},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            errors="replace",
+            timeout=START_S,
+            check=False,
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise SightlineError("cannot run the vault program", where=str(program), why=str(error), help=advice) from error
+    match = _RELEASE.search(done.stdout)
+    if match is None:
+        why = (done.stderr or done.stdout)[-500:]
+        raise SightlineError("the program does not tell its version", where=str(program), why=why, help=advice)
+    software = replace(spec.software, product="vault" if match[1] == "Vault" else "openbao", version=match[2])
+    return replace(spec, software=software, unauthenticated_generate_root=True)
 
 
 @contextmanager
@@ -225,4 +256,5 @@ def find_program(named: Path | None, candidates: tuple[str, ...]) -> Path:
     if not found or not os.access(found, os.X_OK):
         where = found or ", ".join(candidates)
         raise SightlineError("vault program not found", where=where, help="use --program")
-    return Path(found)
+    # The server runs in another directory.
+    return Path(found).absolute()

@@ -3,18 +3,26 @@
 from __future__ import annotations
 
 import tempfile
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
-from sightline_vault.model.naming import SIGNER_FILE
+from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs import shell
+from sightline_vault.model.naming import SIGNER_FILE, SPEC_FILE, Naming
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from sightline_core.console import Console
     from sightline_signing.key_files import FileSigner, FileVerifier
+    from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import VaultClusterSpec
+    from sightline_vault.snapshots.sealed import Kms
     from sightline_vault.snapshots.store import Store
 
 _FILE = click.Path(dir_okay=False, path_type=Path)
@@ -54,47 +62,94 @@ def store_options(command: Callable[..., Any]) -> Callable[..., Any]:
     return command
 
 
-def addresses_of(spec: VaultClusterSpec) -> list[str]:
-    """Return the API addresses of all servers in the spec."""
-    from sightline_vault.model import Naming
+@dataclass(frozen=True, slots=True)
+class Access:
+    """The bucket and the keys of a cluster, which only its pods may use. `advice` is the help if they are refused."""
 
-    return [Naming(spec).api(ordinal) for ordinal in range(spec.nodes)]
+    spec: VaultClusterSpec
+    advice: str
+
+    def open_store(self, bucket: str | None = None, region: str | None = None) -> Store:
+        """Return the bucket of the snapshots."""
+        from sightline_vault.snapshots.s3 import S3Store
+
+        key = f"alias/{Naming(self.spec).store_key}"
+        return S3Store(bucket or self.spec.snapshots.bucket, region or self.spec.region, key, if_denied=self.advice)
+
+    def open_kms(self) -> Kms:
+        """Return KMS in the region of the seal."""
+        from sightline_vault.snapshots.aws import AwsKms
+
+        return AwsKms(self.spec.region, self.advice)
+
+    def load_verifiers(self, paths: Sequence[Path]) -> list[FileVerifier]:
+        """Return the trusted public keys.
+
+        Raises:
+            SightlineError: A file does not exist, or is not a public key.
+        """
+        from sightline_signing.key_files import load_verifier
+
+        return [load_verifier(self._require_mounted(path, "--public-key")) for path in paths]
+
+    def load_signer(self, path: Path) -> FileSigner:
+        """Return the private key for signing.
+
+        Raises:
+            SightlineError: The file does not exist, or other users can read it.
+        """
+        from sightline_signing.key_files import load_signer
+
+        return load_signer(self._require_mounted(path, "--key"))
+
+    def _require_mounted(self, path: Path, option: str) -> Path:
+        if path.parent == Path(SIGNER_FILE).parent and not path.parent.is_dir():
+            why = f"only the pods of the jobs have this file; elsewhere, {option} names the key"
+            raise SightlineError("signing key not found", where=str(path), why=why, help=self.advice)
+        return path
 
 
-def store_of(spec: VaultClusterSpec, bucket: str | None = None, region: str | None = None) -> Store:
-    """Return the bucket of the snapshots."""
-    from sightline_vault.model import Naming
-    from sightline_vault.snapshots.s3 import S3Store
-
-    return S3Store(bucket or spec.snapshots.bucket, region or spec.region, f"alias/{Naming(spec).store_key}")
-
-
-def verifiers_of(paths: Sequence[Path]) -> list[FileVerifier]:
-    """Return the trusted public keys.
-
-    Raises:
-        SightlineError: A file does not exist, or is not a public key.
-    """
-    from sightline_signing.key_files import load_verifier
-
-    return [load_verifier(path) for path in paths]
+def build_access(spec: VaultClusterSpec, path: Path, command: str, *arguments: str) -> Access:
+    """Return the access for a snapshot command with its spec's path and its arguments."""
+    if path == Path(SPEC_FILE):
+        advice = "deploy the rendered aws/cloudformation.json, and check that the EKS Pod Identity Agent runs"
+        return Access(spec, advice)
+    job = {"take": "snapshot", "drill": "drill"}.get(command, "toolbox")
+    kubectl = ("kubectl", "-n", spec.namespace)
+    steps = [(*kubectl, "create", "job", f"{job}-now", f"--from=cronjob/{spec.name}-{job}")]
+    if job == "toolbox":
+        inside = ("sightline", "vault", "snapshot", command, SPEC_FILE, *arguments)
+        steps.append((*kubectl, "exec", "-i", "job/toolbox-now", "--", *inside))
+    lines = (shell.command(*step) for step in steps)
+    return Access(
+        spec, "\n".join(["only the pods' roles may use the bucket and the keys; run it in the cluster:", *lines])
+    )
 
 
-def signer_of(path: Path) -> FileSigner:
-    """Return the private key for signing.
+def describe_missing(store: Store, spec: VaultClusterSpec, name: str) -> str:
+    """Return the message for a snapshot that `catalogue.find_entry` did not find."""
+    from sightline_vault.snapshots.catalogue import NEWEST
 
-    Raises:
-        SightlineError: The file does not exist, or other users can read it.
-    """
-    from sightline_signing.key_files import load_signer
+    if name != NEWEST:
+        return f"no snapshot `{name}` in {store.name}; see `sightline vault snapshot list`"
+    job = shell.command(
+        "kubectl", "-n", spec.namespace, "create", "job", "first", f"--from=cronjob/{spec.name}-snapshot"
+    )
+    where = f"{store.name}/{spec.snapshots.prefix}"
+    return f"no complete snapshot in {where} yet; once the cluster is initialised, take one with `{job}`"
 
-    return load_signer(path)
+
+def report_nothing(why: str, console: Console, *, as_json: bool) -> int:
+    """Print why there is no snapshot to use, and return the exit code."""
+    console.error(why)
+    if as_json:
+        console.out(dumps(envelope(None)), end="")
+    return ExitCode.NOTHING
 
 
-def statsd_of(address: str | None, spec: VaultClusterSpec) -> Any:
+def statsd_of(address: str | None, spec: VaultClusterSpec) -> Dogstatsd:
     """Return the DogStatsD client."""
     from sightline_vault.dogstatsd import Dogstatsd
-    from sightline_vault.model import Naming
 
     naming = Naming(spec)
     where = naming.statsd if address is None else "" if address == "none" else address

@@ -28,7 +28,12 @@ from sightline_vault.model.naming import PROGRAMS_FOLDER
 @options.folder_option
 @statsd_option
 @click.option("--program", type=click.Path(dir_okay=False, path_type=Path), help="Path of the vault program.")
-@click.option("--snapshot", metavar="KEY", help="Key of the snapshot. Default: the newest.")
+@click.option(
+    "--snapshot",
+    metavar="KEY",
+    envvar="SIGHTLINE_SNAPSHOT",
+    help="Key of the snapshot. Default: SIGHTLINE_SNAPSHOT, or the newest.",
+)
 @click.option("--report", type=click.Path(dir_okay=False, path_type=Path), help="Write a signed report to this file.")
 @json_option
 def command(
@@ -50,50 +55,45 @@ def command(
 
     from sightline_core import atomic
     from sightline_datadog.clock import utc_now
-    from sightline_vault.snapshots import drill_report
-    from sightline_vault.snapshots.aws import AwsKms
-    from sightline_vault.snapshots.catalogue import entries, newest
+    from sightline_vault.snapshots import reporting
+    from sightline_vault.snapshots.catalogue import NEWEST, find_entry
     from sightline_vault.snapshots.drill import DrillContext, drill
     from sightline_vault.snapshots.temporary_server import find_program
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)
     metrics = options.statsd_of(statsd, model)
+    access = options.build_access(model, spec, "drill")
     name = "bao" if model.software.product == "openbao" else "vault"
     try:
-        signer, verifiers = options.signer_of(key), options.verifiers_of(public_keys)
-        found = find_program(program, (f"{PROGRAMS_FOLDER}/{name}", name))
-        store = options.store_of(model, bucket, region)
-        prefix = model.snapshots.prefix
-        entry = (
-            next((each for each in entries(store, snapshot, verifiers) if each.key == snapshot), None)
-            if snapshot
-            else newest(store, prefix, verifiers)
-        )
+        signer, verifiers = access.load_signer(key), access.load_verifiers(public_keys)
+        store = access.open_store(bucket, region)
+        entry = find_entry(store, model.snapshots.prefix, snapshot or NEWEST, verifiers)
         if entry is None or entry.manifest is None or not entry.whole:
-            why = entry.why if entry else f"no complete snapshot in {store.name}/{snapshot or prefix}"
-            drill_report.publish_failure(why, metrics)
-            console.error(why)
-            if as_json:
-                console.out(dumps(envelope(None)), end="")
-            return ExitCode.NOTHING
-        means = DrillContext(found, folder, AwsKms(model.region), os.environ, utc_now, tell=console.note)
+            why = entry.why if entry else options.describe_missing(store, model, snapshot or NEWEST)
+            reporting.report_drill_failure(why, metrics)
+            return options.report_nothing(why, console, as_json=as_json)
+        found = find_program(program, (f"{PROGRAMS_FOLDER}/{name}", name))
+        means = DrillContext(found, folder, access.open_kms(), os.environ, utc_now, tell=console.note)
         console.step(f"restoring {entry.key} into a temporary server")
         outcome = drill(store, entry, entry.manifest, model, means)
-        signed = drill_report.sign(outcome, [signer])
+        signed = reporting.sign(outcome, [signer])
         if report is not None:
             atomic.write_bytes(report, signed)
     except OSError as error:
-        drill_report.publish_failure(str(error), metrics)
+        reporting.report_drill_failure(str(error), metrics)
         raise SightlineError("cannot write the report", where=str(error.filename), why=str(error.strerror)) from error
     except SightlineError as error:
-        drill_report.publish_failure(error.message, metrics)
+        reporting.report_drill_failure(error.message, metrics)
         raise
-    drill_report.publish(outcome, signed, metrics)
+    # A snapshot that was chosen for its age says nothing about the recovery point, so nobody is paged for it.
+    only_old = outcome.rpo_s > model.snapshots.recovery_point_minutes * 60 and len(outcome.findings) == 1
+    if not (only_old and snapshot not in {None, "", NEWEST}):
+        reporting.report_drill(outcome, signed, metrics)
     console.findings(outcome.findings, {})
     if as_json:
-        data = {**drill_report.plain(outcome), "report": json.loads(signed)}
+        data = {**reporting.plain(outcome), "report": json.loads(signed)}
         console.out(dumps(envelope(data, outcome.findings)), end="")
     else:
-        console.out_lines("\n".join(drill_report.describe(outcome)))
+        console.out_lines("\n".join(reporting.describe(outcome)))
     return ExitCode.OK if outcome.ok else ExitCode.NO

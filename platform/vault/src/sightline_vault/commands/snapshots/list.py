@@ -46,12 +46,13 @@ def command(
     as_json: bool,
 ) -> int:
     """Print the snapshots."""
-    from sightline_vault.snapshots.catalogue import entries
+    from sightline_vault.snapshots.catalogue import NEWEST, entries
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)
-    store = options.store_of(model, bucket, region)
-    verifiers = options.verifiers_of(public_keys)
+    access = options.build_access(model, spec, "list")
+    verifiers = access.load_verifiers(public_keys)
+    store = access.open_store(bucket, region)
     found = entries(store, model.snapshots.prefix, verifiers, since=_utc(since), until=_utc(until))
     shown = list(islice(found, limit))
     if as_json:
@@ -60,6 +61,8 @@ def command(
         for entry in shown:
             console.out(f"{entry.taken_at:%Y-%m-%d %H:%M:%S}Z  {entry.size:>12}  {entry.key}  {entry.why}".rstrip())
     console.note(f"{len(shown)} in {store.name}, {sum(each.whole for each in shown)} complete")
+    if not (shown or since or until):
+        console.note(options.describe_missing(store, model, NEWEST))
     return ExitCode.OK if shown else ExitCode.NOTHING
 
 

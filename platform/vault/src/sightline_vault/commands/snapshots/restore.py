@@ -15,15 +15,14 @@ from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
-from sightline_vault.client.options import client_options, open_client
+from sightline_vault.client.options import client_options, connect, open_client
 from sightline_vault.commands._model import model_of
 from sightline_vault.commands._options import json_option, spec_argument
 from sightline_vault.commands.snapshots import _options as options
+from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:
     from pathlib import Path
-
-    from sightline_vault.snapshots.catalogue import Entry
 
 
 @click.command("restore", help=__doc__)
@@ -56,31 +55,27 @@ def command(
     """Verify the snapshot, print what would change, and restore it if confirmed."""
     from sightline_vault.snapshots import restore as restoring
     from sightline_vault.snapshots import structure
-    from sightline_vault.snapshots.aws import AwsKms
+    from sightline_vault.snapshots.catalogue import find_entry
     from sightline_vault.snapshots.checking import check_reading
-    from sightline_vault.snapshots.source import VaultTarget
+    from sightline_vault.snapshots.source import VaultTarget, require_initialised
     from sightline_vault.snapshots.unnamed_file import open_unnamed_file
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)
-    store = options.store_of(model, bucket, region)
-    entry = _entry(store, model.snapshots.prefix, snapshot, options.verifiers_of(public_keys))
+    access = options.build_access(model, spec, "restore", snapshot, "--token-file=-")
+    verifiers = access.load_verifiers(public_keys)
+    store = access.open_store(bucket, region)
+    entry = find_entry(store, model.snapshots.prefix, snapshot, verifiers)
     if entry is None:
-        console.note(f"snapshot not found in {store.name}, or incomplete")
-        return ExitCode.NOTHING
+        return options.report_nothing(options.describe_missing(store, model, snapshot), console, as_json=as_json)
     if entry.manifest is None or not entry.whole:
         raise SightlineError("the snapshot cannot be restored", where=entry.key, why=entry.why)
-    target = VaultTarget(open_client(flags, default=options.addresses_of(model)))
+    require_initialised(connect(flags, Naming(model).apis))
+    target = VaultTarget(open_client(flags, default=Naming(model).apis))
     with open_unnamed_file(folder) as file:
         console.step(f"fetching {entry.key}")
-
-        def save() -> Any:
-            for piece in store.get(entry.key):
-                file.write(piece)
-                yield piece
-
-        kms = None if force else AwsKms(model.region)
-        reading = structure.read(save())
+        kms = None if force else access.open_kms()
+        reading = structure.read(store.get(entry.key), copy=file)
         findings = list(check_reading(reading, entry.key, entry.manifest, kms).findings)
         servers = reading.whole.meta.servers if reading.whole else ()
         planned = restoring.plan(target, entry.manifest, servers, force=force)
@@ -105,11 +100,3 @@ def command(
     elif not findings:
         console.out(f"restored {entry.key} into {planned.leader.cluster_name}")
     return ExitCode.NO if findings else ExitCode.OK
-
-
-def _entry(store: Any, prefix: str, snapshot: str, verifiers: Any) -> Entry | None:
-    from sightline_vault.snapshots.catalogue import entries, newest
-
-    if snapshot == "newest":
-        return newest(store, prefix, verifiers)
-    return next((each for each in entries(store, snapshot, verifiers) if each.key == snapshot), None)

@@ -14,10 +14,11 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.client.options import client_options, open_client
+from sightline_vault.client.options import client_options, connect, open_client
 from sightline_vault.commands._model import model_of
 from sightline_vault.commands._options import json_option, spec_argument, statsd_option
 from sightline_vault.commands.snapshots import _options as options
+from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import Snapshots
@@ -55,30 +56,29 @@ def command(
     **flags: Any,
 ) -> int:
     """Take, sign and store a snapshot."""
-    import getpass
-    import socket
-
     from sightline_datadog.clock import utc_now
     from sightline_vault.snapshots import catalogue, manifest, reporting, retention
-    from sightline_vault.snapshots.aws import AwsKms
     from sightline_vault.snapshots.faults import SnapshotError
-    from sightline_vault.snapshots.source import VaultSource
+    from sightline_vault.snapshots.source import VaultSource, require_initialised
     from sightline_vault.snapshots.take import Job, take
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)
-    signer, metrics = options.signer_of(key), options.statsd_of(statsd, model)
+    access = options.build_access(model, spec, "take")
+    signer, metrics = access.load_signer(key), options.statsd_of(statsd, model)
     wanted = model.snapshots
     try:
-        client = open_client(flags, default=options.addresses_of(model))
-        by = f"{flags.get('login') or getpass.getuser()}@{socket.gethostname()}"
-        job = Job(VaultSource(client), AwsKms(model.region), by, utc_now, canary=wanted.canary, tell=console.note)
+        # Before the login, which would only report sealed servers.
+        require_initialised(connect(flags, Naming(model).apis))
+        client = open_client(flags, default=Naming(model).apis)
+        by = _name_author(flags["login"])
+        job = Job(VaultSource(client), access.open_kms(), by, utc_now, canary=wanted.canary, tell=console.note)
         console.step("taking a snapshot from the leader")
         taken = take(job, out or folder)
         with taken.file:
             signed = manifest.sign(taken.manifest, [signer])
-            stores = [options.store_of(model, bucket, region)] if out is None else []
-            stores += [options.store_of(model, replica, wanted.replica_region)] if replica else []
+            stores = [access.open_store(bucket, region)] if out is None else []
+            stores += [access.open_store(replica, wanted.replica_region)] if replica else []
             stored = [_save_file(taken, signed, out)] if out is not None else []
             for store in stores:
                 stored.append(_upload(store, taken, signed, wanted))
@@ -94,7 +94,7 @@ def command(
         raise
     reporting.report_taken(taken.manifest, metrics)
     if prune and out is None:
-        store = options.store_of(model, bucket, region)
+        store = access.open_store(bucket, region)
         found = catalogue.entries(store, wanted.prefix, [signer.verifier()])
         deleted, locked = retention.prune(store, retention.find_expired(found, utc_now(), wanted.keep_days))
         console.note(f"deleted {len(deleted)} old snapshots; {len(locked)} are still locked")
@@ -104,6 +104,19 @@ def command(
     else:
         console.out_lines("\n".join(stored))
     return ExitCode.OK
+
+
+def _name_author(role: str | None) -> str:
+    import getpass
+    import os
+    import socket
+
+    try:
+        user = role or getpass.getuser()
+    except (KeyError, OSError):
+        # The user of a pod need not be in /etc/passwd.
+        user = f"uid-{os.getuid()}"
+    return f"{user}@{socket.gethostname()}"
 
 
 def _upload(store: Store, taken: TakenSnapshot, signed: bytes, wanted: Snapshots) -> str:

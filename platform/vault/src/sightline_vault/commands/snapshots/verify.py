@@ -1,7 +1,7 @@
 """Verify snapshots.
 
 Checks structure, checksums, the sealed checksum (by KMS) and the signed manifest, without Vault. SNAPSHOTS are files
-with their manifests beside them, or keys in the bucket. Exit code 1 if one is corrupt.
+with their manifests beside them, keys in the bucket, or `newest`. Exit code 1 if one is corrupt.
 """
 
 from __future__ import annotations
@@ -24,7 +24,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_vault.snapshots.store import Store
 
 
 @click.command("verify", help=__doc__)
@@ -46,18 +45,32 @@ def command(
 ) -> int:
     """Verify each snapshot."""
     from sightline_vault.snapshots import manifest as manifests
-    from sightline_vault.snapshots.aws import AwsKms
+    from sightline_vault.snapshots.catalogue import NEWEST, newest
     from sightline_vault.snapshots.checking import check
     from sightline_vault.snapshots.faults import SnapshotError
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)
-    kms = None if offline else AwsKms(model.region)
-    verifiers = options.verifiers_of(public_keys)
+    access = options.build_access(model, spec, "verify", *snapshots)
+    verifiers = access.load_verifiers(public_keys)
+    kms = None if offline else access.open_kms()
     findings: list[Diagnostic] = []
     data = []
-    for name in snapshots:
-        content, envelope_bytes = _open(name, lambda: options.store_of(model, bucket, region))
+    for given in snapshots:
+        name = given
+        if Path(name).is_file():
+            content, envelope_bytes = _read_file(Path(name))
+        else:
+            store = access.open_store(bucket, region)
+            if name == NEWEST:
+                entry = newest(store, model.snapshots.prefix, verifiers)
+                if entry is None:
+                    return options.report_nothing(
+                        options.describe_missing(store, model, name), console, as_json=as_json
+                    )
+                name = entry.key
+            key = name.removeprefix(f"{store.name}/")
+            content, envelope_bytes = store.get(key), b"".join(store.get(f"{key}{manifests.SUFFIX}"))
         found: list[Diagnostic] = []
         manifest = None
         try:
@@ -76,22 +89,18 @@ def command(
     return ExitCode.NO if findings else ExitCode.OK
 
 
-def _open(name: str, store: object) -> tuple[Iterator[bytes], bytes]:
-    """Return the content and the manifest of a file, or of a key in the bucket if there is no such file."""
+def _read_file(path: Path) -> tuple[Iterator[bytes], bytes]:
+    """Return the content of a file, and the manifest beside it."""
     from sightline_vault.snapshots.checking import read_pieces
     from sightline_vault.snapshots.manifest import SUFFIX
 
-    path = Path(name)
-    if path.is_file():
-        beside = path.with_name(f"{path.name}{SUFFIX}")
-        try:
-            return read_pieces(path), read_bytes(beside)
-        except OSError as error:
-            raise SightlineError(
-                "cannot read the manifest",
-                where=str(beside),
-                why=str(error.strerror),
-                help="put the manifest beside the snapshot",
-            ) from error
-    found: Store = store()  # type: ignore[operator]
-    return found.get(name), b"".join(found.get(f"{name}{SUFFIX}"))
+    beside = path.with_name(f"{path.name}{SUFFIX}")
+    try:
+        return read_pieces(path), read_bytes(beside)
+    except OSError as error:
+        raise SightlineError(
+            "cannot read the manifest",
+            where=str(beside),
+            why=str(error.strerror),
+            help="put the manifest beside the snapshot",
+        ) from error

@@ -1,11 +1,13 @@
-"""Reads a tar archive as a stream: <https://pubs.opengroup.org/onlinepubs/9699919799/utilities/pax.html>.
+"""Reads a gzipped tar as a stream, and accepts only what Go's `compress/gzip` and `archive/tar` write.
 
-Only archives as written by Go's `archive/tar` are valid. Python's `tarfile` is less strict: it skips unknown members,
-and ignores all data after the first block of zeros.
+Python's modules are less strict. `gzip` joins members, and ignores zeros after them; `tarfile` skips unknown members,
+and ignores all data after the first block of zeros. Formats: <https://www.rfc-editor.org/rfc/rfc1952> and
+<https://pubs.opengroup.org/onlinepubs/9699919799/utilities/pax.html>.
 """
 
 from __future__ import annotations
 
+import zlib
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -14,6 +16,10 @@ from sightline_vault.snapshots.faults import corrupt_error
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
+PIECE = 64 * 1024
+_GZIP = bytes.fromhex("1f8b0800")
+"""Deflate without name, comment or extra field. The next six bytes (time, level and system) are not covered by a
+checksum of gzip, but by that of the manifest."""
 BLOCK = 512
 _MAGIC = b"ustar\x0000"
 _LONGEST_PAX = 4096
@@ -63,6 +69,37 @@ class Reader:
             yield self._waiting
             self._waiting = b""
         yield from self._source
+
+
+def decompress(pieces: Iterable[bytes]) -> Iterator[bytes]:
+    """Yield the content of exactly one gzip member, at most `PIECE` bytes at a time.
+
+    Raises:
+        SnapshotError: The file is not gzip, is truncated, has a wrong checksum, or has data after its end.
+    """
+    # An empty piece does not mean the end.
+    source = filter(None, pieces)
+    waiting = b""
+    while len(waiting) < len(_GZIP) and (piece := next(source, b"")):
+        waiting += piece
+    if not waiting:
+        raise corrupt_error("the file is empty")
+    if not waiting.startswith(_GZIP):
+        raise corrupt_error("not a snapshot (not gzip)", f"the first bytes are {waiting[:10].hex()}")
+    # With 16 added, zlib parses the header, and compares the checksum and the size at the end.
+    inflate = zlib.decompressobj(16 + zlib.MAX_WBITS)
+    while not inflate.eof:
+        waiting = waiting or next(source, b"")
+        if not waiting:
+            raise corrupt_error("truncated data")
+        try:
+            content = inflate.decompress(waiting, PIECE)
+        except zlib.error as error:
+            raise corrupt_error("cannot decompress the data", str(error)) from error
+        waiting = inflate.unconsumed_tail
+        yield content
+    if inflate.unused_data or next(source, b""):
+        raise corrupt_error("extra data after the end", "another snapshot, or an error message of the server")
 
 
 def read_members(pieces: Iterable[bytes], take: Callable[[Member, Iterator[bytes]], None]) -> None:
