@@ -9,7 +9,6 @@ import pytest
 from sightline_aws.iam import key_policy, role_policy, trust_policy
 from sightline_aws.needs import AwsNeeds, Bucket, Endpoint, Grant, Key, Role, render
 from sightline_aws.reading import read_needs
-from sightline_aws.validation import find_problems
 
 SEAL = Grant("key/seal", ("kms:Encrypt", "kms:Decrypt", "kms:DescribeKey"))
 STORE = Grant("bucket/snapshots/vault/*", ("s3:PutObject", "s3:GetObject"))
@@ -37,12 +36,22 @@ def test_needs_are_read_back() -> None:
     assert render(NEEDS) == render(NEEDS)
 
 
+def test_a_null_field_is_a_missing_one() -> None:
+    """An empty list may be written as `keys:`."""
+    assert read_needs("version: sightline/aws-needs/v1\ncomponent: a\nkeys:\n", "needs.yaml") == (AwsNeeds("a"), [])
+
+
 @pytest.mark.parametrize(
     ("needs", "message"),
     [
         (replace(NEEDS, endpoints=NEEDS.endpoints[:1]), "no endpoint for"),
         (replace(NEEDS, keys=(*NEEDS.keys, NEEDS.keys[0])), "duplicate seal"),
-        (replace(NEEDS, keys=(*NEEDS.keys, Key("Bad_Name", "x"))), "invalid name"),
+        (replace(NEEDS, keys=(*NEEDS.keys, Key("no.dots", "x"))), "invalid name"),
+        (replace(NEEDS, keys=(*NEEDS.keys, Key("aws/s3", "x"))), "invalid name"),
+        (
+            replace(NEEDS, buckets=(*NEEDS.buckets, Bucket("more", "x", "store", replica_region="eu-west-2"))),
+            "another bucket is replicated to eu-west-1",
+        ),
         (replace(NEEDS, keys=(*NEEDS.keys, Key("k", "x", deletion_window_days=31))), "deletion window of 31 days"),
         (replace(NEEDS, buckets=(Bucket("snapshots", "x", "gone"),)), "unknown key gone"),
         (replace(NEEDS, buckets=(replace(NEEDS.buckets[0], expire_days=30),)), "are locked for 30"),
@@ -77,14 +86,15 @@ def test_unsafe_needs_are_reported(needs: AwsNeeds, message: str) -> None:
 def test_a_grant_has_explicit_actions_on_a_declared_resource(grant: Grant, message: str) -> None:
     """Wildcards, actions of other services and undeclared resources are refused."""
     needs = replace(NEEDS, roles=(replace(NEEDS.roles[0], grants=(grant,)),))
-    (problem,) = find_problems(needs)
-    assert message in problem.message
+    _, (finding,) = read_needs(render(needs), "needs.json")
+    assert message in finding.message
 
 
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("", "only one document is allowed"),
+        ("", "the file is empty"),
+        ("a: 1\n---\nb: 2\n", "only one document is allowed"),
         ("[]", "must be a mapping"),
         ("version: v2\ncomponent: a\n", "version"),
         ("version: sightline/aws-needs/v1\n", "missing field `component`"),

@@ -68,7 +68,8 @@ class Account:
             Parameters=[{"ParameterKey": key, "ParameterValue": value} for key, value in parameters.items()]
             + [{"ParameterKey": key, "UsePreviousValue": True} for key in kept],
         )
-        api.execute_change_set(ChangeSetName=change["Id"])
+        if api.describe_change_set(ChangeSetName=change["Id"])["ExecutionStatus"] == "AVAILABLE":
+            api.execute_change_set(ChangeSetName=change["Id"])
         (made,) = api.describe_stacks(StackName=stack)["Stacks"]
         return {each["OutputKey"]: each["OutputValue"] for each in made.get("Outputs", ())}
 
@@ -133,6 +134,9 @@ def _adapted(url: str | None) -> Iterator[None]:
         patch.object(models.ChangeSet, "apply", lambda self: self.stack.update(self.template, None, self.parameters)),
         patch.object(models.Stack, "stack_resources", property(lambda self: _made(self.resource_map).values())),
         patch("moto.kms.models.generate_key_id", _generate_key_id),
+        patch("moto.kms.responses.KmsResponse._validate_cmk_id", _check_key_id),
+        patch("moto.s3.responses.S3Response.get_bucket_replication", _get_replication),
+        patch("moto.cloudformation.responses.CloudFormationResponse._validate_different_update", lambda *_: None),
         patch.object(FakeBucket, "get_permission", lambda *_: PermissionResult.NEUTRAL),
         patch.dict(urls.url_paths, dict.fromkeys((f"{paths}$", paths + "/(?P<id>[^/]+)$"), EKSResponse.dispatch)),
         patch.multiple(
@@ -148,6 +152,27 @@ def _adapted(url: str | None) -> Iterator[None]:
 def _generate_key_id(multi_region: bool) -> str:  # noqa: FBT001 - moto's signature
     """Return an ID of 36 characters, as AWS does: moto's own multi-Region IDs do not fit into its ciphertexts."""
     return f"mrk-{uuid.uuid4().hex}" if multi_region else str(uuid.uuid4())
+
+
+def _check_key_id(response: Any, key: str) -> None:
+    """Refuse a key that does not exist; moto would also refuse the form of AWS's multi-Region IDs."""
+    from moto.kms.exceptions import NotFoundException
+
+    if response.kms_backend.get_key_id(key) not in response.kms_backend.keys:
+        raise NotFoundException(f"Key '{key}' does not exist")
+
+
+def _get_replication(response: Any) -> Any:
+    """Return the rules as they were put; moto's answer has constants for some of their fields."""
+    from moto.core.responses import ActionResult
+    from moto.s3.exceptions import ReplicationConfigurationNotFoundError
+
+    response.data["Action"] = "GetBucketReplication"
+    found = response.backend.get_bucket_replication(response.bucket_name)
+    if not found:
+        raise ReplicationConfigurationNotFoundError(bucket_name=response.bucket_name)
+    rules = [{**each, "Filter": {"Prefix": each["Filter"]["Prefix"] or ""}} for each in found["Rule"]]
+    return response.serialized(ActionResult({"ReplicationConfiguration": {"Role": found["Role"], "Rules": rules}}))
 
 
 def _made(stack: Any) -> dict[str, Made]:

@@ -104,13 +104,20 @@ def _bucket(call: Call) -> Made:
             if "ExpiredObjectDeleteMarker" in rule:
                 rule["Expiration"] = {"ExpiredObjectDeleteMarker": rule.pop("ExpiredObjectDeleteMarker")}
         s3.put_bucket_lifecycle_configuration(Bucket=name, LifecycleConfiguration=lifecycle)
+    _replicate(call, name)
+    return Made(name, f"arn:{s3.meta.partition}:s3:::{name}", lambda: s3.delete_bucket(Bucket=name))
+
+
+def _replicate(call: Call, name: str) -> None:
+    s3, given = call.client("s3"), call.given
     if replication := _in_api_terms(given.pop("ReplicationConfiguration", None)):
         for rule in replication["Rules"]:
             # S3 requires this of the destination; moto does not.
             replica = rule["Destination"]["Bucket"].rpartition(":")[2]
             assert s3.get_bucket_versioning(Bucket=replica).get("Status") == "Enabled", f"{replica} is not versioned"
         s3.put_bucket_replication(Bucket=name, ReplicationConfiguration=replication)
-    return Made(name, f"arn:{s3.meta.partition}:s3:::{name}", lambda: s3.delete_bucket(Bucket=name))
+    elif call.old:
+        s3.delete_bucket_replication(Bucket=name)
 
 
 def _in_api_terms(value: Any) -> Any:

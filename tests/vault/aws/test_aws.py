@@ -1,212 +1,79 @@
-"""What the cluster asks of AWS is what it uses: requests are held to the policies by a simulation of IAM."""
+"""The files below `aws/`."""
 
 from __future__ import annotations
 
 import json
 from dataclasses import replace
-from functools import cache
-from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_aws.iam import role_policy, trust_policy
-from sightline_aws.needs import render
 from sightline_aws.reading import read_needs
-from sightline_vault.aws import Arns, bucket_policy, key_policy, needs
-from sightline_vault.aws.simulation import Request, Verdict, verdict
-from sightline_vault.model import Naming, VaultClusterSpec, read_spec_file
-from sightline_vault.render.parts import aws as part
+from sightline_aws.simulation import Request, Verdict, verdict
+from sightline_vault.aws import needs
+from sightline_vault.render.parts import aws
+from tests.vault.aws.clusters import hub, moving, template, unusual, with_snapshots
 
-HUB = Path(__file__).resolve().parents[3] / "platform/vault/clusters/hub.yaml"
-ADMIN = "arn:aws:iam::1:role/admin"
-COPIER = "arn:aws:iam::1:role/replication"
-STRANGER = "arn:aws:iam::1:role/stranger"
-VIA_S3 = {"kms:ViaService": "s3.eu-central-1.amazonaws.com"}
-ALLOWED, DENIED, SILENT = Verdict.ALLOWED, Verdict.DENIED, Verdict.SILENT
+if TYPE_CHECKING:
+    from sightline_vault.model import VaultClusterSpec
 
-
-@cache
-def hub() -> VaultClusterSpec:
-    spec, findings = read_spec_file(HUB)
-    assert spec is not None, findings
-    return spec
+SPECS = {
+    "hub": hub(),
+    "one region": with_snapshots(hub(), replica_region=""),
+    "moving": moving(hub()),
+    "unusual": unusual(),
+    "china": with_snapshots(replace(hub(), region="cn-north-1"), replica_region="cn-northwest-1"),
+}
+each_spec = pytest.mark.parametrize("spec", SPECS.values(), ids=SPECS.keys())
 
 
-def moving() -> VaultClusterSpec:
-    """The hub while it is moved to another key."""
-    return replace(hub(), seal=replace(hub().seal, retired_key="sightline-vault-hub-old"))
+@each_spec
+def test_needs_are_read_back_without_a_finding(spec: VaultClusterSpec) -> None:
+    """Other tools get an equal value, and no grant in it is too broad."""
+    assert read_needs(aws.render(spec)["aws/needs.json"], "needs.json") == (needs(spec), [])
 
 
-def role(name: str) -> str:
-    return f"arn:aws:iam::1:role/{name}"
+@each_spec
+def test_the_template_can_be_deployed_without_a_bucket_or_named_roles(spec: VaultClusterSpec) -> None:
+    """It is within the limit of `deploy`, needs only CAPABILITY_IAM, and names no partition."""
+    text = template(spec)
+    assert len(text.encode()) <= 51_200
+    assert '"RoleName"' not in text
+    assert "arn:aws:" not in text
 
 
-def arns(spec: VaultClusterSpec) -> Arns:
-    asked = needs(spec)
-    things = {f"key/{each.name}": f"arn:aws:kms:eu-central-1:1:key/{each.name}" for each in asked.keys}
-    things |= {f"bucket/{each.name}": f"arn:aws:s3:::{each.name}" for each in asked.buckets}
-    return Arns(things, {each.name: role(each.name) for each in asked.roles}, (ADMIN,), COPIER)
-
-
-def asked(policy: dict[str, Any], who: str, action: str, **context: str) -> Verdict:
-    return verdict(policy, Request(who, action, "*", context))
-
-
-@pytest.mark.parametrize("spec", [hub(), moving()], ids=["hub", "moving"])
-def test_needs_read_back_without_a_finding(spec: VaultClusterSpec) -> None:
-    """The package that provisions gets an equal value, and nothing in it is too wide."""
-    assert read_needs(render(needs(spec)), "needs.json") == (needs(spec), [])
-
-
-def test_each_key_rotates_and_is_deleted_slowly() -> None:
-    """Rotation is on, and the window is the model's."""
-    found = [(each.rotation, each.deletion_window_days) for each in needs(moving()).keys]
-    assert found == [(True, 30)] * 3
-
-
-def test_the_bucket_locks_expires_and_has_a_copy() -> None:
-    """Versions cannot be deleted while they are locked, and go when they are over."""
-    (bucket,) = needs(hub()).buckets
-    assert (bucket.lock_days, bucket.expire_days, bucket.replica_region) == (30, 35, "eu-west-1")
-    assert bucket.key != hub().seal.key
-
-
-@pytest.mark.parametrize("action", ["Encrypt", "Decrypt", "DescribeKey"])
-@pytest.mark.parametrize("account", ["vault", "vault-drill", "vault-kms-probe"])
-def test_the_seal_s_roles_may_do_what_a_server_does(account: str, action: str) -> None:
-    """Servers, the drill's server and the probe use the key alike."""
-    assert asked(key_policy(hub(), hub().seal.key, arns(hub())), role(account), f"kms:{action}") is ALLOWED
-
-
-@pytest.mark.parametrize(
-    ("who", "action", "context", "expected"),
-    [
-        (role("vault"), "kms:GenerateDataKey", {}, SILENT),
-        (role("vault"), "kms:ReEncryptFrom", {}, SILENT),
-        (role("vault"), "kms:ScheduleKeyDeletion", {}, SILENT),
-        (role("vault"), "kms:CreateGrant", {}, DENIED),
-        (role("vault-snapshot"), "kms:Decrypt", {}, ALLOWED),
-        (role("vault-snapshot"), "kms:Encrypt", {}, SILENT),
-        (ADMIN, "kms:Decrypt", {}, DENIED),
-        (ADMIN, "kms:Encrypt", {}, DENIED),
-        (ADMIN, "kms:CreateGrant", {}, DENIED),
-        (ADMIN, "kms:DisableKeyRotation", {}, DENIED),
-        (ADMIN, "kms:EnableKeyRotation", {}, ALLOWED),
-        (ADMIN, "kms:PutKeyPolicy", {}, ALLOWED),
-        (ADMIN, "kms:PutKeyPolicy", {"kms:BypassPolicyLockoutSafetyCheck": "true"}, DENIED),
-        (ADMIN, "kms:ScheduleKeyDeletion", {"kms:ScheduleKeyDeletionPendingWindowInDays": "7"}, DENIED),
-        (ADMIN, "kms:ScheduleKeyDeletion", {"kms:ScheduleKeyDeletionPendingWindowInDays": "30"}, ALLOWED),
-        (STRANGER, "kms:Decrypt", {}, DENIED),
-        (STRANGER, "kms:DescribeKey", {}, SILENT),
-    ],
-)
-def test_the_seal_s_key_serves_nobody_else(who: str, action: str, context: dict[str, str], expected: Verdict) -> None:
-    """Who administers cannot use, who uses cannot administer, and no one can delete early or lock out."""
-    assert asked(key_policy(hub(), hub().seal.key, arns(hub())), who, action, **context) is expected
-
-
-@pytest.mark.parametrize(
-    ("who", "action", "context", "expected"),
-    [
-        (role("vault-snapshot"), "kms:GenerateDataKey", VIA_S3, ALLOWED),
-        (role("vault-snapshot"), "kms:Decrypt", VIA_S3, ALLOWED),
-        (role("vault-snapshot"), "kms:Decrypt", {}, DENIED),
-        (role("vault-drill"), "kms:Decrypt", VIA_S3, ALLOWED),
-        (role("vault-drill"), "kms:GenerateDataKey", VIA_S3, SILENT),
-        (role("vault"), "kms:Decrypt", VIA_S3, DENIED),
-        (COPIER, "kms:Decrypt", VIA_S3, ALLOWED),
-        (COPIER, "kms:GenerateDataKey", VIA_S3, SILENT),
-        (ADMIN, "kms:Decrypt", VIA_S3, DENIED),
-    ],
-)
-def test_the_snapshots_key_works_through_s3_alone(
-    who: str, action: str, context: dict[str, str], expected: Verdict
-) -> None:
-    """The servers never use it, and nobody decrypts by it directly."""
-    assert asked(key_policy(hub(), Naming(hub()).store_key, arns(hub())), who, action, **context) is expected
-
-
-def test_a_retired_key_opens_and_seals_nothing() -> None:
-    """While the seal is moved, the old key decrypts; when the move is over, nobody has a grant on it."""
-    policy = key_policy(moving(), "sightline-vault-hub-old", arns(moving()))
-    assert asked(policy, role("vault"), "kms:Decrypt") is ALLOWED
-    assert asked(policy, role("vault"), "kms:Encrypt") is SILENT
-    assert asked(policy, role("vault-kms-probe"), "kms:Decrypt") is DENIED
-    assert "old" not in render(needs(hub()))
-
-
-@pytest.mark.parametrize(
-    ("account", "action", "thing", "expected"),
-    [
-        ("vault-snapshot", "s3:PutObject", "raft/2026.snap", ALLOWED),
-        ("vault-snapshot", "s3:GetObject", "raft/2026.snap", ALLOWED),
-        ("vault-snapshot", "s3:PutObject", "else/2026.snap", SILENT),
-        ("vault-snapshot", "s3:DeleteObject", "raft/2026.snap", ALLOWED),
-        ("vault-snapshot", "s3:DeleteObject", "else/2026.snap", SILENT),
-        ("vault-snapshot", "s3:DeleteObjectVersion", "raft/2026.snap", SILENT),
-        ("vault-snapshot", "s3:BypassGovernanceRetention", "raft/2026.snap", SILENT),
-        ("vault-drill", "s3:GetObject", "raft/2026.snap", ALLOWED),
-        ("vault-drill", "s3:PutObject", "raft/2026.snap", SILENT),
-        ("vault", "s3:GetObject", "raft/2026.snap", SILENT),
-        ("vault-kms-probe", "s3:GetObject", "raft/2026.snap", SILENT),
-    ],
-)
-def test_each_role_reaches_its_own_objects(account: str, action: str, thing: str, expected: Verdict) -> None:
-    """The job writes and reads under its prefix, the drill reads, nobody deletes, the servers see no snapshot."""
-    known = arns(hub())
-    found = next(each for each in needs(hub()).roles if each.name == account)
-    resource = f"{known.things[f'bucket/{hub().snapshots.bucket}']}/{thing}"
-    assert verdict(role_policy(found, known.things), Request(role(account), action, resource)) is expected
-
-
-@pytest.mark.parametrize(
-    ("action", "context", "expected"),
-    [
-        ("s3:GetObject", {"aws:SecureTransport": "false"}, DENIED),
-        ("s3:GetObject", {"aws:SecureTransport": "true"}, SILENT),
-        ("s3:PutObject", {"s3:x-amz-server-side-encryption-aws-kms-key-id": "arn:other"}, DENIED),
-        (
-            "s3:PutObject",
-            {"s3:x-amz-server-side-encryption-aws-kms-key-id": f"alias/{Naming(hub()).store_key}"},
-            SILENT,
-        ),
-        ("s3:PutObject", {}, SILENT),
-        ("s3:DeleteObjectVersion", {}, DENIED),
-        ("s3:BypassGovernanceRetention", {}, DENIED),
-    ],
-)
-def test_the_bucket_denies_whatever_a_role_has(action: str, context: dict[str, str], expected: Verdict) -> None:
-    """No plaintext, no other key, no deletion: for nobody."""
-    name = hub().snapshots.bucket
-    request = Request(ADMIN, action, f"arn:aws:s3:::{name}/raft/x", context)
-    assert verdict(bucket_policy(hub(), arns(hub())), request) is expected
+@each_spec
+def test_keys_and_buckets_outlive_the_stack(spec: VaultClusterSpec) -> None:
+    """Neither the deletion of the stack nor a replacement deletes one."""
+    kinds = {"AWS::KMS::Key", "AWS::KMS::ReplicaKey", "AWS::S3::Bucket"}
+    found = [each for each in json.loads(template(spec))["Resources"].values() if each["Type"] in kinds]
+    assert {(each["DeletionPolicy"], each["UpdateReplacePolicy"]) for each in found} == {("Retain", "Retain")}
 
 
 @pytest.mark.slow
-def test_the_policies_are_such_as_iam_takes() -> None:
-    """Moto holds the documents to IAM's grammar, which it took from AWS's own answers."""
-    boto3, moto = pytest.importorskip("boto3"), pytest.importorskip("moto")
-    known = arns(moving())
-    with moto.mock_aws():
-        client = boto3.client("iam", "eu-central-1", aws_access_key_id="x", aws_secret_access_key="x")
-        for each in needs(moving()).roles:
-            document = json.dumps(role_policy(each, known.things))
-            client.create_policy(PolicyName=each.name, PolicyDocument=document)
-            trust = json.dumps(trust_policy(each, "111111111111", "arn:aws:eks:eu-central-1:1:cluster/hub"))
-            client.create_role(RoleName=each.name, AssumeRolePolicyDocument=trust)
-        kms = boto3.client("kms", "eu-central-1", aws_access_key_id="x", aws_secret_access_key="x")
-        for key in needs(moving()).keys:
-            text = json.dumps(key_policy(moving(), key.name, known))
-            made = kms.create_key(Policy=text)["KeyMetadata"]["KeyId"]
-            assert json.loads(kms.get_key_policy(KeyId=made, PolicyName="default")["Policy"]) == json.loads(text)
+@each_spec
+def test_cfn_lint_has_no_finding(spec: VaultClusterSpec) -> None:
+    """Not even an informational one, in any of the template's regions."""
+    api = pytest.importorskip("cfnlint.api", reason="cfn-lint comes with the development dependencies")
+    regions = [each for each in (spec.region, spec.snapshots.replica_region) if each]
+    assert api.lint(template(spec), config=api.ManualArgs(regions=regions, include_checks=["I"])) == []
 
 
-def test_the_part_holds_the_needs_and_each_policy() -> None:
-    """What is rendered without an account names a placeholder for each thing, and reads back."""
-    files = part.render(hub())
-    assert read_needs(files["aws/needs.json"], "needs.json") == (needs(hub()), [])
-    policy = json.loads(files[f"aws/keys/{hub().seal.key}.json"])
-    assert asked(policy, "${role/vault}", "kms:Decrypt") is ALLOWED
-    assert asked(policy, "${administrators}", "kms:Decrypt") is DENIED
-    assert len(files) == 1 + 2 + 1 + 2 * 4
+def test_each_policy_is_a_file_with_placeholders() -> None:
+    """For other tools than CloudFormation. An alias with a slash makes no folder."""
+    files = aws.render(moving(hub()))
+    policy = json.loads(files["aws/keys/Team.new_seal.json"])
+    assert verdict(policy, Request("${role/vault}", "kms:Decrypt")) is Verdict.ALLOWED
+    assert verdict(policy, Request("${administrators}", "kms:Decrypt")) is Verdict.DENIED
+    assert json.loads(files["aws/roles/vault.json"])["Statement"][0]["Resource"] == "${key/Team/new_seal}"
+    assert len(files) == 2 + 3 + 1 + 2 * 4
+
+
+def test_s3_is_reached_by_its_regional_name(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only that name resolves to the interface endpoint that the network policies allow. No request is sent."""
+    from sightline_vault.snapshots.aws import client
+
+    for name in ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"):
+        monkeypatch.setenv(name, "testing")
+    monkeypatch.setenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "true")
+    assert client("s3", "us-east-1").meta.endpoint_url == "https://s3.us-east-1.amazonaws.com"

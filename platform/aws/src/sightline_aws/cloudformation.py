@@ -98,7 +98,7 @@ def _replica_parameters(needs: AwsNeeds) -> Json:
         f"{identifier(each.name)}KeyId": {
             "Type": "String",
             "Description": f"{where} the ID of the key alias/{each.name}, from the output ReplicaParameters.",
-            "AllowedPattern": f"{_NO_KEY}|mrk-[0-9a-f-]{{32,36}}",
+            "AllowedPattern": f"{_NO_KEY}|mrk-[0-9a-f]{{32}}",
             "Default": _NO_KEY,
         }
         for each in needs.keys
