@@ -8,6 +8,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sightline_aws.names import bucket_key
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -229,8 +231,7 @@ class Naming:
     @property
     def store_key(self) -> str:
         """The name of the KMS key that encrypts the snapshots in S3. It is not the seal's key."""
-        # An alias cannot have dots, and a bucket no underscores.
-        return self.spec.snapshots.bucket.replace(".", "_")
+        return bucket_key(self.spec.snapshots.bucket)
 
     @property
     def tags(self) -> tuple[str, ...]:
