@@ -6,6 +6,7 @@ moto still has the API, the parameters, conditions, functions and outputs. Added
   so do a cycle, a parameter that its pattern refuses, a rule that does not hold, and the replacement of a resource.
 - Updates follow parameters and conditions, and keep what is to be retained. There is no rollback.
 - EKS has Pod Identity associations. Their cluster must exist: see `Account.create_cluster`.
+- Multi-Region keys have IDs of AWS's form and decrypt, and replication rules are read back whole. No object is copied.
 - Bucket policies are stored but not enforced, as moto would deny every request for which a condition is not met.
 
 `in_process()` is for boto3 in this process. `serving(folder)` is a server, also for `aws cloudformation deploy`; so is
@@ -125,6 +126,7 @@ def _adapted(url: str | None) -> Iterator[None]:
 
     paths = "{0}/clusters/(?P<name>[^/]+)/pod-identity-associations"
     operations = [f"{each}_pod_identity_association" for each in ("create", "describe", "delete")]
+    operations.append("list_pod_identity_associations")
     patches: list[Any] = [
         patch.object(parsing, "parse_and_create_resource", partial(_make, url)),
         patch.object(parsing.ResourceMap, "validate_outputs", lambda _: None),
@@ -133,15 +135,13 @@ def _adapted(url: str | None) -> Iterator[None]:
         patch.object(parsing.ResourceMap, "delete", lambda self: _converge(self, {"Resources": {}}, None)),
         patch.object(models.ChangeSet, "apply", lambda self: self.stack.update(self.template, None, self.parameters)),
         patch.object(models.Stack, "stack_resources", property(lambda self: _made(self.resource_map).values())),
-        patch("moto.kms.models.generate_key_id", _generate_key_id),
+        patch("moto.kms.models.decrypt", _decrypt),
         patch("moto.kms.responses.KmsResponse._validate_cmk_id", _check_key_id),
         patch("moto.s3.responses.S3Response.get_bucket_replication", _get_replication),
         patch("moto.cloudformation.responses.CloudFormationResponse._validate_different_update", lambda *_: None),
         patch.object(FakeBucket, "get_permission", lambda *_: PermissionResult.NEUTRAL),
         patch.dict(urls.url_paths, dict.fromkeys((f"{paths}$", paths + "/(?P<id>[^/]+)$"), EKSResponse.dispatch)),
-        patch.multiple(
-            EKSResponse, create=True, **dict.fromkeys((*operations, "list_pod_identity_associations"), _associate)
-        ),
+        *(patch.object(EKSResponse, each, _associate, create=True) for each in operations),
     ]
     with ExitStack() as stack:
         for each in patches:
@@ -149,9 +149,13 @@ def _adapted(url: str | None) -> Iterator[None]:
         yield
 
 
-def _generate_key_id(multi_region: bool) -> str:  # noqa: FBT001 - moto's signature
-    """Return an ID of 36 characters, as AWS does: moto's own multi-Region IDs do not fit into its ciphertexts."""
-    return f"mrk-{uuid.uuid4().hex}" if multi_region else str(uuid.uuid4())
+def _decrypt(master_keys: Mapping[str, Any], **arguments: Any) -> tuple[bytes, str]:
+    """Decrypt also with a multi-Region key, whose ID moto cuts short in the ciphertext."""
+    from moto.kms.utils import KEY_ID_LEN, decrypt
+
+    keys = {name[:KEY_ID_LEN]: key for name, key in master_keys.items()}
+    plaintext, short = decrypt(keys, **arguments)
+    return plaintext, keys[short].id
 
 
 def _check_key_id(response: Any, key: str) -> None:
