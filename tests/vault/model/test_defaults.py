@@ -89,7 +89,8 @@ def test_another_value_is_refused_once_at_its_field(path, value, message):
 def test_a_minimal_spec_can_back_up_and_drill():
     spec, findings = read(minimal())
     assert findings == []
-    (role,) = spec.roles
+    role, metrics = spec.roles
+    assert granting(spec.policies, "sys/metrics", "read") == metrics.policies
     assert (role.name, role.service_accounts) == ("snapshot", (Naming(spec).snapshot_account,))
     assert spec.snapshots.canary.startswith(f"{spec.mounts[0].path}/data/")
     assert granting(spec.policies, spec.snapshots.canary, "update") == role.policies
@@ -108,7 +109,11 @@ def test_a_declared_snapshot_role_is_kept_and_its_gaps_are_named():
     role = {"name": "snapshot", "cluster": "hub", "service_accounts": ["x"], "namespaces": ["vault"], "policies": ["p"]}
     policy = {"name": "p", "paths": {"sys/storage/raft/autopilot/*": ["read"]}}
     spec, findings = read(minimal(roles=[role], policies=[policy]))
-    assert (len(spec.roles), len(spec.policies), spec.mounts) == (1, 1, ())
+    assert ([each.name for each in spec.policies], spec.roles[0].policies, spec.mounts) == (
+        ["p", "metrics"],
+        ("p",),
+        (),
+    )
     assert [text for _, text in findings] == [
         "no canary: every restore drill will fail",
         "the service account vault/vault-snapshot cannot log in with the role snapshot",

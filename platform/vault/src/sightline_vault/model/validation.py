@@ -1,4 +1,4 @@
-"""Checks the values of a spec: unknown names, an unsafe number of servers, open networks and so on."""
+"""Checks the values of a spec: an unsafe number of servers, open networks, invalid durations and so on."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from sightline_core.http_client import is_http_url
 from sightline_vault.model.destinations import parse_socket
 from sightline_vault.model.names import Problem, find_unsupported_names
 from sightline_vault.model.naming import AUDIT_FOLDER, Naming
+from sightline_vault.model.objects import find_object_problems
 from sightline_vault.model.releases import find_unsupported, needs_ipc_lock
 
 if TYPE_CHECKING:
@@ -41,8 +42,7 @@ def problems(spec: VaultClusterSpec) -> Iterator[Problem]:
     yield from _shape(spec)
     yield from find_unsupported_names(spec)
     yield from _software(spec)
-    yield from _find_duplicates(spec)
-    yield from _references(spec)
+    yield from find_object_problems(spec)
     yield from _networks(spec)
     yield from _access(spec)
     yield from _audit(spec)
@@ -50,7 +50,6 @@ def problems(spec: VaultClusterSpec) -> Iterator[Problem]:
     yield from _ranges(spec)
     yield from _safety(spec)
     yield from _snapshots(spec)
-    yield from _permissions(spec)
 
 
 def _shape(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -90,43 +89,6 @@ def _software(spec: VaultClusterSpec) -> Iterator[Problem]:
         if not _DIGEST.fullmatch(digest):
             text = f"invalid digest `{digest}`" if digest else "missing digest of the image"
             yield Problem((name, "digest"), text, "set `digest` to sha256: and 64 hexadecimal digits")
-
-
-def _find_duplicates(spec: VaultClusterSpec) -> Iterator[Problem]:
-    for kind in ("clusters", "audit", "operators", "clients", "policies", "quotas"):
-        yield from _duplicates(kind, [each.name for each in getattr(spec, kind)])
-    yield from _duplicates("mounts", [mount.path for mount in spec.mounts])
-    yield from _duplicates("roles", [f"{role.name} of {role.cluster}" for role in spec.roles])
-    yield from _duplicates("transit", [f"{key.name} of {key.mount}" for key in spec.transit])
-    yield from _duplicates("pki_roles", [f"{role.name} of {role.mount}" for role in spec.pki_roles])
-
-
-def _duplicates(kind: str, names: list[str]) -> Iterator[Problem]:
-    firsts: dict[str, int] = {}
-    for index, name in enumerate(names):
-        if firsts.setdefault(name, index) != index:
-            yield Problem((kind, index), f"duplicate {name} under {kind}", "remove or rename one of them")
-
-
-def _references(spec: VaultClusterSpec) -> Iterator[Problem]:
-    clusters = {cluster.name for cluster in spec.clusters}
-    policies = {policy.name for policy in spec.policies}
-    mounts = {each.path: each.type for each in spec.mounts}
-    for index, role in enumerate(spec.roles):
-        if role.cluster not in clusters:
-            yield Problem(("roles", index, "cluster"), f"unknown cluster {role.cluster}", "declare it under `clusters`")
-        for place, policy in enumerate(role.policies):
-            if policy not in policies:
-                where = ("roles", index, "policies", place)
-                yield Problem(where, f"unknown policy {policy}", "declare it under `policies`")
-    engines = {
-        "transit": ("transit", [each.mount for each in spec.transit]),
-        "pki_roles": ("pki", [each.mount for each in spec.pki_roles]),
-    }
-    for field, (kind, used) in engines.items():
-        for index, mount in enumerate(used):
-            if mounts.get(mount) != kind:
-                yield Problem((field, index, "mount"), f"no mount {mount} of type {kind}", "declare it under `mounts`")
 
 
 def _networks(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -281,24 +243,3 @@ def _snapshots(spec: VaultClusterSpec) -> Iterator[Problem]:
     for name in ("schedule", "drill_schedule"):
         if len(getattr(saved, name).split()) != 5:
             yield Problem(("snapshots", name), f"invalid cron schedule `{getattr(saved, name)}`", "use five fields")
-
-
-def _permissions(spec: VaultClusterSpec) -> Iterator[Problem]:
-    for index, role in enumerate(spec.roles):
-        for name in ("service_accounts", "namespaces"):
-            if not getattr(role, name) or any("*" in each for each in getattr(role, name)):
-                text = f"the role {role.name} allows any of `{name}`"
-                yield Problem(("roles", index, name), text, "list the ones that are required")
-    for index, policy in enumerate(spec.policies):
-        if policy.name in {"root", "default"}:
-            yield Problem(("policies", index, "name"), f"{policy.name} is reserved by Vault", "choose another name")
-        for path, capabilities in policy.paths.items():
-            unknown = [each for each in capabilities if each not in _CAPABILITIES]
-            if unknown:
-                text = f"unknown capability {unknown[0]}"
-                known = ", ".join(sorted(_CAPABILITIES))
-                yield Problem(("policies", index, "paths", path), text, f"use {known}")
-
-
-_CAPABILITIES = {"create", "read", "update", "patch", "delete", "list", "sudo", "deny", "subscribe", "recover"}
-"""https://developer.hashicorp.com/vault/docs/concepts/policies#capabilities"""
