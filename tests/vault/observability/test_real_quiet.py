@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import re
+import shlex
 import socket
+import subprocess
 import threading
 import time
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import pytest
 
@@ -22,7 +25,7 @@ from tests.support.servers.moto import CREDENTIALS, REGION
 from tests.support.servers.program import need
 from tests.support.servers.vault_cluster import servers
 from tests.vault.observability.backend import call, pushed, serving, started, states, within
-from tests.vault.observability.events import hub, minimal, spec_of
+from tests.vault.observability.events import HUB, hub, minimal, spec_of
 from tests.vault.snapshots.estates import s3_client
 
 if TYPE_CHECKING:
@@ -32,9 +35,11 @@ if TYPE_CHECKING:
     from sightline_vault.model import VaultClusterSpec
     from tests.support.servers.kube_apiserver import KubeApiServer
     from tests.support.servers.moto import Moto
+    from tests.support.servers.vault import VaultNode
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
 
+RUNBOOKS = HUB.parents[3] / "docs" / "runbooks" / "vault"
 WITH_DATA = (
     "no leader",
     "a server does not respond",
@@ -52,6 +57,15 @@ WITH_DATA = (
     "no successful restore drill",
     "a restore takes too long",
 )
+"""The monitors that must be OK. The others may have no data, of which they notify nobody."""
+RARE = {
+    "vault_audit_sink_failure",
+    "vault_core_leadership_lost",
+    "vault_core_leadership_setup_failed",
+    "vault_token_count",
+    "vault_token_create_root",
+}
+"""The metrics that a new leader does not have yet."""
 
 
 @contextmanager
@@ -75,7 +89,7 @@ def audit_socket() -> Iterator[str]:
 
 def write_spec(path: Path, kube: KubeApiServer, audit: str) -> VaultClusterSpec:
     """Write a minimal spec with what this machine needs: it has no /vault/audit, and its disk may be full and slow."""
-    local = {"name": "main", "local": True, "api": kube.url, "api_cidrs": ["127.0.0.1/32"], "issuer": ISSUER}
+    local = {"name": "hub", "local": True, "api": kube.url, "api_cidrs": ["127.0.0.1/32"], "issuer": ISSUER}
     text = minimal(
         namespace="quiet",
         region=REGION,
@@ -126,10 +140,10 @@ def test_a_healthy_cluster_triggers_no_monitor(
         def login(role: str, account: str) -> list[str]:
             return [*at, f"--login={role}", f"--login-token={tmp_path / account}.jwt"]
 
-        mount, apply = "--login-mount=kubernetes/main", ["vault", "apply", file, "--yes"]
+        mount, apply = "--login-mount=kubernetes/hub", ["vault", "apply", file, "--yes"]
         (tmp_path / "root").write_text(cluster.root)
         cluster.leader()
-        assert run([*apply, *at, f"--token-file={tmp_path / 'root'}", f"--reviewer=main={tmp_path / 'reviewer'}"]) == 0
+        assert run([*apply, *at, f"--token-file={tmp_path / 'root'}", f"--reviewer=hub={tmp_path / 'reviewer'}"]) == 0
         cluster.ask("PUT", "sys/audit/file", {"type": "file", "options": {"file_path": str(log)}}).expect()
         for sidecar in (
             ["metrics", file, *login("metrics", names.service_account), "--every=1"],
@@ -143,7 +157,7 @@ def test_a_healthy_cluster_triggers_no_monitor(
         assert run(["vault", "snapshot", "drill", *job, trusted, f"--program={need('vault')}"]) == 0
         cluster.healthy()
 
-        def query(text: str) -> list[dict[str, str]]:
+        def query(text: str) -> list[dict[str, Any]]:
             end = int(time.time()) + 10
             return list(
                 call(api, f"/api/v1/query?from={end - 600}&to={end}&query={text.replace(' ', '%20')}")["series"]
@@ -161,7 +175,7 @@ def test_a_healthy_cluster_triggers_no_monitor(
 
         def is_quiet() -> bool:
             found = states(api)
-            assert set(found.values()) <= {"OK", "No Data"}, {k: v for k, v in found.items() if v != "OK"}
+            assert not [name for name, state in found.items() if state not in {"OK", "No Data"}]
             return all(found[each] == "OK" for each in WITH_DATA)
 
         within(60, is_quiet, lambda: states(api))
@@ -175,8 +189,31 @@ def test_a_healthy_cluster_triggers_no_monitor(
         # The monitors see an interval of 10 s once it has begun, and are evaluated each second.
         until = time.monotonic() + 3
         within(60, lambda: is_quiet() and time.monotonic() > until, lambda: states(api))
-        assert call(api, f"/api/v1/events?start=0&end={int(time.time()) + 10}&sources=alert")["events"] == []
+        assert call(api, "/api/local/v1/events")["events"] == []
 
+        jwt = (tmp_path / f"{names.admin_account}.jwt").read_text()
+        read_as_administrator(cluster.leader(), jwt)
         text = cluster.leader().ask("GET", "sys/metrics?format=prometheus", token=cluster.root).body
         types = dict(line.split()[2:] for line in text.decode().splitlines() if line.startswith("# TYPE"))
         assert {name for name, each in metrics().items() if types.get(name) != each.kind} <= RARE
+
+
+def read_as_administrator(node: VaultNode, jwt: str) -> None:
+    """Log in as the runbooks' README says, and run their commands of `vault` that change nothing."""
+    environ = {"VAULT_ADDR": node.site.api, "VAULT_CACERT": str(node.site.ca), "HOME": str(node.site.folder)}
+
+    def vault(line: str) -> str:
+        words = [need("vault"), *shlex.split(line)[1:]]
+        done = subprocess.run(words, env=environ, input=jwt, capture_output=True, text=True, check=False, timeout=60)
+        assert done.returncode == 0, f"{line}: {done.stderr}"
+        return done.stdout
+
+    text = "".join(page.read_text() for page in sorted(RUNBOOKS.glob("*.md")))
+    (login,) = set(re.findall(r"vault write -field=token auth/[^)]*", text))
+    environ["VAULT_TOKEN"] = vault(login)
+    lines = re.findall(r"(?m)^ *(vault [^|$\n]*)(?:\||$)", text)
+    reading = re.compile(r"vault ((read|list) .*sys/|(audit|secrets) list|operator raft (list-peers|autopilot state))")
+    reads = list(filter(reading.match, lines))
+    assert len(set(reads)) > 5
+    for line in set(reads):
+        vault(line)

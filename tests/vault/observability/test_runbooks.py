@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -36,3 +37,20 @@ def test_the_index_names_every_runbook() -> None:
     index = (ROOT / PAGES / "README.md").read_text(encoding="utf-8")
     pages = {each.name for each in (ROOT / PAGES).glob("*.md")} - {"README.md"}
     assert not [each for each in pages if f"({each})" not in index]
+
+
+@pytest.mark.parametrize(
+    ("pattern", "why"),
+    [
+        (r"^ *sightline vault (kms-probe|snapshot)", "only the pods' roles may use the key and the bucket"),
+        (r"-c server -- (vault|bao) ", "the program on the PATH of some images needs IPC_LOCK"),
+        (r"platform/vault/chart|EKS package", "an installed Sightline has neither"),
+        (r"(-connect|--address|_ADDR)[ =]\S*\.svc", "these names resolve only in the cluster"),
+        (r"logs -l (?!.*--tail)", "with a selector, kubectl prints only ten lines"),
+        (r"cronjob/(?!vault-(snapshot|drill|kms-check|toolbox)\b)", "the chart has no other CronJob"),
+    ],
+)
+def test_each_command_works_on_an_administrators_machine(pattern: str, why: str) -> None:
+    """`test_real_quiet.py` runs the commands of `vault` with the administrator's token."""
+    lines = [(page.name, line) for page in (ROOT / PAGES).glob("*.md") for line in page.read_text().splitlines()]
+    assert not [(name, line) for name, line in lines if re.search(pattern, line)], why

@@ -66,7 +66,7 @@ def watch_servers(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
 
 def watch_raft(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     """Yield the monitors for Raft: leader, health, failure tolerance and commit time."""
-    # Only the leader has current autopilot metrics. A former leader still returns its old values for some time.
+    # Only the leader has current autopilot metrics. A new one first reports no healthy servers, hence `max`.
     leader = f"{at},is_leader:true"
     yield Watch(
         "no-leader",
@@ -88,7 +88,7 @@ def watch_raft(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     yield Watch(
         "autopilot",
         "autopilot reports an unhealthy cluster",
-        f"max(last_2m):min:{datadog_name('vault_autopilot_healthy')}{{{leader}}} < 1",
+        f"max(last_2m):max:{datadog_name('vault_autopilot_healthy')}{{{leader}}} < 1",
         "A server is unhealthy: see `sightline vault status`.",
         "node-replacement",
         page=True,
@@ -97,7 +97,7 @@ def watch_raft(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     yield Watch(
         "tolerance",
         "the failure tolerance is too low",
-        f"max(last_15m):min:{datadog_name('vault_autopilot_failure_tolerance')}{{{leader}}} < {spare}",
+        f"max(last_15m):max:{datadog_name('vault_autopilot_failure_tolerance')}{{{leader}}} < {spare}",
         f"The cluster can lose {{{{value}}}} servers without losing its quorum, but it should be {spare}.",
         "node-replacement",
         page=False,
