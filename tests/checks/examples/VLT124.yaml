@@ -32,7 +32,7 @@ spec:
           lifecycle:
             postStart: {exec: {command: [sh, -c, "vault operator init -recovery-shares=1 || true"]}}
           livenessProbe:
-            httpGet: {path: "/v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204", port: 8200, scheme: HTTPS}
+            httpGet: {path: "/v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204&haunhealthycode=204", port: 8200, scheme: HTTPS}
           resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:

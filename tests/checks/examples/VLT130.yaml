@@ -25,7 +25,7 @@ spec:
             - {name: VAULT_ADDR, value: "https://127.0.0.1:8200"}
             - {name: VAULT_CACERT, value: /vault/tls/ca.crt}
           livenessProbe:
-            httpGet: {path: "/v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204", port: 8200, scheme: HTTPS}
+            httpGet: {path: "/v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204&haunhealthycode=204", port: 8200, scheme: HTTPS}
           resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:

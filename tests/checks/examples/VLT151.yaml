@@ -28,7 +28,7 @@ roles:
   - name: payments
     cluster: hub
     service_accounts: [payments]
-    namespaces: [shop]
+    namespaces: [vault]
     policies: [payments]
     max_ttl: 1h
 operators:

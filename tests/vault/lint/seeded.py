@@ -361,4 +361,82 @@ MODEL: list[Seed] = [
 ]
 """What the model says."""
 
-SEEDS = [*CONFIGURATION, *PODS, *OBJECTS, *AWS, *MODEL]
+
+def probed(probe: str, before: str, after: str) -> Callable[[World], object]:
+    def change(world: World) -> None:
+        request = world.server[probe]["httpGet"]
+        assert before in request["path"]
+        request["path"] = request["path"].replace(before, after)
+
+    return change
+
+
+def internal(world: World) -> dict[str, Any]:
+    found: dict[str, Any] = world.find("Service", "vault-internal")["spec"]
+    return found
+
+
+def public(world: World) -> None:
+    annotations = world.find("Service", "vault-external")["metadata"]["annotations"]
+    annotations["service.beta.kubernetes.io/aws-load-balancer-scheme"] = "internet-facing"
+
+
+def in_order(world: World) -> None:
+    world.stateful.pop("podManagementPolicy")
+    probed("readinessProbe", "?standbyok=true", "?standbyok")(world)
+
+
+def enterprise(world: World) -> None:
+    world.server["image"] = world.server["image"].replace("/vault@", "/vault-enterprise@")
+    probed("livenessProbe", "&drsecondarycode=204", "")(world)
+
+
+def by_sub_path(world: World) -> None:
+    (mount,) = [each for each in world.server["volumeMounts"] if each["name"] == "tls"]
+    mount.update(mountPath="/vault/tls/tls.crt", subPath="tls.crt")
+
+
+KNOWN: list[Seed] = [
+    ("no names before the join", "VLT153", lambda w: internal(w).pop("publishNotReadyAddresses")),
+    ("a Service that is not headless", "VLT153", lambda w: internal(w).pop("clusterIP")),
+    ("another serviceName", "VLT153", lambda w: w.stateful.update(serviceName="vault")),
+    ("no headless Service", "VLT153", lambda w: w.objects.remove(w.find("Service", "vault-internal"))),
+    ("2.0.1 by its tag", "VLT154", lambda w: w.server.update(image="hashicorp/vault:2.0.1")),
+    (
+        "2.0.1 by its label",
+        "VLT154",
+        lambda w: w.stateful["template"]["metadata"]["labels"].update({"app.kubernetes.io/version": "2.0.1"}),
+    ),
+    ("474 restarts", "VLT155", probed("livenessProbe", "&haunhealthycode=204", "")),
+    ("474 ends the start", "VLT155", probed("startupProbe", "haunhealthycode=204", "haunhealthycode=503")),
+    ("472 restarts", "VLT155", enterprise),
+    ("429 restarts", "VLT148", probed("livenessProbe", "?standbyok=true", "?standbyok=false")),
+    ("a sealed server ends the start", "VLT148", probed("startupProbe", "&sealedcode=204", "")),
+    ("a sealed server is ready", "VLT138", probed("readinessProbe", "?", "?sealedcode=204&")),
+    ("a probe by http", "VLT156", lambda w: w.server["readinessProbe"]["httpGet"].pop("scheme")),
+    ("a local listener", "VLT156", lambda w: w.configured(lambda c: tcp(c).update(address="127.0.0.1:8200"))),
+    ("a start that waits for standbys", "VLT157", in_order),
+    ("no registration", "VLT158", lambda w: w.configured(lambda c: c.pop("service_registration"))),
+    ("Raft by the pod's address", "VLT159", lambda w: w.env("VAULT_CLUSTER_ADDR", "https://$(POD_IP):8201")),
+    ("one node ID", "VLT159", lambda w: w.configured(lambda c: raft(c).update(node_id="vault"))),
+    ("Raft's port closed", "VLT160", lambda w: w.policy()["ingress"][0].update(ports=[{"port": 8200}])),
+    ("a public load balancer", "VLT161", public),
+    ("a load balancer without a scheme", "VLT161", lambda w: w.find("Service")["spec"].update(type="LoadBalancer")),
+    ("a node port", "VLT162", lambda w: w.find("Service")["spec"].update(type="NodePort")),
+    ("tokens of all accounts", "VLT163", lambda w: w.find("Role", "vault-admin")["rules"][0].pop("resourceNames")),
+    (
+        "generate-root for everybody",
+        "VLT164",
+        lambda w: w.configured(lambda c: c.update(enable_unauthenticated_access=["generate-root"])),
+    ),
+    ("a certificate by subPath", "VLT104", by_sub_path),
+    (
+        "all pods by empty labels",
+        "VLT133",
+        lambda w: w.policy()["ingress"][1]["from"].append({"podSelector": {"matchLabels": {}}}),
+    ),
+    ("the administrators' policy for a pod", "VLT151", lambda w: w.modelled("  - orders\n  ttl", "  - admin\n  ttl")),
+]
+"""Faults that are known from the issues of Vault and its chart, and access that the spec does not ask for."""
+
+SEEDS = [*CONFIGURATION, *PODS, *OBJECTS, *AWS, *MODEL, *KNOWN]

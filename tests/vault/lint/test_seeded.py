@@ -15,12 +15,12 @@ from sightline_kube.flows.prove import prove
 from sightline_vault.lint import lint
 from sightline_vault.lint.rules import rules
 from sightline_vault.lint.scoring import State
-from sightline_vault.model import read_spec_file
+from sightline_vault.model import read_spec, read_spec_file
 from sightline_vault.network import declaration
 from sightline_vault.render.documents import yaml_text
 from sightline_vault.render.values import values
 from tests.vault.lint.seeded import SEEDS
-from tests.vault.lint.world import TODAY, World
+from tests.vault.lint.world import SPECS, TODAY, World
 
 if TYPE_CHECKING:
     from sightline_vault.model import VaultClusterSpec
@@ -78,11 +78,27 @@ def test_nothing_is_found_in_openbao_but_one_audit_device(helm: Command, tmp_pat
     assert {each.code for each in spoilt.judged().findings} == {"VLT114"}
 
 
+@pytest.mark.parametrize("name", SPECS)
+def test_nothing_is_found_in_the_chart_for_any_spec(name: str, helm: Command, tmp_path: Path) -> None:
+    """Each has servers, whatever its image is called."""
+    spec, _ = read_spec(SPECS[name], name)
+    assert spec is not None
+    judged = lint({"rendered.yaml": template(helm, spec, tmp_path)}, TODAY)
+    assert ([each.message for each in judged.findings], judged.score.count(State.PASSED)) == ([], 20)
+
+
+def test_without_the_spec_its_wishes_are_findings(world: World) -> None:
+    """The load balancer, the administrators' role and the suspended jobs."""
+    other = world.copy()
+    other.objects.remove(other.find("ConfigMap", "vault-model"))
+    assert {"VLT162", "VLT163", "VLT149"} <= {each.code for each in other.judged().findings}
+
+
 def test_the_rendered_pods_have_the_declared_flows(rendered: str) -> None:
     """The policies that Helm wrote select the pods that Helm wrote: the declaration names both by their labels."""
     found = prove({"rendered.yaml": rendered}, dumps(declaration(hub())), "flows.json")
     assert found.findings == []
-    assert len(found.flows) == 35
+    assert len(found.flows) == 37
 
 
 @pytest.mark.parametrize("seed", SEEDS, ids=[each[0] for each in SEEDS])

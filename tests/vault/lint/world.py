@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_vault.lint import Judgement, lint
 from sightline_vault.render.parts import aws
+from tests.support.check_pages import EXAMPLES
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -17,6 +18,15 @@ if TYPE_CHECKING:
     from sightline_vault.model import VaultClusterSpec
 
 TODAY = dt.date(2026, 11, 25)
+MINIMAL = (EXAMPLES / "VLT165.yaml").read_text().replace("  replica_region: eu-west-1\n", "")
+_WISHES = "ui: true\nadministrators: {users: [ada]}\nload_balancer: {names: [vault.example], cidrs: [10.0.9.0/24]}\n"
+SPECS = {
+    "minimal": MINIMAL,
+    "wishes": MINIMAL.replace("1.21.0", "2.0.4") + _WISHES + "unauthenticated_generate_root: true\n",
+    "IPC_LOCK": MINIMAL.replace("1.21.0, image: vault", "2.0.1, image: registry.example/secrets-server"),
+    "OpenBao": MINIMAL.replace("1.21.0, image: vault", "2.5.3, product: openbao, image: registry.example/bao"),
+}
+"""Valid specs by name."""
 
 
 @dataclass

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.rules import Finding, Rule
-    from sightline_kube.manifests import Bundle
+    from sightline_kube.manifests import Bundle, Manifest
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,19 @@ def judge(
         further: additional rules; their findings can be suppressed, too.
     """
     bundle, findings = read_bundle(texts)
-    found = [(each.subject, rule.report(each)) for rule in (*rules(), *further) for each in rule.check(bundle)]
-    found += podsecurity.diagnostics(bundle, profile)
-    findings += [each for _, each in suppressing.apply(bundle, found, today)]
+    found = [(each.subject, rule.report(each)) for rule in further for each in rule.check(bundle)]
+    findings += check_bundle(bundle, today, profile=profile, found=found)
     return Judged(bundle, ordered(findings), texts)
+
+
+def check_bundle(
+    bundle: Bundle,
+    today: dt.date,
+    *,
+    profile: Profile = Profile.RESTRICTED,
+    found: Sequence[tuple[Manifest, Diagnostic]] = (),
+) -> list[Diagnostic]:
+    """Return the findings that are not suppressed. `found` are those of other checks, each with its object."""
+    own = [(each.subject, rule.report(each)) for rule in rules() for each in rule.check(bundle)]
+    every = [*own, *found, *podsecurity.diagnostics(bundle, profile)]
+    return [each for _, each in suppressing.apply(bundle, every, today)]

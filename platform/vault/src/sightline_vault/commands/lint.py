@@ -1,6 +1,7 @@
 """Check a cluster's security.
 
-Reads its spec, or the rendered manifests of any chart. Exit code 1 if there are errors.
+Reads its spec, the folder of `sightline vault render`, or the rendered manifests of any chart.
+Exit code 1 if there are errors.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from sightline_core.formats.option import format_option, resolve_format
 
 
 @click.command("lint", help=__doc__)
-@click.argument("paths", metavar="SPEC|MANIFESTS|-...", nargs=-1, required=True)
+@click.argument("paths", metavar="SPEC|FOLDER|MANIFESTS|-...", nargs=-1, required=True)
 @click.option("--strict", is_flag=True, help="Fail on warnings, too.")
 @format_option
 @click.option("--json", "as_json", is_flag=True, help="Same as --format json.")
@@ -22,14 +23,14 @@ def command(paths: tuple[str, ...], form: str, *, strict: bool, as_json: bool) -
     import datetime as dt
 
     from sightline_core.diagnostics import Severity, has_errors
-    from sightline_core.files import read_texts
+    from sightline_core.files import YAML_AND_JSON, read_texts
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
     from sightline_vault.lint import lint
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):
-        answer = lint(read_texts(paths), dt.datetime.now(dt.UTC).date())
+        answer = lint(read_texts(paths, {*YAML_AND_JSON, ".tpl"}), dt.datetime.now(dt.UTC).date())
     cases = [Case(str(each), each.at()) for each in answer.estate.bundle.manifests]
     score, *points = answer.score.lines()
     missing = "not checked: the spec has errors" if answer.invalid_specs else "no Vault cluster found"

@@ -1,13 +1,13 @@
-"""Queries about manifests that several rules use: containers, network policies and role bindings."""
+"""Queries about manifests that several rules use: containers, Services, network policies and role bindings."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.indexes import TermIndex
+from sightline_core.indexes import TermIndex, group_by
 from sightline_kube.flows.policies import directions
 from sightline_kube.pods import templates
-from sightline_kube.selecting import matches
+from sightline_kube.selecting import equals, matches
 from sightline_kube.shapes import Path, dig, items, words
 
 if TYPE_CHECKING:
@@ -24,6 +24,12 @@ _RUN: tuple[Path, ...] = (
     *((probe, "exec", "command") for probe in ("livenessProbe", "readinessProbe", "startupProbe")),
     *(("lifecycle", hook, "exec", "command") for hook in ("postStart", "preStop")),
 )
+STATE_LABELS = frozenset(
+    f"{product}-{state}"
+    for product in ("vault", "openbao")
+    for state in ("active", "initialized", "sealed", "perf-standby", "version")
+)
+"""The labels that servers set on their own pods."""
 
 
 def containers(bundle: Bundle) -> Iterator[Container]:
@@ -44,6 +50,22 @@ def variables(container: Container) -> Iterator[tuple[str, Any, Span]]:
     """Yield the name, value and position of each environment variable. The value is None with `valueFrom`."""
     for index, each in enumerate(items(container.get("env"))):
         yield str(dig(each, ("name",))), dig(each, ("value",)), container.at("env", index)
+
+
+def find_services(bundle: Bundle, servers: Iterable[Server]) -> Iterator[tuple[Server, Manifest]]:
+    """Yield each server with each Service that selects it, in any of its states."""
+    by_namespace = group_by(servers, lambda server: server.pod.namespace)
+    for service in bundle.of("Service"):
+        selector = service.mapping("spec", "selector")
+        fixed = {key: value for key, value in selector.items() if key not in STATE_LABELS}
+        for server in by_namespace.get(service.effective_namespace, ()):
+            if equals(fixed, server.pod.labels) or (selector and not fixed):
+                yield server, service
+
+
+def is_headless(service: Manifest) -> bool:
+    """Return whether a Service has no address of its own."""
+    return bool(service.get("spec", "clusterIP") == "None")
 
 
 def policies_for(bundle: Bundle, namespace: str, labels: Mapping[str, str], direction: str) -> list[Manifest]:

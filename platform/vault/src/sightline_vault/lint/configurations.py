@@ -23,19 +23,18 @@ SECTIONS = frozenset({"listener", "storage", "ha_storage", "backend", "seal", "t
 class Part:
     """One file of a configuration.
 
-    `manifest` is the object that contains it. `line` returns the line of a path in the configuration, and `place` the
-    position of a line (from 1) in the manifest. `broken` is the syntax error, empty if there is none.
+    `manifest` is the object that contains it. `locate` returns the position of a path in the configuration. `broken`
+    is the syntax error, empty if there is none.
     """
 
     manifest: Manifest
     value: Mapping[str, Any]
-    line: Callable[[Path], int]
-    place: Callable[[int], Span]
+    locate: Callable[[Path], Span]
     broken: str = ""
 
     def at(self, *path: str | int) -> Span:
         """Return the position of a path, or of its nearest parent."""
-        return self.place(self.line(path))
+        return self.locate(path)
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +73,7 @@ class Configuration:
     @property
     def head(self) -> Span:
         """The position for findings about missing settings."""
-        return self.parts[0].place(1)
+        return self.parts[0].at()
 
     @property
     def broken(self) -> bool:
@@ -124,23 +123,26 @@ def is_true(value: Any) -> bool:
 
 
 def read_part(manifest: Manifest, text: str, place: Callable[[int], Span]) -> Part | None:
-    """Parse a text in a manifest; return None if it is not a server configuration. For `place`, see `Part`."""
+    """Parse a text in a manifest; return None if it is not a server configuration.
+
+    `place` returns the position of a line (from 1) of the text in the manifest.
+    """
     if text.lstrip().startswith("{"):
         documents, _ = load_all(text, "configuration")
         value = documents[0].value if documents else None
         if not isinstance(value, dict) or not SECTIONS & value.keys():
             return None
-        return Part(manifest, value, lambda path: documents[0].key_span(path).line, place)
+        return Part(manifest, value, lambda path: place(documents[0].key_span(path).line))
     try:
         document = parse(text)
     except BrokenHclError as error:
         if not any(f"{each} " in text for each in ("listener", "storage")):
             return None
         line = error.line
-        return Part(manifest, {}, lambda _: line, place, str(error))
+        return Part(manifest, {}, lambda _: place(line), str(error))
     if not SECTIONS & document.value.keys():
         return None
-    return Part(manifest, document.value, lambda path: _nearest(document.lines, path), place)
+    return Part(manifest, document.value, lambda path: place(_nearest(document.lines, path)))
 
 
 def combine(parts: list[Part]) -> list[Configuration]:

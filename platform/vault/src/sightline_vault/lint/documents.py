@@ -1,14 +1,18 @@
-"""Sorts the input files by type: specs, AWS resources and policies, configurations and manifests."""
+"""Sorts the input files by type: specs, rendered folders, AWS resources and policies, configurations and manifests."""
 
 from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
+from pathlib import PurePath
 from typing import TYPE_CHECKING
 
 from sightline_aws.reading import read_needs
+from sightline_core.diagnostics import Severity
 from sightline_core.envelope import dumps
 from sightline_core.located import load_all
+from sightline_kube.shapes import dig
+from sightline_vault.lint import rendered
 from sightline_vault.lint.configurations import read_file
 from sightline_vault.lint.estate import AwsRequirement, Model
 from sightline_vault.model import Naming, read_spec
@@ -16,11 +20,11 @@ from sightline_vault.render.parts import aws, network
 from sightline_vault.render.server import text as server_text
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Collection, Mapping
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.located import Located
-    from sightline_kube.manifests import Bundle
+    from sightline_kube.manifests import Bundle, Manifest
     from sightline_vault.lint.configurations import Part
     from sightline_vault.model.cluster import VaultClusterSpec
 
@@ -29,6 +33,7 @@ _HEAD = re.compile(r"^(?P<json>\{\s*)?[\"']?(?P<key>version|Version|Statement|Id
 _SECTION = re.compile(r"^[ \t]*\"?(listener|storage|seal)\"?\s*[\"{:=]", re.MULTILINE)
 _OBJECT = re.compile(r"^[ \t]*[\"']?(apiVersion|kind|version)[\"']?\s*:", re.MULTILINE)
 _KUBERNETES = re.compile(r"\bapiVersion\b|^kind:", re.MULTILINE)
+_VALUES = re.compile(r"^specification:", re.MULTILINE)
 _MODEL, _NEEDS = "sightline/vault-cluster/", "sightline/aws-needs/"
 
 
@@ -36,11 +41,16 @@ _MODEL, _NEEDS = "sightline/vault-cluster/", "sightline/aws-needs/"
 class Inputs:
     """The parsed input files, and the findings about them. `sources` has the text of each file.
 
-    `skipped` is the number of files without Kubernetes objects, such as Helm values.
+    `remote` are manifests for other Kubernetes clusters, and `in_values` the objects in the chart's values. `complete`
+    are the specs whose servers' configuration and network policies are in the input. `skipped` is the number of files
+    without Kubernetes objects, such as Helm templates.
     """
 
     manifests: dict[str, str] = field(default_factory=dict)
+    remote: dict[str, str] = field(default_factory=dict)
+    in_values: list[Manifest] = field(default_factory=list)
     models: list[Model] = field(default_factory=list)
+    complete: list[VaultClusterSpec] = field(default_factory=list)
     asked: list[AwsRequirement] = field(default_factory=list)
     policies: list[Located] = field(default_factory=list)
     parts: list[Part] = field(default_factory=list)
@@ -49,16 +59,35 @@ class Inputs:
     invalid_specs: int = 0
     skipped: int = 0
 
-    def model(self, text: str, file: str) -> None:
-        """Read a cluster spec."""
+    def model(self, text: str, file: str, *, is_copy: bool = False) -> Model | None:
+        """Read a cluster spec. The warnings of a rendered copy are left out, as `render` has printed them."""
         self.sources[file] = text
         spec, findings = read_spec(text, file)
-        self.findings += findings
+        self.findings += [each for each in findings if each.severity is Severity.ERROR or not is_copy]
         if spec is None:
             self.invalid_specs += 1
-        else:
-            documents, _ = load_all(text, file)
-            self.models.append(Model(spec, documents[0]))
+            return None
+        model = Model(spec, load_all(text, file)[0][0])
+        if all(each.spec != spec for each in self.models):
+            self.models.append(model)
+        return model
+
+    def values(self, text: str, file: str) -> Collection[str]:
+        """Read the values of the chart, and return the names of the files that were compared with their spec."""
+        documents, findings = load_all(text, file)
+        self.findings += findings
+        if not documents:
+            return ()
+        values, specification = documents[0], str(dig(documents[0].value, ("specification",)))
+        model = self.model(specification, f"<specification of {file}>", is_copy=True)
+        if model is None:
+            return ()
+        self.complete.append(model.spec)
+        self.parts += rendered.read_configurations(values)
+        self.in_values += rendered.read_network_policies(values, model.spec.namespace)
+        expected = rendered.render_beside(file, model, self.sources)
+        self.findings += rendered.find_changes(expected, model, self.sources)
+        return expected
 
     def needs(self, text: str, file: str) -> None:
         """Read a list of required AWS resources."""
@@ -80,25 +109,39 @@ class Inputs:
 def read_inputs(texts: Mapping[str, str]) -> Inputs:
     """Read files, whose type is recognised by their content.
 
-    Everything unknown is a manifest. Among several files, those without Kubernetes objects are skipped.
+    Everything unknown is a manifest. Among several files, those without Kubernetes objects are skipped, and so are the
+    sources of a Helm chart.
     """
     inputs = Inputs(sources=dict(texts))
+    types = {file: _find_type(text) for file, text in texts.items()}
+    for file in (file for file in texts if types[file] == "model"):
+        inputs.model(texts[file], file)
+    compared = {name for file in texts if types[file] == "values" for name in inputs.values(texts[file], file)}
     for file, text in texts.items():
-        if part := read_file(text, file) if _SECTION.search(text) and not _OBJECT.search(text) else None:
-            inputs.parts.append(part)
+        if types[file] in {"model", "values"}:
             continue
-        match _find_type(text):
-            case "model":
-                inputs.model(text, file)
-            case "needs":
-                inputs.needs(text, file)
-            case "policy":
-                inputs.policy(text, file)
-            case _ if len(texts) > 1 and not _KUBERNETES.search(text):
-                inputs.skipped += 1
-            case _:
-                inputs.manifests[file] = text
+        if _is_chart_source(file, texts):
+            inputs.skipped += file not in compared
+        elif part := read_file(text, file) if _SECTION.search(text) and not _OBJECT.search(text) else None:
+            inputs.parts.append(part)
+        elif types[file] == "needs":
+            inputs.needs(text, file)
+        elif types[file] == "policy":
+            inputs.policy(text, file)
+        elif len(texts) > 1 and not _KUBERNETES.search(text):
+            inputs.skipped += file not in compared
+        elif PurePath(file).match("clusters/*/reviewer.yaml"):
+            inputs.remote[file] = text
+        else:
+            inputs.manifests[file] = text
     return inputs
+
+
+def _is_chart_source(file: str, files: Collection[str]) -> bool:
+    path = PurePath(file)
+    charts = [folder.parent for folder in path.parents if folder.name == "templates"]
+    charts += [path.parent] if path.name in {"Chart.yaml", "values.yaml", "values.schema.json"} else []
+    return path.suffix == ".tpl" or any(str(chart / "Chart.yaml") in files for chart in charts)
 
 
 def add_embedded_specs(inputs: Inputs, bundle: Bundle) -> None:
@@ -106,34 +149,36 @@ def add_embedded_specs(inputs: Inputs, bundle: Bundle) -> None:
     for manifest in bundle.of("ConfigMap"):
         for key, text in manifest.mapping("data").items():
             if isinstance(text, str) and _find_type(text) == "model":
-                inputs.model(text, f"<{key} of {manifest}>")
+                inputs.model(text, f"<{key} of {manifest}>", is_copy=True)
 
 
-def add_rendered(inputs: Inputs, *, servers: bool) -> None:
-    """Render the specs, and add the files that are not in the input.
+def add_rendered(inputs: Inputs, *, servers: bool) -> bool:
+    """Render the specs, and add the files that are not in the input. Return whether manifests were added.
 
     These are the AWS resources and policies, and without `servers` in the manifests, the configuration and the network
     policies.
     """
+    count, has_needs = len(inputs.manifests), bool(inputs.asked)
     for model in inputs.models:
-        files = dict(aws.render(model.spec)) if not inputs.asked else {}
-        for name, text in files.items():
+        for name, text in ({} if has_needs else aws.render(model.spec)).items():
             if name == "aws/needs.json":
                 inputs.needs(text, _rendered_name(model, name))
             elif name.startswith("aws/keys/"):
                 inputs.policy(text, _rendered_name(model, name))
-        if not servers:
+        if not servers and not any(model.describes(each.name, each.namespace) for each in inputs.complete):
             for name, text in _render_manifests(model.spec).items():
                 file = _rendered_name(model, name)
                 inputs.manifests[file] = inputs.sources[file] = text
+    return len(inputs.manifests) > count
 
 
 def _render_manifests(spec: VaultClusterSpec) -> Mapping[str, str]:
+    names = Naming(spec)
     config = {
         "apiVersion": "v1",
         "kind": "ConfigMap",
-        "metadata": {"name": f"{spec.name}-servers", "namespace": spec.namespace},
-        "data": {f"{Naming(spec).pod(each)}.json": server_text(spec, each) for each in range(spec.nodes)},
+        "metadata": {"name": names.server_files, "namespace": spec.namespace},
+        "data": {f"{pod}.json": server_text(spec, ordinal) for ordinal, pod in enumerate(names.pods)},
     }
     name = "network/policies.json"
     return {name: network.render(spec)[name], "servers.json": dumps(config)}
@@ -144,6 +189,8 @@ def _rendered_name(model: Model, name: str) -> str:
 
 
 def _find_type(text: str) -> str:
+    if _MODEL in text and _VALUES.search(text):
+        return "values"
     for found in _HEAD.finditer(text):
         if found["key"] == "version":
             return "model" if _MODEL in found["rest"] else "needs" if _NEEDS in found["rest"] else ""

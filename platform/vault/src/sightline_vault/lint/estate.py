@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_kube.manifests import Bundle
-from sightline_vault.lint.configurations import combine
-from sightline_vault.lint.servers import Server, find_servers, find_unused
+from sightline_core.rules import Finding
 from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:
@@ -16,8 +14,16 @@ if TYPE_CHECKING:
     from sightline_aws.needs import AwsNeeds
     from sightline_core.diagnostics import Span
     from sightline_core.located import Located
+    from sightline_kube.manifests import Bundle
     from sightline_vault.lint.configurations import Configuration, Part
+    from sightline_vault.lint.servers import Server
     from sightline_vault.model.cluster import VaultClusterSpec
+
+
+class Wanted(Finding):
+    """Something that a rule would report if the cluster spec did not ask for it. The score names it."""
+
+    __slots__ = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,6 +41,10 @@ class Model:
     spec: VaultClusterSpec
     document: Located
 
+    def describes(self, name: object, namespace: str | None) -> bool:
+        """Return whether this is the spec of a cluster; `namespace` is None if it is not known."""
+        return name == self.spec.name and namespace in {None, self.spec.namespace}
+
 
 @dataclass(frozen=True, slots=True)
 class Selected:
@@ -50,7 +60,7 @@ class Selected:
 class Estate:
     """The input of the rules. Missing parts are empty, and cause no findings."""
 
-    bundle: Bundle = field(default_factory=lambda: Bundle(()))
+    bundle: Bundle
     servers: tuple[Server, ...] = ()
     unused: tuple[Configuration, ...] = ()
     asked: tuple[AwsRequirement, ...] = ()
@@ -70,6 +80,12 @@ class Estate:
         every = [*(each for server in self.servers for each in server.configurations), *self.unused]
         return tuple(dict.fromkeys(part for each in every for part in each.parts if part.broken))
 
+    def find_spec(self, config: Configuration) -> VaultClusterSpec | None:
+        """Return the spec of the cluster that a configuration belongs to."""
+        name, manifest = config.value("cluster_name")[0], config.manifest
+        namespace = None if manifest.kind == "File" else manifest.effective_namespace
+        return next((model.spec for model in self.models if model.describes(name, namespace)), None)
+
     def selected(self) -> Iterator[Selected]:
         """Yield the pods that need network policies: the servers, or those of the specs if no manifest has servers."""
         for server in self.servers:
@@ -78,18 +94,3 @@ class Estate:
             for model in self.models:
                 labels = Naming(model.spec).labels
                 yield Selected(model.spec.namespace, labels, model.document.key_span(("network",)))
-
-
-def build_estate(
-    bundle: Bundle,
-    sources: Mapping[str, str],
-    *,
-    asked: tuple[AwsRequirement, ...] = (),
-    policies: tuple[Located, ...] = (),
-    models: tuple[Model, ...] = (),
-    parts: tuple[Part, ...] = (),
-) -> Estate:
-    """Find the servers in the manifests, and return the input of the rules. `parts` are configuration files."""
-    servers = find_servers(bundle, sources)
-    unused = (*find_unused(bundle, sources, servers), *combine([*parts]))
-    return Estate(bundle, servers, unused, asked, policies, models)

@@ -6,23 +6,21 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import ordered
-from sightline_core.rules import Rule
-from sightline_kube.judging import judge
+from sightline_kube.judging import check_bundle, judge
+from sightline_kube.manifests import Bundle
 from sightline_kube.reading import read_bundle
+from sightline_vault.lint.configurations import combine
 from sightline_vault.lint.documents import add_embedded_specs, add_rendered, read_inputs
-from sightline_vault.lint.estate import Estate, build_estate
+from sightline_vault.lint.estate import Estate, Wanted
 from sightline_vault.lint.rules import rules
 from sightline_vault.lint.scoring import Score, score
-from sightline_vault.lint.servers import find_servers
+from sightline_vault.lint.servers import find_servers, find_unused
 
 if TYPE_CHECKING:
     import datetime as dt
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.rules import Finding
-    from sightline_kube.manifests import Bundle
-    from sightline_vault.lint.documents import Inputs
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,50 +52,33 @@ def lint(texts: Mapping[str, str], today: dt.date) -> Judgement:
         today: the current date, for the expiry of suppressions.
     """
     inputs = read_inputs(texts)
-    bundle, _ = read_bundle(inputs.manifests)
+    bundle, unreadable = read_bundle(inputs.manifests)
     add_embedded_specs(inputs, bundle)
-    add_rendered(inputs, servers=bool(find_servers(bundle, inputs.sources)))
-    cache = _EstateCache(inputs)
-    judged = judge(inputs.manifests, today, further=[_for_objects(rule, cache) for rule in rules()])
-    estate = cache.get(judged.bundle)
-    findings = [*inputs.findings, *judged.findings]
-    findings += [rule.report(each) for rule in rules() for each in rule.check(estate) if each.subject is None]
+    servers = find_servers(bundle, inputs.sources)
+    if add_rendered(inputs, servers=bool(servers)):
+        bundle, unreadable = read_bundle(inputs.manifests)
+    estate = Estate(
+        Bundle((*bundle.manifests, *inputs.in_values)),
+        servers,
+        (*find_unused(bundle, inputs.sources, servers), *combine(inputs.parts)),
+        tuple(inputs.asked),
+        tuple(inputs.policies),
+        tuple(inputs.models),
+    )
+    results = [(rule, finding) for rule in rules() for finding in rule.check(estate)]
+    found = [(finding.subject, rule.report(finding)) for rule, finding in results if not isinstance(finding, Wanted)]
+    findings = [
+        *inputs.findings,
+        *unreadable,
+        *check_bundle(bundle, today, found=found),
+        *(finding for file, text in inputs.remote.items() for finding in judge({file: text}, today).findings),
+    ]
+    wanted = {rule.code for rule, finding in results if isinstance(finding, Wanted)}
     return Judgement(
         estate,
         ordered(findings),
-        score(estate, findings),
+        score(estate, findings, wanted),
         inputs.sources,
         invalid_specs=inputs.invalid_specs,
         skipped=inputs.skipped,
     )
-
-
-class _EstateCache:
-    """Builds the estate of a bundle once for all rules."""
-
-    def __init__(self, inputs: Inputs) -> None:
-        self._inputs = inputs
-        self._made: tuple[Bundle, Estate] | None = None
-
-    def get(self, bundle: Bundle) -> Estate:
-        if self._made is None or self._made[0] is not bundle:
-            inputs = self._inputs
-            made = build_estate(
-                bundle,
-                inputs.sources,
-                asked=tuple(inputs.asked),
-                policies=tuple(inputs.policies),
-                models=tuple(inputs.models),
-                parts=tuple(inputs.parts),
-            )
-            self._made = bundle, made
-        return self._made[1]
-
-
-def _for_objects(rule: Rule[[Estate], Finding], cache: _EstateCache) -> Rule[[Bundle], Finding]:
-    """Return a rule for `sightline_kube`, with the findings about objects, so that annotations can suppress them."""
-
-    def check(bundle: Bundle) -> Iterator[Finding]:
-        return (finding for finding in rule.check(cache.get(bundle)) if finding.subject is not None)
-
-    return Rule(rule.code, rule.severity, check)

@@ -10,7 +10,7 @@ from sightline_core.indexes import SpanIndex
 from sightline_vault.lint.points import POINTS, is_available
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Sequence
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_vault.lint.estate import Estate
@@ -27,16 +27,18 @@ class State(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class PointResult:
-    """The result for one point. `codes` are those of its findings."""
+    """The result for one point. `codes` are those of its findings, `wanted` those of what the spec asks for."""
 
     point: Point
     state: State
     codes: tuple[str, ...]
+    wanted: tuple[str, ...] = ()
 
     def line(self) -> str:
         """Return the result as a line of text."""
         why = {State.FAILED: f" ({', '.join(self.codes)})", State.UNSEEN: f" (needs {self.point.evidence})"}
-        return f"{self.point.number:>3} {self.state:<7} {self.point.title}{why.get(self.state, '')}"
+        wanted = f" (accepted by the spec: {', '.join(self.wanted)})" * bool(self.wanted)
+        return f"{self.point.number:>3} {self.state:<7} {self.point.title}{why.get(self.state, '')}{wanted}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,13 +65,19 @@ class Score:
             "failed": self.count(State.FAILED),
             "unseen": self.count(State.UNSEEN),
             "points": [
-                {"number": each.point.number, "title": each.point.title, "state": each.state, "codes": list(each.codes)}
+                {
+                    "number": each.point.number,
+                    "title": each.point.title,
+                    "state": each.state,
+                    "codes": list(each.codes),
+                    "wanted": list(each.wanted),
+                }
                 for each in self.results
             ],
         }
 
 
-def score(estate: Estate, findings: Sequence[Diagnostic]) -> Score:
+def score(estate: Estate, findings: Sequence[Diagnostic], wanted: Collection[str] = ()) -> Score:
     """Return the score. Findings of `sightline_kube` only count if they are about the servers."""
     about_servers = [*_filter_servers(estate, findings)]
     results = []
@@ -77,7 +85,8 @@ def score(estate: Estate, findings: Sequence[Diagnostic]) -> Score:
         codes = [each.code for each in findings if each.code in point.rules]
         codes += [each.code for each in about_servers if point.others and each.code.startswith(point.others)]
         state = State.PASSED if is_available(estate, point.evidence) else State.UNSEEN
-        results.append(PointResult(point, State.FAILED if codes else state, tuple(sorted(set(codes)))))
+        excepted = tuple(code for code in point.rules if code in wanted)
+        results.append(PointResult(point, State.FAILED if codes else state, tuple(sorted(set(codes))), excepted))
     return Score(tuple(results))
 
 

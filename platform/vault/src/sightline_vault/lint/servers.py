@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Any
 from sightline_kube.pods import templates
 from sightline_kube.shapes import dig, items, mapping
 from sightline_vault.lint.configurations import Configuration, Part, combine, locate_lines, read_part
+from sightline_vault.model.cluster import Software
+from sightline_vault.model.releases import needs_ipc_lock
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -18,8 +20,51 @@ if TYPE_CHECKING:
     from sightline_kube.pods import Container, PodTemplate
 
 _IMAGE = re.compile(r"(?:.*/)?(?P<name>(vault|openbao)(-enterprise|-ubi|-hsm|-hsm-ubi|-fips)?)(?:[:@].*)?")
-_RUN = re.compile(r"\b(vault|bao)\s+server\b|(^|\n)server(\n|$)")
+_RUN = re.compile(r"(?:^|[\s/;&|(])(?P<program>vault|bao)\s+server(?:\s+-|\s*$)")
+_VERSION = re.compile(r"v?(\d{1,9}(?:\.\d{1,9}){1,2})(?![\d.])")
+_COMMUNITY = re.compile(r"(?:.*/)?hashicorp/vault(?:[:@].*)?|vault(?:[:@].*)?")
 _LOCAL = ("VAULT_LOCAL_CONFIG", "BAO_LOCAL_CONFIG")
+
+
+@dataclass(frozen=True, slots=True)
+class Release:
+    """The product and the version of an image, each empty if it is not known.
+
+    `is_community` is true if it is known not to be Vault Enterprise.
+    """
+
+    product: str = ""
+    version: tuple[int, ...] = ()
+    is_community: bool = False
+
+    def __str__(self) -> str:
+        """Return the version."""
+        return ".".join(map(str, self.version))
+
+    @property
+    def needs_ipc_lock(self) -> bool:
+        """Whether the program in the image only runs with this capability."""
+        return self.product == "vault" and needs_ipc_lock(Software(str(self), "vault"))
+
+
+def parse_release(image: str, version: str = "", product: str = "") -> Release:
+    """Return the release of an image. `version` and `product` count if its tag and its name do not tell."""
+    named, tag = _IMAGE.fullmatch(image), image.partition("@")[0].rpartition("/")[2].partition(":")[2]
+    found = _VERSION.match(tag) or _VERSION.match(version)
+    return Release(
+        named[2] if named else product,
+        tuple(map(int, found[1].split("."))) if found else (),
+        _COMMUNITY.fullmatch(image) is not None and "ent" not in f"{tag} {version}",
+    )
+
+
+def find_release(container: Container, *, is_server: bool) -> Release:
+    """Return the release in a container. The version label of another program's pod is not Vault's."""
+    labels = {**container.pod.owner.labels, **container.pod.labels}
+    is_ours = is_server or labels.get("app.kubernetes.io/name") in {"vault", "openbao"}
+    run = _RUN.search(_join_command(container))
+    product = "" if run is None else "openbao" if run["program"] == "bao" else "vault"
+    return parse_release(str(container.get("image")), labels.get("app.kubernetes.io/version", "") * is_ours, product)
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,9 +81,14 @@ class Server:
         return self.pod.owner
 
     @property
+    def release(self) -> Release:
+        """The release of the servers."""
+        return find_release(self.container, is_server=True)
+
+    @property
     def is_openbao(self) -> bool:
         """Whether the servers are OpenBao."""
-        return "openbao" in str(self.container.get("image"))
+        return self.release.product == "openbao"
 
     @property
     def replicas(self) -> int:
@@ -103,12 +153,16 @@ def find_unused(bundle: Bundle, sources: Mapping[str, str], used: tuple[Server, 
 
 
 def _is_server(container: Container) -> bool:
-    image = container.get("image")
-    if not isinstance(image, str) or not _IMAGE.fullmatch(image):
-        return False
-    command = "\n".join(str(each) for key in ("command", "args") for each in items(container.get(key)))
+    """Return whether a container runs a server: by its command in any image, or by the official entry point."""
+    command = _join_command(container)
+    if not _IMAGE.fullmatch(str(container.get("image"))):
+        return "-config" in command and _RUN.search(command) is not None
     # Without a command, the image runs a server in dev mode.
-    return not command or _RUN.search(command) is not None
+    return not command or re.search(r"\b(vault|bao)\s+server\b|^server$", command, re.MULTILINE) is not None
+
+
+def _join_command(container: Container) -> str:
+    return "\n".join(str(each) for key in ("command", "args") for each in items(container.get(key)))
 
 
 def _configurations(

@@ -5,10 +5,13 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Severity
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.rules import Finding, rule
 from sightline_kube.shapes import dig, items
 from sightline_vault.lint.asking import commands, containers, find_bindings, role_of, variables
+from sightline_vault.lint.estate import Wanted
+from sightline_vault.model.naming import ADMIN_ROLE, Naming
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -100,13 +103,15 @@ _BROAD_ROLES = {"system:auth-delegator", "cluster-admin", "admin", "edit"}
 )
 def check_delegator(estate: Estate) -> Iterator[Finding]:
     """Find broad built-in roles. `system:auth-delegator` is required if a spec has roles for the local cluster."""
-    local = any(
-        cluster.local and any(role.cluster == cluster.name for role in model.spec.roles)
-        for model in estate.models
-        for cluster in model.spec.clusters
-    )
+    specs = [model.spec for model in estate.models]
+    reviewers = {
+        (spec.namespace, Naming(spec).service_account)
+        for spec in specs
+        if any(role.cluster == spec.local.name for role in spec.roles)
+    }
     for server, each in find_bindings(estate.bundle, estate.servers):
         name = str(each.get("roleRef", "name"))
+        local = (server.pod.namespace, server.pod.service_account) in reviewers
         if name in _BROAD_ROLES and not (local and name == "system:auth-delegator"):
             text = f"{each} binds the servers of {server.manifest} to {name}"
             help_text = "only bind it if pods of this cluster log in, and then to `system:auth-delegator`"
@@ -120,19 +125,24 @@ _BROAD_PATHS = {"*", "+/*", "sys/*", "auth/*", "sys/policies/*", "sys/policies/a
 @rule(
     "VLT151",
     "policy too broad",
-    "The policy allows too much on a whole tree of paths, or sudo.",
+    "The policy allows too much on a whole tree of paths, or sudo. The policy `admin` is accepted if only "
+    "the `administrators` of the spec have it.",
     fix="List the paths and capabilities that are required.",
 )
 def check_wide_policies(estate: Estate) -> Iterator[Finding]:
     """Find policies with write permissions on broad paths, or with sudo."""
     for model in estate.models:
-        for index, policy in enumerate(model.spec.policies):
+        spec = model.spec
+        holders = {(role.cluster, role.name) for role in spec.roles if ADMIN_ROLE in role.policies}
+        for_administrators = spec.administrators is not None and holders == {(spec.local.name, ADMIN_ROLE)}
+        for index, policy in enumerate(spec.policies):
+            kind = Wanted if for_administrators and policy.name == ADMIN_ROLE else Finding
             for path, capabilities in policy.paths.items():
                 power = sorted(set(capabilities) & _POWER)
                 if (path in _BROAD_PATHS and power) or "sudo" in power:
                     span = model.document.span_of(("policies", index, "paths", path))
                     text = f"the policy {policy.name} allows {', '.join(power)} on {path}"
-                    yield Finding(text, span, help="list the paths and capabilities that are required")
+                    yield kind(text, span, help="list the paths and capabilities that are required")
 
 
 _LONGEST = 24 * 3600
@@ -149,6 +159,32 @@ def check_long_tokens(estate: Estate) -> Iterator[Finding]:
     for model in estate.models:
         for index, role in enumerate(model.spec.roles):
             if (parse_seconds(role.max_ttl, VAULT) or 0) > _LONGEST:
-                span = model.document.span_of(("roles", index, "max_ttl"))
+                is_derived = index >= len(items(model.document.value.get("roles")))
+                span = model.document.span_of(("administrators", "ttl") if is_derived else ("roles", index, "max_ttl"))
                 text = f"tokens of the role {role.name} are valid for up to {role.max_ttl}"
                 yield Finding(text, span, help="set `max_ttl: 1h`; clients log in again")
+
+
+@rule(
+    "VLT163",
+    "role creates service account tokens",
+    "Who may create tokens of service accounts in Vault's namespace can log in to Vault with their roles.",
+    fix="Remove the permission. For people, declare `administrators` in the cluster spec.",
+    severity=Severity.WARNING,
+)
+def check_token_creation(estate: Estate) -> Iterator[Finding]:
+    """Find Roles with this permission in the servers' namespace. The administrators may have it for their account."""
+    accounts = {
+        (each.spec.namespace, Naming(each.spec).admin_account) for each in estate.models if each.spec.administrators
+    }
+    for namespace in sorted({server.pod.namespace for server in estate.servers}):
+        for role in estate.bundle.in_namespace("Role", namespace):
+            for index, entry in enumerate(role.items("rules")):
+                resources, verbs, names = (
+                    {str(one) for one in items(dig(entry, (key,)))} for key in ("resources", "verbs", "resourceNames")
+                )
+                if "serviceaccounts/token" in resources and verbs & {"create", "*"}:
+                    kind = Wanted if names == {role.name} and (namespace, role.name) in accounts else Finding
+                    text = f"{role} may create tokens of {', '.join(sorted(names)) or 'all service accounts'}"
+                    help_text = "remove it, or declare `administrators` in the spec"
+                    yield kind(text, role.at("rules", index), help=help_text, subject=role)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
@@ -28,20 +29,25 @@ def check_certificate_reloaded(estate: Estate) -> Iterator[Finding]:
     """Check that a sidecar can signal the server, if a listener's certificate is mounted from a Secret."""
     for server in estate.servers:
         shared = server.pod.get("spec", "shareProcessNamespace") is True
-        if shared and len([*server.pod.containers(running=True)]) > 1:
-            continue
+        has_sidecar = shared and len([*server.pod.containers(running=True)]) > 1
+        mounts = items(server.container.get("volumeMounts"))
         files = {
             str(block.get("tls_cert_file"))
             for config in server.configurations
             for block in config.blocks("listener")
             if block.get("tls_cert_file")
         }
-        for path, volume, span in server.mounts():
+        for mount, (path, volume, span) in zip(mounts, server.mounts(), strict=True):
             secret = dig(volume, ("secret",)) or any(
                 dig(each, ("secret",)) for each in items(dig(volume, ("projected", "sources")))
             )
-            if secret and any(each.startswith(f"{path}/") for each in files):
-                text = f"the servers of {server.manifest} do not reload renewed certificates"
+            if not secret or not any(f"{each}/".startswith(f"{path}/") for each in files):
+                continue
+            text = f"the servers of {server.manifest} do not reload renewed certificates"
+            if dig(mount, ("subPath",)):
+                label, help_text = "the kubelet does not update a `subPath`", "mount the whole Secret"
+                yield Finding(text, span, label, help_text, subject=server.manifest)
+            elif not has_sidecar:
                 help_text = "set `shareProcessNamespace: true`, and add a sidecar that runs `sightline vault reload`"
                 yield Finding(text, span, "the server only reads it at its start", help_text, subject=server.manifest)
 
@@ -88,10 +94,10 @@ def check_certificate_names(estate: Estate) -> Iterator[Finding]:
         ]
         names = {str(name) for each in held for name in each.items("spec", "dnsNames")}
         wanted = {
-            str(join.get("leader_tls_servername"))
+            name
             for config in server.configurations
             for join, _ in (config.raft.several("retry_join") if config.raft else ())
-            if join.get("leader_tls_servername")
+            if (name := str(join.get("leader_tls_servername") or _find_host(join.get("leader_api_addr"))))
         }
         missing = sorted(each for each in wanted if not {each, f"*.{each.partition('.')[2]}"} & names)
         for each in held[:1] if missing else ():
@@ -99,6 +105,12 @@ def check_certificate_names(estate: Estate) -> Iterator[Finding]:
             help_text = "add the name of each pod to `dnsNames`"
             text = f"{each} has no {missing[0]}{more}, which servers use to join"
             yield Finding(text, each.at("spec", "dnsNames"), help=help_text, subject=each)
+
+
+def _find_host(address: object) -> str:
+    """Return the DNS name in an https URL, which is verified if there is no other server name; or else nothing."""
+    found = re.match(r"https://([a-z][a-z0-9.-]*)(:|/|$)", str(address))
+    return found[1] if found else ""
 
 
 _NAMES = {"VAULT_SKIP_VERIFY", "BAO_SKIP_VERIFY"}

@@ -6,13 +6,17 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_kube.shapes import items
+from sightline_kube.shapes import items, mapping
 from sightline_vault.lint.asking import commands
 from sightline_vault.lint.configurations import is_true
+from sightline_vault.lint.estate import Wanted
+from sightline_vault.render.server import configuration
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from sightline_core.diagnostics import Span
+    from sightline_vault.lint.configurations import Configuration
     from sightline_vault.lint.estate import Estate
 
 
@@ -40,7 +44,9 @@ def check_mlock(estate: Estate) -> Iterator[Finding]:
     """Check `disable_mlock` with Raft. OpenBao has no mlock."""
     for config, server in estate.configurations:
         value, span = config.value("disable_mlock")
-        if config.raft is None or is_true(value) or (server and server.is_openbao):
+        spec = estate.find_spec(config)
+        is_openbao = server.is_openbao if server else spec is not None and spec.software.product == "openbao"
+        if config.raft is None or is_true(value) or is_openbao:
             continue
         text = f"{config.manifest} uses mlock with Raft" if span else f"{config.manifest} has no `disable_mlock`"
         help_text = "set `disable_mlock = true`, and use nodes without swap"
@@ -82,15 +88,17 @@ _SWITCHES = {
     "unneeded endpoint or debug logging",
     "The raw storage endpoint, the introspection endpoint, the UI or debug logging is enabled. They "
     "expose data or open another access path.",
-    fix="Remove the setting; enable it only while it is required.",
+    fix="Remove the setting; enable it only while it is required. The UI is accepted if the spec has `ui: true`.",
 )
 def check_settings(estate: Estate) -> Iterator[Finding]:
     """Find these settings, and log levels that include requests."""
     for config, server in estate.configurations:
+        spec = estate.find_spec(config)
         for name, why in _SWITCHES.items():
             value, span = config.value(name)
             if span and is_true(value):
-                yield Finding(
+                kind = Wanted if name == "ui" and spec and spec.ui else Finding
+                yield kind(
                     f"`{name}` of {config.manifest} {why}", span, help=f"remove `{name}`", subject=config.manifest
                 )
         value, span = config.value("log_level")
@@ -99,3 +107,44 @@ def check_settings(estate: Estate) -> Iterator[Finding]:
         if span and str(value).lower() in {"debug", "trace"}:
             text = f"the log level of {config.manifest} is {value}"
             yield Finding(text, span, help="use info", subject=config.manifest)
+
+
+_OPENBAO_SWITCHES = {
+    "disable_unauthed_generate_root_endpoints": "generate-root",
+    "disable_unauthed_rekey_endpoints": "rekey",
+}
+
+
+@rule(
+    "VLT164",
+    "recovery endpoints differ from the spec",
+    "From Vault 2.0 and OpenBao 2.5.3 on, `sys/generate-root` and `sys/rekey` require a token. If they are opened, "
+    "everybody can cancel a running attempt. If `sys/generate-root` stays closed in a cluster without administrators, "
+    "the recovery keys cannot make a root token, and the restore drill fails.",
+    fix="Declare `administrators` or `unauthenticated_generate_root` in the cluster spec, and render it again.",
+)
+def check_recovery_endpoints(estate: Estate) -> Iterator[Finding]:
+    """Compare the endpoints that are open without a token with those that the spec needs; without one, none."""
+    for config, _ in estate.configurations:
+        spec, manifest = estate.find_spec(config), config.manifest
+        needed = configuration(spec, 0) if spec else {}
+        listener = mapping(mapping(needed.get("listener")).get("tcp"))
+        wanted = {*items(needed.get("enable_unauthenticated_access"))}
+        wanted |= {endpoint for name, endpoint in _OPENBAO_SWITCHES.items() if listener.get(name) is False}
+        opened = dict(_find_open_endpoints(config))
+        for endpoint, span in opened.items():
+            text, help_text = f"{manifest} allows `{endpoint}` without a token", "remove it, and use a login instead"
+            yield (Wanted if endpoint in wanted else Finding)(text, span, help=help_text, subject=manifest)
+        for endpoint in sorted(wanted - opened.keys()):
+            text = f"{manifest} requires a token for `{endpoint}`, which the spec needs without one"
+            yield Finding(text, config.head, help="render the spec again", subject=manifest)
+
+
+def _find_open_endpoints(config: Configuration) -> Iterator[tuple[str, Span]]:
+    value, span = config.value("enable_unauthenticated_access")
+    if span is not None:
+        yield from ((str(each), span) for each in ([value] if isinstance(value, str) else items(value)))
+    for block in config.blocks("listener"):
+        for name, endpoint in _OPENBAO_SWITCHES.items():
+            if block.get(name) is not None and not is_true(block.get(name)):
+                yield endpoint, block.at(name)

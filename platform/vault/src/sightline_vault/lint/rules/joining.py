@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from sightline_core.durations import VAULT, parse_seconds
@@ -60,9 +61,10 @@ def check_retry_join(estate: Estate) -> Iterator[Finding]:
         leaders = {str(each.get("leader_api_addr")) for each in joins if each.get("leader_api_addr")}
         manifest, help_text = config.manifest, "add a `retry_join` for each of the others"
         if not joins:
-            yield Finding(
-                f"missing `retry_join` for the servers of {manifest}", raft.at(), help=help_text, subject=manifest
-            )
+            _, misplaced = config.value("retry_join")
+            help_text = 'move `retry_join` into `storage "raft"`' if misplaced else help_text
+            text = f"missing `retry_join` for the servers of {manifest}"
+            yield Finding(text, raft.at(), help=help_text, subject=manifest)
         elif server and not any(each.get("auto_join") for each in joins) and len(leaders) < server.replicas - 1:
             text = f"{manifest} has `retry_join` for {len(leaders)} of {server.replicas - 1} other servers"
             yield Finding(
@@ -89,6 +91,36 @@ def check_join_tls(estate: Estate) -> Iterator[Finding]:
                 text = f"`retry_join` without {' and '.join(missing)}"
                 help_text = "set `leader_api_addr` with https, `leader_ca_cert_file` and `leader_tls_servername`"
                 yield Finding(text, span, help=help_text, subject=config.manifest)
+
+
+_POD_IP = re.compile(r"POD_IP|GetPrivateIP|GetInterfaceIP")
+_PLACEHOLDER = re.compile(r"[${]|HOSTNAME|POD_")
+
+
+@rule(
+    "VLT159",
+    "server without a stable identity",
+    "Raft knows each server by its node ID and its cluster address. A pod gets a new IP address when it is replaced, "
+    "so the others no longer find it. Servers with the same node ID replace each other.",
+    fix="Use the pod's DNS name in `cluster_addr`, and its name as the node ID.",
+)
+def check_identity(estate: Estate) -> Iterator[Finding]:
+    """Find cluster addresses with the pod's IP address, and node IDs that several servers have."""
+    for server in estate.servers:
+        configs = [each for each in server.configurations if each.raft]
+        if not configs or server.replicas < 2:
+            continue
+        manifest = server.manifest
+        address, span = server.env(*_NAMES["cluster_addr"]) or configs[0].value("cluster_addr")
+        if _POD_IP.search(str(address)):
+            text = f"the cluster address of {manifest} changes with each new pod"
+            yield Finding(text, span, help="use POD.SERVICE of the headless Service", subject=manifest)
+        variable = server.env("VAULT_RAFT_NODE_ID", "BAO_RAFT_NODE_ID")
+        ids = [variable] if variable else [(c.raft.get("node_id"), c.raft.at("node_id")) for c in configs if c.raft]
+        fixed = [(name, place) for name, place in ids if isinstance(name, str) and not _PLACEHOLDER.search(name)]
+        if len(fixed) == len(ids) and len(dict(fixed)) < server.replicas:
+            text = f"several servers of {manifest} have the same node ID"
+            yield Finding(text, fixed[-1][1], help="set `VAULT_RAFT_NODE_ID` to the pod's name", subject=manifest)
 
 
 _SOONEST = 600

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_aws.simulation import Request, Verdict, statements, texts, verdict
 from sightline_core.rules import Finding, rule
 from sightline_kube.shapes import mapping
-from sightline_vault.aws.simulation import Request, Verdict, statements, texts, verdict
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_aws.simulation import texts
 from sightline_core.rules import Finding, rule
 from sightline_kube.flows.networks import network
-from sightline_vault.aws.simulation import texts
 from sightline_vault.lint.configurations import is_true
 
 if TYPE_CHECKING:

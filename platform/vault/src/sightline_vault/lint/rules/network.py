@@ -6,14 +6,15 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.flows.networks import network
+from sightline_kube.flows.world import NAME_LABEL
 from sightline_kube.pods import PodTemplate, templates
 from sightline_kube.selecting import PodIndex, matches
-from sightline_kube.shapes import dig, items
+from sightline_kube.shapes import dig, items, mapping
 from sightline_vault.lint.asking import allows_port, policies_for
 from sightline_vault.model.naming import API_PORT, CLUSTER_PORT
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
     from typing import Any
 
     from sightline_vault.lint.estate import Estate, Selected
@@ -80,7 +81,7 @@ def check_api_port(estate: Estate) -> Iterator[Finding]:
 def _is_broad(peer: object) -> bool:
     """Return whether a peer is a large network, or all pods of a namespace."""
     block = network(dig(peer, ("ipBlock", "cidr")))
-    return block.prefixlen < _WIDEST if block else not dig(peer, ("podSelector",))
+    return block.prefixlen < _WIDEST if block else not any(mapping(dig(peer, ("podSelector",))).values())
 
 
 @rule(
@@ -121,3 +122,37 @@ def check_policy_types(estate: Estate) -> Iterator[Finding]:
             if applies and not policy.items("spec", "policyTypes"):
                 text, span = f"{policy} has no `policyTypes`", policy.key_at("spec")
                 yield Finding(text, span, help="set `policyTypes: [Ingress, Egress]`", subject=policy)
+
+
+@rule(
+    "VLT160",
+    "servers cannot reach each other",
+    "The network policies block port 8200, by which servers join, or port 8201, by which they replicate.",
+    fix="Allow both ports from and to the servers' labels.",
+)
+def check_servers_connect(estate: Estate) -> Iterator[Finding]:
+    """Find a port that no rule allows between the servers. A network or a named port may be theirs."""
+    for each in estate.selected():
+        if each.server and (each.server.replicas < 2 or each.server.pod.get("spec", "hostNetwork") is True):
+            continue
+        for direction, side in (("ingress", "from"), ("egress", "to")):
+            policies = policies_for(estate.bundle, each.namespace, each.labels, direction.title())
+            rules = [entry for policy in policies for entry in policy.items("spec", direction)]
+            own = [entry for entry in rules if _may_include(items(dig(entry, (side,))), each)]
+            named = any(
+                isinstance(dig(port, ("port",)), str) for entry in own for port in items(dig(entry, ("ports",)))
+            )
+            blocked = [str(port) for port in (API_PORT, CLUSTER_PORT) if not any(allows_port(one, port) for one in own)]
+            if policies and blocked and not named:
+                text = f"no {direction} rule allows port {' and '.join(blocked)} between the servers"
+                help_text = f"allow ports {API_PORT} and {CLUSTER_PORT} {side} the servers' labels"
+                yield Finding(text, policies[-1].key_at("spec", direction), help=help_text, subject=policies[-1])
+
+
+def _may_include(peers: Sequence[Any], servers: Selected) -> bool:
+    """Return whether the peers of a rule can be the servers. Of their namespace's labels, only its name is known."""
+    return not peers or any(
+        dig(peer, ("namespaceSelector", "matchLabels", NAME_LABEL)) in (None, servers.namespace)
+        and matches(dig(peer, ("podSelector",)) or {}, servers.labels)
+        for peer in peers
+    )

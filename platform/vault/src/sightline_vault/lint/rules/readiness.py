@@ -1,18 +1,18 @@
-"""Rules about liveness probes, and about Services that route to sealed servers."""
+"""Rules about probes, and about Services that route to sealed servers."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
-from urllib.parse import parse_qs, urlsplit
 
-from sightline_core.indexes import group_by
 from sightline_core.rules import Finding, rule
-from sightline_kube.selecting import equals
+from sightline_vault.lint import probes
+from sightline_vault.lint.asking import find_services, is_headless
+from sightline_vault.lint.configurations import is_true
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_kube.manifests import Manifest
+    from sightline_vault.lint.configurations import Block
     from sightline_vault.lint.estate import Estate
     from sightline_vault.lint.servers import Server
 
@@ -20,55 +20,131 @@ if TYPE_CHECKING:
 @rule(
     "VLT138",
     "traffic to servers that are not ready",
-    "A Service for clients also routes to servers that are sealed or starting.",
-    fix="Set `publishNotReadyAddresses` only on the headless Service.",
+    "A Service for clients also routes to servers that are sealed or starting, or the readiness probe succeeds for "
+    "sealed servers.",
+    fix="Set `publishNotReadyAddresses` only on the headless Service, and let the readiness probe fail while sealed.",
 )
 def check_not_ready(estate: Estate) -> Iterator[Finding]:
     """Find Services with `publishNotReadyAddresses`. Only the headless Service needs it, so that servers can join."""
-    servers = group_by(estate.servers, lambda server: server.pod.namespace)
-    for service in estate.bundle.of("Service"):
-        selects_servers = any(
-            equals(service.get("spec", "selector"), server.pod.labels) or _selects_by_state(service, server)
-            for server in servers.get(service.effective_namespace, ())
-        )
-        headless = service.get("spec", "clusterIP") == "None"
-        if selects_servers and service.get("spec", "publishNotReadyAddresses") is True and not headless:
+    routed = [each for each in find_services(estate.bundle, estate.servers) if not is_headless(each[1])]
+    for service in {id(service): service for _, service in routed}.values():
+        if service.get("spec", "publishNotReadyAddresses") is True:
             text = f"{service} routes to servers that are not ready"
             span = service.at("spec", "publishNotReadyAddresses")
             yield Finding(text, span, help="remove it here", subject=service)
+    for server in {id(server): server for server, _ in routed}.values():
+        if probes.fails(server.container, "readinessProbe", probes.SEALED) is False:
+            text, help_text = f"sealed servers of {server.manifest} are ready", "use /v1/sys/health?standbyok=true"
+            yield Finding(text, server.container.at("readinessProbe"), help=help_text, subject=server.manifest)
 
 
-def _selects_by_state(service: Manifest, server: Server) -> bool:
-    """Return whether a Service selects servers by the labels that they set on their own pods."""
-    selector = {
-        key: value
-        for key, value in service.mapping("spec", "selector").items()
-        if not key.startswith(("vault-", "openbao-"))
-    }
-    return equals(selector, server.pod.labels)
-
-
-_STATES = ("sealedcode", "uninitcode")
+_RESTARTING = ("liveness", "startup")
 
 
 @rule(
     "VLT148",
-    "sealed servers restarted",
-    "The liveness probe fails while a server is sealed, so Kubernetes restarts it again and again, "
-    "also while KMS is unavailable.",
-    fix="Use `/v1/sys/health?sealedcode=204&uninitcode=204` for the liveness probe.",
+    "sealed servers or standbys restarted",
+    "The liveness or startup probe fails while a server is sealed or a standby, so Kubernetes restarts it again and "
+    "again, also while KMS is unavailable.",
+    fix="Use `/v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204` for these probes.",
 )
 def check_liveness(estate: Estate) -> Iterator[Finding]:
-    """Check that the liveness probe succeeds for sealed and uninitialised servers."""
+    """Check that the probes that cause restarts succeed for sealed, uninitialised and standby servers."""
     for server in estate.servers:
-        probe, help_text = (
-            server.container.get("livenessProbe"),
-            "use /v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204",
-        )
-        path = server.container.get("livenessProbe", "httpGet", "path")
-        command = " ".join(map(str, server.container.get("livenessProbe", "exec", "command") or []))
-        query = parse_qs(urlsplit(str(path)).query)
-        strict = path is not None and not all(query.get(each, ["503"])[0].startswith(("2", "3")) for each in _STATES)
-        if probe and (("/v1/sys/health" in str(path) and strict) or "status" in command):
-            text = f"the liveness probe of {server.manifest} restarts sealed servers"
-            yield Finding(text, server.container.at("livenessProbe"), help=help_text, subject=server.manifest)
+        states = [probes.SEALED, probes.UNINITIALISED, *[probes.STANDBY] * (server.replicas > 1)]
+        for kind in _RESTARTING:
+            if state := next((each for each in states if probes.fails(server.container, f"{kind}Probe", each)), None):
+                yield Finding(
+                    f"the {kind} probe of {server.manifest} restarts {state.name}",
+                    server.container.at(f"{kind}Probe"),
+                    help="use /v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204",
+                    subject=server.manifest,
+                )
+
+
+@rule(
+    "VLT155",
+    "healthy servers restarted",
+    "`sys/health` answers 474 on a standby that cannot reach the leader (Vault 1.19 and later), and in Vault "
+    "Enterprise 472 and 473 on secondaries and performance standbys. `standbyok` covers none of them, so a liveness or "
+    "startup probe restarts these servers, all at once after the loss of the leader.",
+    fix="Add `haunhealthycode=204`, and for Vault Enterprise `perfstandbyok=true&drsecondarycode=204`.",
+)
+def check_health_codes(estate: Estate) -> Iterator[Finding]:
+    """Check the codes that the release can answer. An unknown release may answer all of them, and OpenBao none."""
+    for server in estate.servers:
+        release = server.release
+        states = [] if release.is_community else [probes.DR_SECONDARY, probes.PERFORMANCE_STANDBY]
+        states += [probes.WITHOUT_LEADER] if server.replicas > 1 and not () < release.version < (1, 19) else []
+        for kind in () if server.is_openbao else _RESTARTING:
+            if failing := [each for each in states if probes.fails(server.container, f"{kind}Probe", each)]:
+                yield Finding(
+                    f"the {kind} probe of {server.manifest} restarts {' and '.join(each.name for each in failing)}",
+                    server.container.at(f"{kind}Probe"),
+                    f"they answer {' and '.join(str(each.status) for each in failing)}",
+                    f"add `{'&'.join(each.fix for each in failing)}` to the query",
+                    subject=server.manifest,
+                )
+
+
+@rule(
+    "VLT156",
+    "probe does not match the listener",
+    "An HTTP probe has another scheme than the listener, or the listener requires a client certificate or only accepts "
+    "local connections. The kubelet's probe always fails.",
+    fix="Set `scheme: HTTPS` for a listener with TLS, and probe a listener that the kubelet can use.",
+)
+def check_probe_listener(estate: Estate) -> Iterator[Finding]:
+    """Compare each HTTP probe with the listeners at its port."""
+    for server in estate.servers:
+        for kind in (*_RESTARTING, "readiness"):
+            where = (f"{kind}Probe", "httpGet")
+            scheme = str(server.container.get(*where, "scheme") or "HTTP")
+            reasons = [_find_mismatch(each, scheme) for each in _find_listeners(server, where)]
+            if reasons and all(reasons):
+                text = f"the {kind} probe of {server.manifest} always fails: {reasons[0]}"
+                help_text = "use the scheme and the port of a listener that the kubelet can connect to"
+                yield Finding(text, server.container.at(*where), help=help_text, subject=server.manifest)
+
+
+def _find_listeners(server: Server, probe: tuple[str, str]) -> list[Block]:
+    port = server.container.get(*probe, "port")
+    number = next((number for name, _, number in server.pod.ports() if name == port), port)
+    return [
+        block
+        for config in server.configurations
+        for block in config.blocks("listener")
+        if block.label == "tcp" and _get_address(block).endswith(f":{number}")
+    ]
+
+
+def _get_address(listener: Block) -> str:
+    return str(listener.get("address") or "127.0.0.1:8200")
+
+
+def _find_mismatch(listener: Block, scheme: str) -> str:
+    has_tls = not is_true(listener.get("tls_disable"))
+    if _get_address(listener).startswith(("127.", "[::1]", "localhost:")):
+        return f"the listener only accepts connections at {_get_address(listener)}"
+    if has_tls != (scheme == "HTTPS"):
+        return f"it uses {scheme}, and the listener {'HTTPS' if has_tls else 'HTTP'}"
+    needs_certificate = has_tls and is_true(listener.get("tls_require_and_verify_client_cert"))
+    return "the listener requires a client certificate" if needs_certificate else ""
+
+
+@rule(
+    "VLT157",
+    "servers that never start",
+    "With `OrderedReady`, Kubernetes starts a pod when the one before it is ready. If standbys are never ready, the "
+    "third server never starts.",
+    fix="Set `podManagementPolicy: Parallel`, or add `standbyok=true` to the readiness probe.",
+)
+def check_ordered_start(estate: Estate) -> Iterator[Finding]:
+    """Find StatefulSets that wait for a standby to become ready."""
+    for server in estate.servers:
+        manifest = server.manifest
+        ordered = manifest.kind == "StatefulSet" and manifest.get("spec", "podManagementPolicy") != "Parallel"
+        if ordered and server.replicas > 2 and probes.fails(server.container, "readinessProbe", probes.STANDBY):
+            text = f"{manifest} waits for each server to be ready, but standbys never are"
+            help_text = "set `podManagementPolicy: Parallel`, or add `standbyok=true`"
+            yield Finding(text, server.container.at("readinessProbe"), help=help_text, subject=manifest)

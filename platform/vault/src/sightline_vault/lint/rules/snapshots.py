@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
+from sightline_vault.lint.estate import Wanted
+from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -43,17 +45,20 @@ def _is_destructive(action: str) -> bool:
 @rule(
     "VLT123",
     "snapshots not replicated",
-    "The bucket has no replica in another region, so a regional outage affects the cluster and its backups.",
+    "The bucket has no replica in another region, so a regional outage affects the cluster and its backups. It is "
+    "accepted if the cluster spec has no `replica_region`.",
     fix="Set `replica_region`.",
     severity=Severity.WARNING,
 )
 def check_snapshots_copied(estate: Estate) -> Iterator[Finding]:
     """Check that each bucket has a replica in another region."""
+    single = {each.spec.snapshots.bucket for each in estate.models if not each.spec.snapshots.replica_region}
     for each in estate.asked:
         for index, bucket in enumerate(each.needs.buckets):
             if not bucket.replica_region:
                 span = each.document.span_of(("buckets", index))
-                yield Finding(f"{bucket.name} is not replicated", span, help="set `replica_region`")
+                kind = Wanted if bucket.name in single else Finding
+                yield kind(f"{bucket.name} is not replicated", span, help="set `replica_region`")
 
 
 @rule(
@@ -65,10 +70,12 @@ def check_snapshots_copied(estate: Estate) -> Iterator[Finding]:
 def check_schedules(estate: Estate) -> Iterator[Finding]:
     """Find CronJobs in the servers' namespace that are suspended, or whose runs can overlap."""
     spaces = {each.namespace for each in estate.selected()}
+    names = [Naming(model.spec) for model in estate.models]
+    on_demand = {(each.spec.namespace, name) for each in names for name in (each.kms_check, each.toolbox)}
     for job in estate.bundle.of("CronJob"):
         if job.effective_namespace not in spaces:
             continue
-        if job.get("spec", "suspend") is True:
+        if job.get("spec", "suspend") is True and (job.effective_namespace, job.name) not in on_demand:
             yield Finding(f"{job} is suspended", job.at("spec", "suspend"), help="remove `suspend`", subject=job)
         if job.get("spec", "concurrencyPolicy") in (None, "Allow"):
             text = f"several runs of {job} can overlap"
