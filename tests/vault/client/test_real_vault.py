@@ -9,7 +9,7 @@ import pytest
 
 from sightline_core.http_client import ONCE
 from sightline_vault.client import Connection, NoAnswerError, Secret, VaultClient
-from sightline_vault.client.autopilot import configuration, state
+from sightline_vault.client.autopilot import state
 from sightline_vault.client.health import health
 
 if TYPE_CHECKING:
@@ -48,14 +48,13 @@ def test_a_killed_leader_costs_a_pause_and_no_request(vault_cluster: VaultCluste
 
 
 def test_autopilot_is_told_by_any_node(vault_cluster: VaultCluster) -> None:
-    """State and settings, also from a standby."""
+    """Also from a standby."""
     where = connection(vault_cluster)
     for address in where.addresses:
         client = VaultClient(replace(where, addresses=(address,)), Secret(vault_cluster.root))
         told = state(client)
         assert (told.healthy, told.failure_tolerance, len(told.voters), len(told.servers)) == (True, 1, 3, 3)
         assert told.leader == vault_cluster.leader().site.name
-        assert configuration(client)["server_stabilization_time"] == 10
 
 
 def test_a_certificate_is_checked_against_the_authority_and_the_name(

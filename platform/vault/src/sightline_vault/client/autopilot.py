@@ -1,4 +1,4 @@
-"""Reads the state and the configuration of Raft autopilot.
+"""Reads the state of Raft autopilot.
 
 <https://developer.hashicorp.com/vault/api-docs/system/storage/raftautopilot>
 """
@@ -58,17 +58,6 @@ def state(client: VaultClient) -> State:
         tuple(data.get("voters") or ()),
         tuple(servers),
     )
-
-
-def configuration(client: VaultClient) -> dict[str, Any]:
-    """Return the settings, with durations in seconds.
-
-    Raises:
-        VaultError: Vault refused the request.
-        NoAnswerError: No server responds.
-    """
-    data = expected(client.ask("GET", CONFIGURATION), "GET", CONFIGURATION).data
-    return {key: seconds_or_text(value, GO) if isinstance(value, str) else value for key, value in data.items()}
 
 
 def _parse_server(data: dict[str, Any]) -> Server:

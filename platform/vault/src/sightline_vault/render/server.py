@@ -47,7 +47,8 @@ def configuration(spec: VaultClusterSpec, ordinal: int, places: Places | None = 
             found["enable_unauthenticated_access"] = ["generate-root"]
     else:
         # OpenBao does not support audit devices by API. https://openbao.org/docs/configuration/audit
-        found["audit"] = [_audit(each, places.audit) for each in spec.audit]
+        if spec.audit:
+            found["audit"] = [_audit(each, places.audit) for each in spec.audit]
         if _opens_generate_root(spec):
             found["listener"]["tcp"]["disable_unauthed_generate_root_endpoints"] = False
     return found

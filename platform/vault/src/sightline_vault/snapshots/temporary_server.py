@@ -94,7 +94,7 @@ class TemporaryServer:
         return "\n".join(self.log.read_text(encoding="utf-8", errors="replace").splitlines()[-_LOG_LINES:])
 
 
-def adapt_spec(spec: VaultClusterSpec, program: Path, home: Path) -> VaultClusterSpec:
+def adapt_spec(spec: VaultClusterSpec, program: Path, folder: Path) -> VaultClusterSpec:
     """Return the spec of a temporary server, which allows `sys/generate-root` without a token.
 
     The setting for that depends on the version of the program, which is not the spec's before an upgrade.
@@ -104,16 +104,18 @@ def adapt_spec(spec: VaultClusterSpec, program: Path, home: Path) -> VaultCluste
     """
     advice = "use --program with the program of Vault or OpenBao, or with a copy if it has file capabilities"
     try:
-        done = subprocess.run(  # noqa: S603 - the program that the caller names
-            [str(program), "version"],
-            env={"HOME": str(home), "PATH": os.environ.get("PATH", os.defpath)},
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            errors="replace",
-            timeout=START_S,
-            check=False,
-        )
+        # The program writes a cache into its home, whatever the command.
+        with tempfile.TemporaryDirectory(prefix=f"{_PREFIX}{os.getpid()}-", dir=folder) as home:
+            done = subprocess.run(  # noqa: S603 - the program that the caller names
+                [str(program), "version"],
+                env={"HOME": home, "PATH": os.environ.get("PATH", os.defpath)},
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                errors="replace",
+                timeout=START_S,
+                check=False,
+            )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise SightlineError("cannot run the vault program", where=str(program), why=str(error), help=advice) from error
     match = _RELEASE.search(done.stdout)
@@ -144,7 +146,9 @@ def run_temporary_server(
         config, log = place / "server.json", place / "server.log"
         (place / "data").mkdir()
         config.touch(mode=0o600)
-        config.write_text(text(spec, 0, _places(place, api, cluster, (crt, key), environ)))
+        # OpenBao does not start if a restored audit device differs from its configuration, but drops one that is not in
+        # it (`handleAuditLogSetup` in vault/audit.go). Vault has no devices in its configuration.
+        config.write_text(text(replace(spec, audit=()), 0, _places(place, api, cluster, (crt, key), environ)))
         env = {name: value for name, value in environ.items() if name.startswith(_PASSED)} | {"HOME": str(place)}
         with log.open("wb") as out:
             process = subprocess.Popen(  # noqa: S603 - the program that the caller names
@@ -223,7 +227,7 @@ def _places(place: Path, api: int, cluster: int, pair: tuple[Path, Path], enviro
     )
     # Vault does not read the variables that boto3 uses for another endpoint.
     endpoint = environ.get("AWS_ENDPOINT_URL_KMS") or environ.get("AWS_ENDPOINT_URL", "")
-    return Places((own,), registered=False, audit=str(place / "audit"), seal_endpoint=endpoint)
+    return Places((own,), registered=False, seal_endpoint=endpoint)
 
 
 def _end_with_parent() -> None:

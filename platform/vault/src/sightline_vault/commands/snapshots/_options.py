@@ -116,7 +116,7 @@ def build_access(spec: VaultClusterSpec, path: Path, command: str, *arguments: s
         return Access(spec, advice)
     job = {"take": "snapshot", "drill": "drill"}.get(command, "toolbox")
     kubectl = ("kubectl", "-n", spec.namespace)
-    steps = [(*kubectl, "create", "job", f"{job}-now", f"--from=cronjob/{spec.name}-{job}")]
+    steps: list[tuple[str, ...]] = [(*kubectl, "create", "job", f"{job}-now", f"--from=cronjob/{spec.name}-{job}")]
     if job == "toolbox":
         inside = ("sightline", "vault", "snapshot", command, SPEC_FILE, *arguments)
         steps.append((*kubectl, "exec", "-i", "job/toolbox-now", "--", *inside))
