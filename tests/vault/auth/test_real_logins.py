@@ -9,7 +9,7 @@ import sys
 import time
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import pytest
 
@@ -105,7 +105,7 @@ def world(tmp_path_factory: pytest.TempPathFactory, moto: Moto, kube: KubeApiSer
         roles = tuple(replace(role, cluster=each.name) for each in clusters(kube))
         spec = replace(spec, clusters=clusters(kube), roles=roles)
         reviewers = {name: Secret(tokens["reviewer"]) for name in ("prod", "nonprod", "down")}
-        outcomes: list[Outcome] = []
+        outcomes: list[Outcome[Any]] = []
         apply(
             plan(DesiredState(spec, {**reviewers, "weak": Secret(tokens["weak"])}), CachedReader(client)),
             client,

@@ -80,6 +80,7 @@ def test_the_wish_of_one_cluster_does_not_cover_another() -> None:
         ("chart/templates/services.yaml", "publishNotReadyAddresses: true", "", ""),
     ],
 )
+@pytest.mark.slow
 def test_a_change_by_hand_is_found(name: str, before: str, after: str, code: str) -> None:
     """In its file, as a difference from the spec, and by its rule if there is one."""
     found = lint(edited(SPECS["IPC_LOCK"], name, before, after), TODAY).findings
