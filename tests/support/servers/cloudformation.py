@@ -6,7 +6,7 @@ moto still has the API, the parameters, conditions, functions and outputs. Added
   so do a cycle, a parameter that its pattern refuses, a rule that does not hold, and the replacement of a resource.
 - Updates follow parameters and conditions, and keep what is to be retained. There is no rollback.
 - EKS has Pod Identity associations. Their cluster must exist: see `Account.create_cluster`.
-- Multi-Region keys have IDs of AWS's form and decrypt, and replication rules are read back whole. No object is copied.
+- Multi-Region keys decrypt, and replication rules are read back whole. No object is copied.
 - Bucket policies are stored but not enforced, as moto would deny every request for which a condition is not met.
 
 `in_process()` is for boto3 in this process. `serving(folder)` is a server, also for `aws cloudformation deploy`; so is
@@ -136,7 +136,6 @@ def _adapted(url: str | None) -> Iterator[None]:
         patch.object(models.ChangeSet, "apply", lambda self: self.stack.update(self.template, None, self.parameters)),
         patch.object(models.Stack, "stack_resources", property(lambda self: _made(self.resource_map).values())),
         patch("moto.kms.models.decrypt", _decrypt),
-        patch("moto.kms.responses.KmsResponse._validate_cmk_id", _check_key_id),
         patch("moto.s3.responses.S3Response.get_bucket_replication", _get_replication),
         patch("moto.cloudformation.responses.CloudFormationResponse._validate_different_update", lambda *_: None),
         patch.object(FakeBucket, "get_permission", lambda *_: PermissionResult.NEUTRAL),
@@ -156,14 +155,6 @@ def _decrypt(master_keys: Mapping[str, Any], **arguments: Any) -> tuple[bytes, s
     keys = {name[:KEY_ID_LEN]: key for name, key in master_keys.items()}
     plaintext, short = decrypt(keys, **arguments)
     return plaintext, keys[short].id
-
-
-def _check_key_id(response: Any, key: str) -> None:
-    """Refuse a key that does not exist; moto would also refuse the form of AWS's multi-Region IDs."""
-    from moto.kms.exceptions import NotFoundException
-
-    if response.kms_backend.get_key_id(key) not in response.kms_backend.keys:
-        raise NotFoundException(f"Key '{key}' does not exist")
 
 
 def _get_replication(response: Any) -> Any:

@@ -38,8 +38,8 @@ def moving(spec: VaultClusterSpec, key: str = "Team/new_seal") -> VaultClusterSp
 
 def unusual() -> VaultClusterSpec:
     """Return the largest template: long names with all characters that AWS allows, during a migration."""
-    spec = replace(hub(), name="v" * 40, seal=replace(hub().seal, key="/Team_1//" + "k" * 191))
-    return moving(with_snapshots(spec, bucket="1.example." + "b" * 53, prefix='a "b"/{c}/ü/'), "/Team_1//" + "K" * 191)
+    spec = replace(hub(), name="v" * 40, seal=replace(hub().seal, key="/Team_1//" + "k" * 241))
+    return moving(with_snapshots(spec, bucket="1.example." + "b" * 53, prefix='a "b"/{c}/ü/'), "/Team_1//" + "K" * 241)
 
 
 def template(spec: VaultClusterSpec) -> str:

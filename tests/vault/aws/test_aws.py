@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from sightline_aws.names import identifier
 from sightline_aws.reading import read_needs
 from sightline_aws.simulation import Request, Verdict, verdict
 from sightline_vault.aws import needs
@@ -60,13 +61,14 @@ def test_cfn_lint_has_no_finding(spec: VaultClusterSpec) -> None:
 
 
 def test_each_policy_is_a_file_with_placeholders() -> None:
-    """For other tools than CloudFormation. An alias with a slash makes no folder."""
+    """For other tools than CloudFormation. Any alias gives a valid file name."""
     files = aws.render(moving(hub()))
-    policy = json.loads(files["aws/keys/Team.new_seal.json"])
+    policy = json.loads(files[f"aws/keys/{identifier('Team/new_seal')}.json"])
     assert verdict(policy, Request("${role/vault}", "kms:Decrypt")) is Verdict.ALLOWED
     assert verdict(policy, Request("${administrators}", "kms:Decrypt")) is Verdict.DENIED
     assert json.loads(files["aws/roles/vault.json"])["Statement"][0]["Resource"] == "${key/Team/new_seal}"
     assert len(files) == 2 + 3 + 1 + 2 * 4
+    assert max(map(len, aws.render(moving(hub(), "k" * 250)))) < 100
 
 
 def test_s3_is_reached_by_its_regional_name(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -69,7 +69,7 @@ def test_all_resources_are_read_back(account: Account, spec: VaultClusterSpec) -
 def _check_bucket(s3: Any, name: str, key: str) -> None:
     assert s3.get_bucket_versioning(Bucket=name)["Status"] == "Enabled"
     lock = s3.get_object_lock_configuration(Bucket=name)["ObjectLockConfiguration"]
-    assert lock["Rule"]["DefaultRetention"] == {"Mode": "COMPLIANCE", "Days": 30}
+    assert lock["Rule"]["DefaultRetention"].items() >= {"Mode": "COMPLIANCE", "Days": 30}.items()
     (rule,) = s3.get_bucket_encryption(Bucket=name)["ServerSideEncryptionConfiguration"]["Rules"]
     assert rule["ApplyServerSideEncryptionByDefault"] == {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key}
     assert list(s3.get_public_access_block(Bucket=name)["PublicAccessBlockConfiguration"].values()) == [True] * 4

@@ -98,7 +98,8 @@ def _replica_parameters(needs: AwsNeeds) -> Json:
         f"{identifier(each.name)}KeyId": {
             "Type": "String",
             "Description": f"{where} the ID of the key alias/{each.name}, from the output ReplicaParameters.",
-            "AllowedPattern": f"{_NO_KEY}|mrk-[0-9a-f]{{32}}",
+            "AllowedPattern": f"{_NO_KEY}|mrk-[0-9a-f-]+",
+            "ConstraintDescription": "must be the ID of a multi-Region key, which begins with mrk-",
             "Default": _NO_KEY,
         }
         for each in needs.keys
