@@ -138,7 +138,7 @@ def run_temporary_server(
     """
     _create_audit_folders(spec)
     _delete_leftovers(folder)
-    place = Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-", dir=folder))
+    place = Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-", dir=folder)).absolute()
     process: subprocess.Popen[bytes] | None = None
     try:
         crt, key = write_certificate(place, now)
