@@ -31,7 +31,8 @@ def missing(*names: str) -> str:
     absent = [name for name in names if find(name) is None]
     if not absent:
         return ""
-    return f"no {', no '.join(absent)}: run `make tools` (with Go), or set {', '.join(map(variable, absent))}"
+    means = "micromamba" if absent == ["vault-next"] else "Go"
+    return f"no {', no '.join(absent)}: run `make tools` (with {means}), or set {', '.join(map(variable, absent))}"
 
 
 def need(name: str) -> str:
