@@ -17,7 +17,7 @@ def identifier(name: str) -> str:
     CloudFormation replaces a resource whose logical ID changes.
     """
     joined = "".join(word.capitalize() for word in re.findall(r"[A-Za-z0-9]+", name))
-    return joined if _WORDS.fullmatch(name) and len(name) <= _LONGEST else joined[:_LONGEST] + _hash(name)
+    return joined if _WORDS.fullmatch(name) and len(name) <= _LONGEST else joined[:32] + _hash(name)
 
 
 def replica_bucket(bucket: str, region: str) -> str:
