@@ -81,16 +81,27 @@ class KubeApiServer:
 
 
 @contextmanager
-def kube_apiserver(folder: Path, *, arguments: Sequence[str] = (), within: float = 60) -> Iterator[KubeApiServer]:
-    """Serve an empty cluster; `arguments` are added to the command (the last word on a flag is theirs)."""
+def kube_apiserver(
+    folder: Path,
+    *,
+    arguments: Sequence[str] = (),
+    names: Sequence[str] = (),
+    accounts: Sequence[str] = (),
+    within: float = 60,
+) -> Iterator[KubeApiServer]:
+    """Serve an empty cluster.
+
+    `arguments` are added to the command (the last word on a flag is theirs), `names` to the certificate, and
+    `accounts` to the token file, each as `TOKEN,USER,UID,GROUP`.
+    """
     folder.mkdir(parents=True, exist_ok=True)
     authority = Authority(folder / "tls")
-    crt, key = authority.issue("apiserver", ["127.0.0.1", "localhost", "kubernetes.default.svc"])
+    crt, key = authority.issue("apiserver", ["127.0.0.1", "localhost", "kubernetes.default.svc", *names])
     private, public = service_account_keys(folder / "tls")
     token = secrets.token_hex(16)
     tokens = folder / "tokens.csv"
     tokens.touch(mode=0o600)
-    tokens.write_text(f"{token},admin,admin,system:masters\n")
+    tokens.write_text("\n".join([f"{token},admin,admin,system:masters", *accounts, ""]))
     (port,) = ports.free(1)
     with etcd(folder / "etcd") as memory:
         command = [need("kube-apiserver"), f"--etcd-servers={memory}", f"--cert-dir={folder / 'run'}"]
