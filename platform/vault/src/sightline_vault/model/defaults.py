@@ -22,8 +22,12 @@ if TYPE_CHECKING:
 
 CANARY_MOUNT = Mount("sightline", "kv", "canary of the restore drill", options={"version": "2"})
 _METRICS = {"sys/metrics": ("read",)}
-_EVERYTHING = {"*": ("create", "read", "update", "patch", "delete", "list", "sudo")}
-"""Who may write policies can get any permission, so a narrower policy for `apply` would protect nothing."""
+_EVERYTHING = {
+    # Who may write policies can get any permission, so a narrower policy for `apply` would protect nothing.
+    "*": ("create", "read", "update", "patch", "delete", "list", "sudo"),
+    # The policy `default` has this path, and only the most specific one counts.
+    "sys/leases/lookup": ("list", "update", "sudo"),
+}
 
 
 def with_defaults(spec: VaultClusterSpec) -> VaultClusterSpec:
