@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from sightline_vault.auth import claims
 from sightline_vault.auth.evidence import Evidence, Login, Mount, Role, Token
 from sightline_vault.auth.explaining import findings, read_evidence, verdict
-from sightline_vault.auth.kube import review
+from sightline_vault.auth.gathering import review
 from sightline_vault.cli import main
 from sightline_vault.client import Secret
 from sightline_vault.model.cluster import Policy
@@ -154,3 +154,11 @@ def test_the_command_explains_evidence_without_a_network(tmp_path: Path) -> None
     done = CliRunner().invoke(main, ["why", "--evidence", str(file)], standalone_mode=False)
     assert done.return_value == 1
     assert "error[VLT266]: no permission to read secret/data/x" in done.output
+
+
+@pytest.mark.parametrize("times", [{"nbf": 1_798_000_000_000}, {"exp": -(2**50)}])
+def test_a_time_outside_of_the_calendar_is_a_reason_too(times: dict[str, int]) -> None:
+    """Such as milliseconds instead of seconds."""
+    told = claims.read(token({"sub": "system:serviceaccount:n:a", **times}))
+    evidence = Evidence(now=1_798_000_000, role=Role("r", "yes", ("a",), ("n",)), token=told)
+    assert [each.code for each in findings(evidence)] == ["VLT254"]

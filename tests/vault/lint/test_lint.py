@@ -15,9 +15,8 @@ from click.testing import CliRunner
 from sightline_core.exit_codes import ExitCode
 from sightline_vault.commands.lint import command
 from sightline_vault.lint import Judgement, lint
-from sightline_vault.lint.points import POINTS
+from sightline_vault.lint.points import POINTS, State
 from sightline_vault.lint.rules import rules
-from sightline_vault.lint.scoring import State
 from tests.support.check_pages import EXAMPLES
 from tests.vault.lint.world import TODAY
 
@@ -242,3 +241,11 @@ def test_files_of_one_cluster_share_its_key_and_others_do_not() -> None:
     assert "VLT117" not in {each.code for each in one.findings}
     two = lint({"a.hcl": text, "b.hcl": text.replace("one", "two")}, TODAY)
     assert "VLT117" in {each.code for each in two.findings}
+
+
+@pytest.mark.parametrize(("schedule", "codes"), [("*/15 * ? * *", []), ("*/15 ? * * ?", []), ("0 ? ? * *", ["VLT150"])])
+def test_a_question_mark_in_a_schedule_is_a_star(schedule: str, codes: list[str]) -> None:
+    """As it is for Kubernetes."""
+    spec = yaml.safe_load(HUB.read_text())
+    spec["snapshots"]["schedule"] = schedule
+    assert [each.code for each in judged(yaml.safe_dump(spec)).findings] == codes

@@ -13,8 +13,8 @@ import yaml
 from sightline_core.envelope import dumps
 from sightline_kube.flows.prove import prove
 from sightline_vault.lint import lint
+from sightline_vault.lint.points import State
 from sightline_vault.lint.rules import rules
-from sightline_vault.lint.scoring import State
 from sightline_vault.model import read_spec, read_spec_file
 from sightline_vault.network import declaration
 from sightline_vault.render.documents import yaml_text

@@ -8,7 +8,8 @@ from dataclasses import replace
 import pytest
 
 from sightline_signing import intoto
-from sightline_vault.observability import signals
+from sightline_vault.dogstatsd import Dogstatsd
+from sightline_vault.observability.metric_map import DRILL_AGE, DRILL_FAILED, DRILL_PASSED, DRILL_SECONDS
 from sightline_vault.snapshots import recovery, reporting
 from sightline_vault.snapshots.drill import Outcome, Restored, judged, late
 from sightline_vault.snapshots.faults import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError
@@ -28,10 +29,11 @@ GOOD = Restored(
 )
 
 
-class Heard:
+class Heard(Dogstatsd):
     """Keeps what it is told."""
 
     def __init__(self) -> None:
+        super().__init__("")
         self.metrics: dict[str, float] = {}
         self.events: list[tuple[str, str, str]] = []
 
@@ -39,7 +41,7 @@ class Heard:
         del tags
         self.metrics[name] = value
 
-    def count(self, name: str, value: int = 1, tags: object = ()) -> None:
+    def count(self, name: str, value: float = 1, tags: object = ()) -> None:
         del tags
         self.metrics[name] = value
 
@@ -94,8 +96,8 @@ def test_the_report_is_signed_and_told(ok: bool) -> None:  # noqa: FBT001 - a pa
     assert statement.predicate["ok"] is ok
     assert json.loads(json.dumps(statement.predicate)) == reporting.plain(went)
     reporting.report_drill(went, signed, heard)
-    counted = signals.DRILL_PASSED if ok else signals.DRILL_FAILED
-    assert heard.metrics == {counted: 1, signals.DRILL_AGE: 300, signals.DRILL_SECONDS: 8.5}
+    counted = DRILL_PASSED if ok else DRILL_FAILED
+    assert heard.metrics == {counted: 1, DRILL_AGE: 300, DRILL_SECONDS: 8.5}
     assert heard.events[0][2] == ("success" if ok else "error")
     assert ("VLT305" in heard.events[0][1]) is not ok
 

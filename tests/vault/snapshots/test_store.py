@@ -10,11 +10,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_vault.snapshots import manifest as manifests
-from sightline_vault.snapshots.catalogue import Entry, entries, find_entry, newest
+from sightline_vault.snapshots.catalogue import Entry, entries, find_entry, find_expired, newest, prune, upload_snapshot
 from sightline_vault.snapshots.faults import MANIFEST_MISMATCH, UNTRUSTED_MANIFEST, SnapshotError
 from sightline_vault.snapshots.manifest import SUFFIX, Canary
-from sightline_vault.snapshots.retention import find_expired, prune
-from sightline_vault.snapshots.upload import upload_snapshot
 from tests.vault.snapshots.files import FakeKms, snapshot
 from tests.vault.snapshots.makes import NOW, Killed, MemoryStore, manifest_of, signer
 

@@ -9,10 +9,9 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import RetryPolicy
 from sightline_vault.snapshots.checking import check, read_pieces
-from sightline_vault.snapshots.source import InterruptedStreamError, ServerStatus
+from sightline_vault.snapshots.source import InterruptedStreamError, ServerStatus, VaultSource
 from sightline_vault.snapshots.structure import SEALED
-from sightline_vault.snapshots.take import Job, hash_canary, take
-from sightline_vault.snapshots.unnamed_file import link_file
+from sightline_vault.snapshots.take import Job, hash_canary, link_file, take
 from tests.vault.snapshots.files import FakeKms, packed, snapshot, unpacked
 from tests.vault.snapshots.makes import NOW
 
@@ -25,7 +24,7 @@ A, B = "https://a:8200", "https://b:8200"
 WHOLE = snapshot(kms=KMS)
 
 
-class Cluster:
+class Cluster(VaultSource):
     """Two nodes; what each stream gives comes from a list, and `during` is called in its midst."""
 
     addresses = (A, B)

@@ -1,7 +1,8 @@
-"""Turns evidence into findings and a one-line summary."""
+"""Turns evidence into findings and a one-line summary, and names the evidence that is missing."""
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
@@ -13,10 +14,14 @@ from sightline_vault.auth.evidence import Evidence
 from sightline_vault.model.reading import CODES
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from sightline_core.diagnostics import Span
     from sightline_core.located import Located
     from sightline_vault.auth.evidence import Reason
     from sightline_vault.model.cluster import VaultClusterSpec
+
+_TOO_MANY_REQUESTS, _SERVER_ERROR = 429, 500
 
 
 def read_evidence(text: str, file: str) -> tuple[Evidence | None, list[Diagnostic]]:
@@ -67,3 +72,56 @@ def verdict(evidence: Evidence, reasons: list[Diagnostic]) -> tuple[str, ExitCod
     if login.tried:
         return f"login as {evidence.role.name} at {evidence.mount.path} succeeded", ExitCode.OK
     return "no problem found", ExitCode.OK
+
+
+@dataclass(frozen=True, slots=True)
+class Gap:
+    """Evidence that is missing, and how to get it."""
+
+    missing: str
+    help: str
+
+
+def find_gaps(evidence: Evidence) -> list[Gap]:
+    """Return what could still explain a denial that no rule explains. For a refused login, it is never empty."""
+    login, access = evidence.login, evidence.access
+    gaps = [*_find_login_gaps(evidence)] if evidence.about_login and not login.succeeded else []
+    if login.refused and not gaps:
+        text = "the reason in the active server's log"
+        gaps.append(Gap(text, "repeat the login during `vault monitor -log-level=debug`, and see the audit log"))
+    if evidence.unchecked_path:
+        text = f"the permissions for {evidence.unchecked_path}, which need a Vault token"
+        gaps.append(Gap(text, "use --path without --cluster and --role, with the denied token in --token-file FILE"))
+    if access.path and (others := sorted({"read", "list", "create", "update", "delete"} - set(access.capabilities))):
+        text = f"the capability that the denied request needs, if it is not {access.want}"
+        gaps += [] if "root" in access.capabilities else [Gap(text, f"add --want with one of {', '.join(others)}")]
+    if not evidence.about_login and not access.path:
+        gaps.append(Gap("a login or a request", "use --cluster and --role for a login, or --path for a request"))
+    return gaps
+
+
+def _find_login_gaps(evidence: Evidence) -> Iterator[Gap]:
+    login, review, mount = evidence.login, evidence.review, evidence.mount
+    if login.status >= _SERVER_ERROR:
+        yield Gap("the state of the servers, which may be sealed or have no leader", "run `sightline vault status`")
+    if login.status == _TOO_MANY_REQUESTS:
+        yield Gap("the rate limit that was exceeded", "run `vault list sys/quotas/rate-limit`")
+    if not login.tried:
+        yield Gap("Vault's answer to the login", "add --jwt FILE with the pod's token, without --no-login")
+    if not review.asked:
+        yield Gap(
+            "the API server's review of the token, which shows a deleted account, a wrong signature or a bad reviewer",
+            "add --kube-token FILE with the token reviewer's token" + ("" if login.tried else ", and --jwt FILE"),
+        )
+    elif review.is_out_of_reach:
+        yield Gap(
+            f"the API server's review of the token: {review.where} can only be reached in the cluster",
+            "add --kube-server URL and --kube-ca-file FILE, as in `kubectl config view --minify`",
+        )
+    unread = [f"auth/{mount.path}/role/{evidence.role.name}"] * (evidence.role.source != "Vault")
+    unread += [f"auth/{mount.path}/config"] * (mount.reviewer == "unknown")
+    if unread:
+        yield Gap(
+            "the settings in Vault, which may differ from the spec",
+            f"set VAULT_TOKEN or add --token-file FILE, with a token that may read sys/auth and {' and '.join(unread)}",
+        )

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Literal
 
-from sightline_vault.auth.evidence import Access, Evidence, Login, Mount, Role, Token
-from sightline_vault.auth.kube import review
+from sightline_core.errors import SightlineError
+from sightline_core.http_client import HttpClient, Tls, require_encryption
+from sightline_vault.auth.evidence import Access, Evidence, Login, Mount, Review, Role, Token
 from sightline_vault.client.errors import VaultError
 from sightline_vault.client.secret import Secret
 from sightline_vault.model.naming import Naming
@@ -17,6 +19,8 @@ if TYPE_CHECKING:
     from sightline_vault.model.cluster import Cluster, VaultClusterSpec
 
 _MISSING = (400, 404)
+_REVIEWS = "/apis/authentication.k8s.io/v1/tokenreviews"
+_REVIEW_S = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,3 +150,38 @@ def _access(question: Question, spec: VaultClusterSpec, client: VaultClient) -> 
         return replace(access, valid=False)
     policies = client.ask("GET", "auth/token/lookup-self").data.get("policies") or ()
     return replace(access, capabilities=tuple(answer.data.get(path) or ()), policies=tuple(policies))
+
+
+def review(host: str, ca: str, jwt: Secret, audience: str, by: Secret) -> Review:
+    """Have a token verified by an API server (TokenReview), as Vault does, and return the result.
+
+    Args:
+        host: the URL of the API server.
+        ca: its CA certificate; empty for the system's CAs.
+        jwt: the token to verify.
+        audience: the required audience; empty for any.
+        by: the token of the reviewer, which authenticates the request.
+    """
+    spec = {"token": jwt.reveal(), **({"audiences": [audience]} if audience else {})}
+    body = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview", "spec": spec}
+    headers = {"Content-Type": "application/json", "Authorization": f"Bearer {by.reveal()}"}
+    client = HttpClient(timeout_s=_REVIEW_S, tls=Tls(ca_text=ca))
+    try:
+        require_encryption(host)
+        answer = client.request("POST", host.rstrip("/") + _REVIEWS, body=json.dumps(body).encode(), headers=headers)
+        document = answer.json()
+    except (SightlineError, ValueError) as error:
+        return Review(asked=True, where=host, error=getattr(error, "why", "") or str(error))
+    finally:
+        client.close()
+    if not answer.ok:
+        return Review(asked=True, where=host, status=answer.status, error=str(document.get("message", "")))
+    found = document.get("status") or {}
+    return Review(
+        asked=True,
+        where=host,
+        status=answer.status,
+        authenticated=bool(found.get("authenticated")),
+        error=str(found.get("error", "")),
+        uid=str((found.get("user") or {}).get("uid", "")),
+    )

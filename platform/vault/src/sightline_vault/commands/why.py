@@ -142,8 +142,7 @@ def _print_reasons(
     evidence: Evidence, reasons: list[Diagnostic], sources: dict[str, str], console: Console, *, as_json: bool
 ) -> int:
     from sightline_core.render import render
-    from sightline_vault.auth.explaining import verdict
-    from sightline_vault.auth.gaps import find_gaps
+    from sightline_vault.auth.explaining import find_gaps, verdict
 
     line, code = verdict(evidence, reasons)
     gaps = [] if reasons else find_gaps(evidence)

@@ -116,6 +116,11 @@ class Configuration:
         """The section of the Raft storage."""
         return next((each for each in self.blocks("storage", "backend", "ha_storage") if each.label == "raft"), None)
 
+    @property
+    def joins(self) -> list[tuple[Mapping[str, Any], Span]]:
+        """The `retry_join` sections of the Raft storage, and their positions."""
+        return [*self.raft.several("retry_join")] if self.raft else []
+
 
 def is_true(value: Any) -> bool:
     """Return whether Vault treats a value as true. It also accepts strings and numbers (`parseutil.ParseBool`)."""

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from sightline_aws.needs import AwsNeeds
     from sightline_core.diagnostics import Span
     from sightline_core.located import Located
-    from sightline_kube.manifests import Bundle
-    from sightline_vault.lint.configurations import Configuration, Part
+    from sightline_kube.manifests import Bundle, Manifest
+    from sightline_vault.lint.configurations import Block, Configuration, Part
     from sightline_vault.lint.servers import Server
     from sightline_vault.model.cluster import VaultClusterSpec
 
@@ -55,6 +55,11 @@ class Selected:
     place: Span
     server: Server | None = None
 
+    @property
+    def owner(self) -> Manifest | None:
+        """The workload of the servers, None if they are only in a spec."""
+        return self.server.manifest if self.server else None
+
 
 @dataclass(frozen=True, slots=True)
 class Estate:
@@ -79,6 +84,11 @@ class Estate:
         """The files with syntax errors."""
         every = [*(each for server in self.servers for each in server.configurations), *self.unused]
         return tuple(dict.fromkeys(part for each in every for part in each.parts if part.broken))
+
+    def blocks(self, name: str) -> Iterator[Block]:
+        """Yield the labelled sections with this name of all configurations."""
+        for config, _ in self.configurations:
+            yield from config.blocks(name)
 
     def find_spec(self, config: Configuration) -> VaultClusterSpec | None:
         """Return the spec of the cluster that a configuration belongs to."""

@@ -12,8 +12,8 @@ from sightline_kube.reading import read_bundle
 from sightline_vault.lint.configurations import combine
 from sightline_vault.lint.documents import add_embedded_specs, add_rendered, read_inputs
 from sightline_vault.lint.estate import Estate, Wanted
+from sightline_vault.lint.points import Score, score
 from sightline_vault.lint.rules import rules
-from sightline_vault.lint.scoring import Score, score
 from sightline_vault.lint.servers import find_servers, find_unused
 
 if TYPE_CHECKING:

@@ -104,10 +104,7 @@ class Server:
 
     def env(self, *names: str) -> tuple[Any, Span] | None:
         """Return the value and the position of the first environment variable with one of these names."""
-        for index, each in enumerate(items(self.container.get("env"))):
-            if dig(each, ("name",)) in names:
-                return dig(each, ("value",)), self.container.at("env", index)
-        return None
+        return next(((value, span) for name, value, span in variables(self.container) if name in names), None)
 
     def mounts(self) -> Iterator[tuple[str, Mapping[str, Any], Span]]:
         """Yield the path, volume and position of each mount. The volume is empty if it is from a claim template."""
@@ -116,17 +113,21 @@ class Server:
             path, name = str(dig(each, ("mountPath",)) or ""), str(dig(each, ("name",)))
             yield path.rstrip("/"), volumes.get(name, {}), self.container.at("volumeMounts", index)
 
-    def claim(self, path: str) -> tuple[int, Mapping[str, Any]] | None:
-        """Return the volume claim template for a path, with its index."""
-        names = [str(dig(each, ("metadata", "name"))) for each in self.manifest.items("spec", "volumeClaimTemplates")]
-        best = ""
-        found = None
-        for each in items(self.container.get("volumeMounts")):
-            mount, name = str(dig(each, ("mountPath",)) or "").rstrip("/"), str(dig(each, ("name",)))
-            if (path == mount or path.startswith(f"{mount}/")) and len(mount) >= len(best):
-                best, index = mount, names.index(name) if name in names else -1
-                found = (index, self.manifest.items("spec", "volumeClaimTemplates")[index]) if index >= 0 else None
-        return found
+    def has_claim(self, path: str) -> bool:
+        """Return whether the innermost mount of a path is from a volume claim template."""
+        names = {str(dig(each, ("metadata", "name"))) for each in self.manifest.items("spec", "volumeClaimTemplates")}
+        volumes = {
+            str(dig(each, ("mountPath",)) or "").rstrip("/"): str(dig(each, ("name",)))
+            for each in items(self.container.get("volumeMounts"))
+        }
+        above = [mount for mount in volumes if f"{path}/".startswith(f"{mount}/")]
+        return bool(above) and volumes[max(above, key=len)] in names
+
+
+def variables(container: Container) -> Iterator[tuple[str, Any, Span]]:
+    """Yield the name, value and position of each environment variable. The value is None with `valueFrom`."""
+    for index, each in enumerate(items(container.get("env"))):
+        yield str(dig(each, ("name",))), dig(each, ("value",)), container.at("env", index)
 
 
 def find_servers(bundle: Bundle, sources: Mapping[str, str]) -> tuple[Server, ...]:

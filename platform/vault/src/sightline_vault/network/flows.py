@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-import ipaddress
+from ipaddress import ip_network
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import group_by
 from sightline_kube.flows.declared import VERSION
+from sightline_kube.flows.networks import inside
 from sightline_vault.model.destinations import find_sockets, list_api_ports
 from sightline_vault.model.naming import (
     API_PORT,
@@ -129,7 +130,8 @@ def _peers(spec: VaultClusterSpec) -> tuple[dict[str, Any], dict[str, tuple[str,
     }
     places: dict[tuple[str, ...], list[str]] = {}
     for cidr in dict.fromkeys(cidr for cidrs in purposes.values() for cidr in cidrs):
-        serves = tuple(name for name, cidrs in purposes.items() if any(_inside(cidr, each) for each in cidrs))
+        inner = ip_network(cidr)
+        serves = tuple(name for name, cidrs in purposes.items() if any(inside(inner, ip_network(c)) for c in cidrs))
         places.setdefault(serves, []).append(cidr)
     peers |= {"+".join(serves): {"cidrs": cidrs} for serves, cidrs in places.items()}
     return peers, {name: tuple("+".join(each) for each in places if name in each) for name in purposes}
@@ -137,8 +139,3 @@ def _peers(spec: VaultClusterSpec) -> tuple[dict[str, Any], dict[str, tuple[str,
 
 def _pods(namespace: str, labels: Mapping[str, str]) -> dict[str, Any]:
     return {"namespace": namespace, "labels": dict(labels)}
-
-
-def _inside(inner: str, outer: str) -> bool:
-    one, other = ipaddress.ip_network(inner), ipaddress.ip_network(outer)
-    return one.network_address in other and one.prefixlen >= other.prefixlen

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
 from sightline_vault.model.naming import Naming
-from sightline_vault.observability import signals, slos
+from sightline_vault.observability import slos
 from sightline_vault.observability.audit.ship import BEHIND, DENIED, EVENTS, USED
 from sightline_vault.observability.collect import CERTIFICATE, IS_LEADER
-from sightline_vault.observability.metric_map import metrics
+from sightline_vault.observability.metric_map import DRILL_FAILED, DRILL_PASSED, DRILL_SECONDS, SNAPSHOT_TAKEN, metrics
 from sightline_vault.observability.monitors.servers import count_elections
 from sightline_vault.seal.probe import LATENCY, OK
 
@@ -115,17 +115,17 @@ def _groups(spec: VaultClusterSpec) -> Iterator[tuple[str, Sequence[Widget]]]:
     yield (
         "Snapshots and restore drills",
         (
-            _timeseries("Snapshots", {"taken": f"sum:{signals.SNAPSHOT_TAKEN}{{{_AT}}}.as_count()"}),
+            _timeseries("Snapshots", {"taken": f"sum:{SNAPSHOT_TAKEN}{{{_AT}}}.as_count()"}),
             _timeseries(
                 "Restore drills",
                 {
-                    "passed": f"sum:{signals.DRILL_PASSED}{{{_AT}}}.as_count()",
-                    "failed": f"sum:{signals.DRILL_FAILED}{{{_AT}}}.as_count()",
+                    "passed": f"sum:{DRILL_PASSED}{{{_AT}}}.as_count()",
+                    "failed": f"sum:{DRILL_FAILED}{{{_AT}}}.as_count()",
                 },
             ),
             _timeseries(
                 "Restore time, s",
-                {"seconds": f"max:{signals.DRILL_SECONDS}{{{_AT}}}"},
+                {"seconds": f"max:{DRILL_SECONDS}{{{_AT}}}"},
                 limit=spec.snapshots.recovery_time_s,
             ),
         ),

@@ -1,4 +1,7 @@
-"""The metrics of Vault and OpenBao, and their names in Datadog."""
+"""The names of metrics in Datadog: those of Vault and OpenBao, the snapshot job and the restore drill.
+
+Those of the KMS probe are in `seal.probe`, and those of `audit-ship` in `audit.ship`.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +13,21 @@ from typing import TYPE_CHECKING, Any, Literal
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
+
+SNAPSHOT_TAKEN = "vault.snapshot.taken"
+"""Count: snapshots that were stored and verified."""
+SNAPSHOT_FAILED = "vault.snapshot.failed"
+"""Count: failed snapshots."""
+DRILL_PASSED = "vault.drill.passed"
+"""Count: successful restore drills."""
+DRILL_FAILED = "vault.drill.failed"
+"""Count: failed restore drills."""
+DRILL_SECONDS = "vault.drill.seconds"
+"""Gauge: duration of the restore, including the download."""
+SNAPSHOT_BYTES = "vault.snapshot.bytes"
+"""Gauge: size of the last snapshot."""
+DRILL_AGE = "vault.drill.age"
+"""Gauge: age of the newest snapshot at the start of the drill, in seconds."""
 
 
 @dataclass(frozen=True, slots=True)

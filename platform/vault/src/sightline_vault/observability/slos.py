@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_slo.compile import compile_specs
 from sightline_vault.model.naming import Naming
 from sightline_vault.observability.collect import IS_LEADER
-from sightline_vault.observability.metric_map import metrics
+from sightline_vault.observability.metric_map import datadog_name, metrics
 
 if TYPE_CHECKING:
     from sightline_datadog.documents import Document
@@ -37,7 +37,7 @@ def slos(spec: VaultClusterSpec) -> dict[str, Any]:
     naming, alerts = Naming(spec), spec.alerts
     alerting = {"page_alert": {"notify": [*alerts.page]}, "ticket_alert": {"notify": [*alerts.ticket]}}
     where = f"env:{spec.env},service:{spec.name}"
-    handled = metrics()["vault_core_handle_request"].datadog
+    handled = datadog_name("vault_core_handle_request")
     # In an idle cluster, the 99th percentile is the duration of the only request, such as a snapshot.
     busy = f"clamp_max(cutoff_min(sum:{handled}.count{{{where}}}.as_count(), {_BUSY}), 1)"
     return {

@@ -6,8 +6,8 @@
 | `sealed`, `aws` | decrypt the sealed checksums with KMS, without Vault |
 | `manifest` | the signed metadata of a snapshot |
 | `checking` | all checks together, as findings |
-| `source`, `take`, `unnamed_file` | stream a snapshot from the leader into a file |
-| `store`, `s3`, `catalogue`, `retention`, `upload` | upload, verify, list and delete snapshots in a bucket |
+| `source`, `take` | stream a snapshot from the leader into a file |
+| `store`, `s3`, `catalogue` | upload, verify, list and delete snapshots in a bucket |
 | `restore` | restore into the confirmed cluster |
 | `temporary_server`, `recovery`, `drill` | test a restore in a temporary server |
 | `reporting` | metrics, events, and the signed report of a drill |

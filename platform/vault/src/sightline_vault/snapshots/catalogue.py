@@ -1,28 +1,36 @@
-"""Lists the snapshots in a store with their signed manifests.
+"""The snapshots in a store, with their signed manifests: lists, uploads and deletes them.
 
-A snapshot is written before its manifest, so one without a manifest is incomplete.
+A snapshot is written, and read back to verify it, before its manifest. So one without a manifest is incomplete.
 """
 
 from __future__ import annotations
 
 import datetime as dt
+import io
 import re
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
+from itertools import islice
+from typing import TYPE_CHECKING, BinaryIO
 
+from sightline_signing import dsse
 from sightline_vault.snapshots import manifest as manifests
-from sightline_vault.snapshots.faults import SnapshotError
+from sightline_vault.snapshots.checking import check
+from sightline_vault.snapshots.faults import MANIFEST_MISMATCH, SnapshotError
+from sightline_vault.snapshots.manifest import SUFFIX
+from sightline_vault.snapshots.store import LockedError, ObjectExistsError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from sightline_signing.signer import Verifier
     from sightline_vault.snapshots.manifest import Manifest
     from sightline_vault.snapshots.store import Store
 
 NEWEST = "newest"
+KEEP = 3
+"""Number of valid snapshots to keep whatever their age, so that a stopped job does not cost all backups."""
 LARGEST_MANIFEST = 64 * 1024
 _NAME = re.compile(r"(\d{8}T\d{6}Z)-(\d{12,})-([0-9a-f]{12})\.snap")
 
@@ -108,7 +116,7 @@ def find_entry(store: Store, prefix: str, name: str, verifiers: Sequence[Verifie
 def _fetch_manifest(
     store: Store, key: str, sizes: dict[str, int], verifiers: Sequence[Verifier]
 ) -> tuple[Manifest | None, str]:
-    where = f"{key}{manifests.SUFFIX}"
+    where = f"{key}{SUFFIX}"
     if where not in sizes:
         return None, "no manifest: the upload was not completed"
     if sizes[where] > LARGEST_MANIFEST:
@@ -122,3 +130,77 @@ def _fetch_manifest(
     if sizes[key] != manifest.size:
         return manifest, f"{sizes[key]} bytes, but {manifest.size} in the manifest"
     return manifest, ""
+
+
+def upload_snapshot(
+    store: Store, prefix: str, content: BinaryIO, *, manifest: Manifest, signed: bytes, lock_days: int
+) -> str:
+    """Store a snapshot, and return its key. An interrupted upload is completed by the next call.
+
+    Raises:
+        SnapshotError: The stored snapshot differs, is not encrypted, or is not locked.
+        SightlineError: The store cannot be read or written.
+    """
+    key = key_of(prefix, manifest)
+    until = manifest.taken_at + dt.timedelta(days=lock_days) if lock_days else None
+    content.seek(0)
+    _put(store, key, content, until)
+    stored = check(store.get(key), f"{store.name}/{key}", manifest)
+    if not stored.ok:
+        raise SnapshotError(MANIFEST_MISMATCH, f"the stored snapshot is corrupt: {stored.findings[0].message}")
+    _check_protection(store, key, until)
+    where = f"{key}{SUFFIX}"
+    _put(store, where, io.BytesIO(signed), until)
+    stored_manifest = dsse.load(b"".join(store.get(where)), where)
+    # Only the payload is compared: P-256 signatures differ each time, and this may be the manifest of an earlier run.
+    if stored_manifest.payload != dsse.load(signed, where).payload:
+        raise SnapshotError(MANIFEST_MISMATCH, "the stored manifest is corrupt", f"{store.name}/{where}")
+    return key
+
+
+def _put(store: Store, key: str, content: BinaryIO, until: dt.datetime | None) -> None:
+    try:
+        store.put(key, content, until)
+    except ObjectExistsError:
+        # An earlier run has written it: the key contains the checksum, and the caller verifies the content.
+        return
+
+
+def _check_protection(store: Store, key: str, until: dt.datetime | None) -> None:
+    stat = store.stat(key)
+    if stat is None or stat.encryption != "aws:kms":
+        raise SnapshotError(MANIFEST_MISMATCH, "the stored snapshot is not encrypted with KMS", f"{store.name}/{key}")
+    if until is not None and (stat.locked_until is None or stat.locked_until < until - dt.timedelta(seconds=1)):
+        raise SnapshotError(MANIFEST_MISMATCH, "the stored snapshot is not locked", f"{store.name}/{key}")
+
+
+def find_expired(found: Iterable[Entry], now: dt.datetime, keep_days: int, keep: int = KEEP) -> list[Entry]:
+    """Return the old snapshots, except for the newest valid ones. `found` is sorted, newest first.
+
+    Their age is in their names. Manifests are read only if one is old, and only until `keep` valid ones are found.
+    """
+    listed = list(found)
+    old = [entry for entry in listed if entry.taken_at < now - dt.timedelta(days=keep_days)]
+    kept = list(islice((entry for entry in listed if entry.whole), keep)) if old else []
+    return [entry for entry in old if entry not in kept]
+
+
+def prune(store: Store, old: Iterable[Entry]) -> tuple[list[str], list[str]]:
+    """Delete snapshots, and return the deleted keys and the locked ones.
+
+    The manifest is deleted first: if the run is interrupted, the snapshot counts as incomplete, and the next run
+    deletes it.
+
+    Raises:
+        SightlineError: The store cannot delete an object for another reason than its lock.
+    """
+    deleted, locked = [], []
+    for entry in old:
+        try:
+            store.delete(f"{entry.key}{SUFFIX}")
+            store.delete(entry.key)
+        except LockedError:
+            locked.append(entry.key)
+        else:
+            deleted.append(entry.key)
+    return deleted, locked

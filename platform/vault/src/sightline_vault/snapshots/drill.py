@@ -14,9 +14,8 @@ from sightline_vault.snapshots import structure
 from sightline_vault.snapshots.checking import check_reading
 from sightline_vault.snapshots.faults import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError, finding
 from sightline_vault.snapshots.recovery import RecoveryKey
-from sightline_vault.snapshots.take import hash_canary
+from sightline_vault.snapshots.take import hash_canary, open_unnamed_file
 from sightline_vault.snapshots.temporary_server import adapt_spec, run_temporary_server
-from sightline_vault.snapshots.unnamed_file import open_unnamed_file
 
 if TYPE_CHECKING:
     import datetime as dt

@@ -6,43 +6,39 @@ A monitor for missing data finds a job that never runs.
 from __future__ import annotations
 
 import hashlib
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any
 
 from sightline_signing import intoto
-from sightline_vault.observability import signals
+from sightline_vault.observability.metric_map import (
+    DRILL_AGE,
+    DRILL_FAILED,
+    DRILL_PASSED,
+    DRILL_SECONDS,
+    SNAPSHOT_BYTES,
+    SNAPSHOT_FAILED,
+    SNAPSHOT_TAKEN,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_signing.signer import Signer
+    from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.snapshots.drill import Outcome
     from sightline_vault.snapshots.manifest import Manifest
 
 PREDICATE = "https://sightline.dev/vault-restore-drill/v1"
 
 
-class Publisher(Protocol):
-    """Sends metrics and events, such as `sightline_vault.dogstatsd.Dogstatsd`."""
-
-    def gauge(self, name: str, value: float, tags: Sequence[str] = ()) -> None:
-        """Send a gauge."""
-
-    def count(self, name: str, value: int = 1, tags: Sequence[str] = ()) -> None:
-        """Send a count."""
-
-    def event(self, title: str, text: str, *, alert: str = "info", tags: Sequence[str] = ()) -> None:
-        """Send an event."""
-
-
-def report_taken(manifest: Manifest, to: Publisher) -> None:
+def report_taken(manifest: Manifest, to: Dogstatsd) -> None:
     """Report a stored snapshot."""
-    to.count(signals.SNAPSHOT_TAKEN)
-    to.gauge(signals.SNAPSHOT_BYTES, manifest.size)
+    to.count(SNAPSHOT_TAKEN)
+    to.gauge(SNAPSHOT_BYTES, manifest.size)
 
 
-def report_failure(why: str, to: Publisher) -> None:
+def report_failure(why: str, to: Dogstatsd) -> None:
     """Report a failed snapshot."""
-    to.count(signals.SNAPSHOT_FAILED)
+    to.count(SNAPSHOT_FAILED)
     to.event("Snapshot failed", why, alert="error")
 
 
@@ -78,20 +74,20 @@ def sign(outcome: Outcome, signers: Sequence[Signer]) -> bytes:
     return intoto.attest(intoto.Statement((subject,), PREDICATE, plain(outcome)), signers).dump()
 
 
-def report_drill(outcome: Outcome, report: bytes, to: Publisher) -> None:
+def report_drill(outcome: Outcome, report: bytes, to: Dogstatsd) -> None:
     """Send the metrics, and an event with the digest of the report."""
-    to.count(signals.DRILL_PASSED if outcome.ok else signals.DRILL_FAILED)
-    to.gauge(signals.DRILL_AGE, outcome.rpo_s)
+    to.count(DRILL_PASSED if outcome.ok else DRILL_FAILED)
+    to.gauge(DRILL_AGE, outcome.rpo_s)
     if outcome.rto_s is not None:
-        to.gauge(signals.DRILL_SECONDS, outcome.rto_s)
+        to.gauge(DRILL_SECONDS, outcome.rto_s)
     text = "\n".join([*describe(outcome), f"report sha256:{hashlib.sha256(report).hexdigest()}"])
     title = "Restore drill passed" if outcome.ok else "Restore drill FAILED"
     to.event(title, text, alert="success" if outcome.ok else "error")
 
 
-def report_drill_failure(why: str, to: Publisher) -> None:
+def report_drill_failure(why: str, to: Dogstatsd) -> None:
     """Report that the drill could not run, which counts as a failure."""
-    to.count(signals.DRILL_FAILED)
+    to.count(DRILL_FAILED)
     to.event("Restore drill could not run", why, alert="error")
 
 

@@ -125,12 +125,11 @@ class S3Store:
             body, after = first, second
             while body:
                 number = len(parts) + 1
-                uploaded = self._client.upload_part(
-                    **self._at(key), UploadId=upload, PartNumber=number, Body=body, **_sum(body)
+                summed = _sum(body)
+                sent = self._client.upload_part(
+                    **self._at(key), UploadId=upload, PartNumber=number, Body=body, **summed
                 )
-                parts.append(
-                    {"PartNumber": number, "ETag": uploaded["ETag"], "ChecksumSHA256": _sum(body)["ChecksumSHA256"]}
-                )
+                parts.append({"PartNumber": number, "ETag": sent["ETag"], "ChecksumSHA256": summed["ChecksumSHA256"]})
                 body, after = after, content.read(PART)
             self._client.complete_multipart_upload(
                 **self._at(key), UploadId=upload, MultipartUpload={"Parts": parts}, IfNoneMatch="*"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, BinaryIO, Protocol
+from typing import TYPE_CHECKING, BinaryIO
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError
@@ -45,41 +45,19 @@ class ServerStatus:
         return bool(self.since)
 
 
-class Source(Protocol):
-    """A cluster whose snapshot is taken."""
-
-    @property
-    def addresses(self) -> tuple[str, ...]:
-        """The API addresses of all servers."""
-
-    def server_status(self, address: str) -> ServerStatus | None:
-        """Return the state of a server; None unless it is the leader, or a standby that reaches it."""
-
-    def stream(self, address: str) -> Iterator[bytes]:
-        """Yield a snapshot of this server.
-
-        Raises:
-            InterruptedStreamError: The server refused the request, or closed the connection.
-            SightlineError: The token has no permission.
-        """
-
-    def write_canary(self, path: str, value: Mapping[str, str]) -> bool:
-        """Write a secret, and return whether it succeeded."""
-
-
 class VaultSource:
-    """Implements `Source` with the Vault client."""
+    """A cluster whose snapshot is taken."""
 
     def __init__(self, client: VaultClient) -> None:
         self._client = client
 
     @property
     def addresses(self) -> tuple[str, ...]:
-        """See `Source`."""
+        """The API addresses of all servers."""
         return self._client.connection.addresses
 
     def server_status(self, address: str) -> ServerStatus | None:
-        """See `Source`."""
+        """Return the state of a server; None unless it is the leader, or a standby that reaches it."""
         found = health(self._client, address, _HEALTH_S)
         if not found.serves:
             return None
@@ -88,7 +66,12 @@ class VaultSource:
         return ServerStatus(address, since, found.cluster_id, found.cluster_name, found.version)
 
     def stream(self, address: str) -> Iterator[bytes]:
-        """See `Source`."""
+        """Yield a snapshot of this server.
+
+        Raises:
+            InterruptedStreamError: The server refused the request, or closed the connection.
+            SightlineError: The token has no permission.
+        """
         try:
             answer, pieces = self._client.at(address).stream(SNAPSHOT, timeout_s=STREAM_S)
             if answer.status == 403:
@@ -105,7 +88,7 @@ class VaultSource:
             raise InterruptedStreamError(f"{address} closed the connection: {error.why}") from error
 
     def write_canary(self, path: str, value: Mapping[str, str]) -> bool:
-        """See `Source`."""
+        """Write a secret, and return whether it succeeded."""
         answer = self._client.ask("POST", path, {"data": dict(value)})
         return answer.ok
 
@@ -159,7 +142,7 @@ def require_initialised(client: VaultClient) -> None:
         )
 
 
-def find_leader(source: Source) -> ServerStatus | None:
+def find_leader(source: VaultSource) -> ServerStatus | None:
     """Return the leader; None if there is none, or if two servers claim to be it during an election."""
     leaders = [status for status in map(source.server_status, source.addresses) if status is not None and status.leads]
     return leaders[0] if len(leaders) == 1 else None

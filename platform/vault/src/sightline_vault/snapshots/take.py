@@ -12,7 +12,7 @@ import os
 import secrets
 import time
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, BinaryIO
+from typing import TYPE_CHECKING, BinaryIO, cast
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
@@ -21,7 +21,6 @@ from sightline_vault.snapshots.checking import check_reading
 from sightline_vault.snapshots.manifest import Canary, Manifest
 from sightline_vault.snapshots.source import InterruptedStreamError, find_leader
 from sightline_vault.snapshots.structure import read
-from sightline_vault.snapshots.unnamed_file import open_unnamed_file
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -29,8 +28,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_vault.snapshots.sealed import Kms
-    from sightline_vault.snapshots.source import ServerStatus, Source
-
+    from sightline_vault.snapshots.source import ServerStatus, VaultSource
 
 EVERY_SECOND = RetryPolicy(attempts=30, first_s=1.0, longest_s=1.0, random=no_jitter)
 """The default retry policy: with Vault's defaults, an election takes up to 30 seconds."""
@@ -40,7 +38,7 @@ EVERY_SECOND = RetryPolicy(attempts=30, first_s=1.0, longest_s=1.0, random=no_ji
 class Job:
     """The parameters: `by` is the author in the manifest, `canary` the path of the secret to write before."""
 
-    source: Source
+    source: VaultSource
     kms: Kms
     by: str
     now: Callable[[], dt.datetime]
@@ -136,3 +134,30 @@ def _write_canary(job: Job) -> Canary | None:
 def hash_canary(value: Mapping[str, object]) -> str:
     """Return the digest of a canary's value for the manifest."""
     return hashlib.sha256(canonical(dict(value))).hexdigest()
+
+
+def open_unnamed_file(folder: Path) -> BinaryIO:
+    """Open a file without a name that only its owner can read. If the process is killed, the kernel deletes it.
+
+    `tempfile.TemporaryFile` uses O_EXCL, so its files cannot get a name later.
+
+    Raises:
+        OSError: The folder cannot be written, or the file system does not support O_TMPFILE.
+    """
+    return cast("BinaryIO", os.fdopen(os.open(folder, os.O_TMPFILE | os.O_RDWR | os.O_CLOEXEC, 0o600), "w+b"))
+
+
+def link_file(file: BinaryIO, path: Path) -> None:
+    """Give the complete file a name.
+
+    Raises:
+        FileExistsError: The path exists; it is not changed.
+        OSError: The path is on another file system, or cannot be written.
+    """
+    file.flush()
+    # With a directory descriptor, Python calls linkat(2). link(2) does not follow the symbolic links in this folder.
+    descriptors = os.open("/proc/self/fd", os.O_RDONLY | os.O_DIRECTORY)
+    try:
+        os.link(str(file.fileno()), path, src_dir_fd=descriptors, follow_symlinks=True)
+    finally:
+        os.close(descriptors)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import rule
@@ -67,6 +68,43 @@ def check_role_unknown(evidence: Evidence) -> Iterator[Reason]:
         suggestion(role.name, role.others, "add it under `roles`, then run `sightline vault apply`"),
         f"searched in {role.source}",
     )
+
+
+@rule(
+    "VLT257",
+    "service account not bound to the role",
+    "The role is bound to other service accounts. Pods without `serviceAccountName` use `default`.",
+    fix="Run the pod with the right account, or add the account to the role and apply.",
+)
+def check_service_account(evidence: Evidence) -> Iterator[Reason]:
+    """Compare the name of the account with the role."""
+    role, name = evidence.role, evidence.token.service_account
+    if evidence.readable and role.there == "yes" and not any(fnmatchcase(name, each) for each in role.service_accounts):
+        yield Reason(
+            f"the role {role.name} is bound to {', '.join(role.service_accounts)}, not to the service account {name}",
+            "run the pod as one of these, or add the account to the role",
+            f"role read from {role.source}",
+            "service_accounts",
+        )
+
+
+@rule(
+    "VLT258",
+    "namespace not bound to the role",
+    "The role is bound to other namespaces.",
+    fix="Run the pod in one of them, or add the namespace to the role and apply.",
+)
+def check_namespace(evidence: Evidence) -> Iterator[Reason]:
+    """Compare the namespace of the account with the role."""
+    role, name = evidence.role, evidence.token.namespace
+    if evidence.readable and role.there == "yes" and not any(fnmatchcase(name, each) for each in role.namespaces):
+        yield Reason(
+            f"the role {role.name} is bound to the namespace "
+            f"{', '.join(role.namespaces)}, but the account is in {name}",
+            "run the pod there, or add the namespace to the role",
+            f"role read from {role.source}",
+            "namespaces",
+        )
 
 
 @rule(

@@ -63,6 +63,42 @@ def _refused(evidence: Evidence) -> bool:
 
 
 @rule(
+    "VLT261",
+    "service account deleted",
+    "The service account of the token was deleted, which invalidates its tokens.",
+    fix="Create the account, and restart the pods.",
+)
+def check_account_deleted(evidence: Evidence) -> Iterator[Reason]:
+    """Check the error of the API server for `serviceaccounts "x" not found`."""
+    review, token = evidence.review, evidence.token
+    if review.asked and not review.authenticated and "not found" in review.error:
+        yield Reason(
+            f"the service account {token.namespace}/{token.service_account} was deleted",
+            "create it again and restart the pod: old tokens are not valid for the new account",
+            review.error,
+        )
+
+
+@rule(
+    "VLT262",
+    "service account recreated",
+    "The service account was deleted and created again, for example by reinstalling a release. Old "
+    "tokens are not valid for the new account.",
+    fix="Restart the pods.",
+)
+def check_account_recreated(evidence: Evidence) -> Iterator[Reason]:
+    """Compare the UID of the token with that of the account."""
+    review, token = evidence.review, evidence.token
+    other = review.authenticated and review.uid and token.uid and review.uid != token.uid
+    if review.asked and (other or "does not match claim" in review.error):
+        yield Reason(
+            f"the service account {token.namespace}/{token.service_account} was recreated after this token was issued",
+            "restart the pod to get a token of the current account",
+            review.error or f"the token is of {token.uid}, the account is {review.uid}",
+        )
+
+
+@rule(
     "VLT264",
     "Vault cannot reach the API server",
     "The API server accepts the token, but Vault denies the login. Vault cannot reach the API server,"

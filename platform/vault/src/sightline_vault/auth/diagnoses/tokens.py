@@ -39,6 +39,7 @@ def check_token_unreadable(evidence: Evidence) -> Iterator[Reason]:
 
 
 LEEWAY_S = 60
+_LATEST = 253_402_300_799
 
 
 @rule(
@@ -53,7 +54,7 @@ def check_token_expired(evidence: Evidence) -> Iterator[Reason]:
     if not evidence.readable:
         return
     if token.expires and token.expires + LEEWAY_S < evidence.now:
-        ago = dt.timedelta(seconds=evidence.now - token.expires)
+        ago = dt.timedelta(seconds=_clamp(evidence.now) - _clamp(token.expires))
         yield Reason(
             f"the token expired {ago} ago",
             "read the file again before each login: the kubelet renews it",
@@ -67,7 +68,12 @@ def check_token_expired(evidence: Evidence) -> Iterator[Reason]:
 
 
 def _at(seconds: int) -> str:
-    return dt.datetime.fromtimestamp(seconds, dt.UTC).isoformat(timespec="seconds")
+    return dt.datetime.fromtimestamp(_clamp(seconds), dt.UTC).isoformat(timespec="seconds")
+
+
+def _clamp(seconds: int) -> int:
+    """Return the nearest time from 1970 to the end of 9999, as the claims may have any number."""
+    return min(max(seconds, 0), _LATEST)
 
 
 @rule(

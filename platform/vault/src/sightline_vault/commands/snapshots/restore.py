@@ -58,7 +58,7 @@ def command(
     from sightline_vault.snapshots.catalogue import find_entry
     from sightline_vault.snapshots.checking import check_reading
     from sightline_vault.snapshots.source import VaultTarget, require_initialised
-    from sightline_vault.snapshots.unnamed_file import open_unnamed_file
+    from sightline_vault.snapshots.take import open_unnamed_file
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)

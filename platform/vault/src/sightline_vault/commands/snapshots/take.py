@@ -57,7 +57,7 @@ def command(
 ) -> int:
     """Take, sign and store a snapshot."""
     from sightline_datadog.clock import utc_now
-    from sightline_vault.snapshots import catalogue, manifest, reporting, retention
+    from sightline_vault.snapshots import catalogue, manifest, reporting
     from sightline_vault.snapshots.faults import SnapshotError
     from sightline_vault.snapshots.source import VaultSource, require_initialised
     from sightline_vault.snapshots.take import Job, take
@@ -96,7 +96,7 @@ def command(
     if prune and out is None:
         store = access.open_store(bucket, region)
         found = catalogue.entries(store, wanted.prefix, [signer.verifier()])
-        deleted, locked = retention.prune(store, retention.find_expired(found, utc_now(), wanted.keep_days))
+        deleted, locked = catalogue.prune(store, catalogue.find_expired(found, utc_now(), wanted.keep_days))
         console.note(f"deleted {len(deleted)} old snapshots; {len(locked)} are still locked")
     if as_json:
         data = {"stored": stored, "manifest": taken.manifest.plain(), "tries": list(taken.tries)}
@@ -120,7 +120,7 @@ def _name_author(role: str | None) -> str:
 
 
 def _upload(store: Store, taken: TakenSnapshot, signed: bytes, wanted: Snapshots) -> str:
-    from sightline_vault.snapshots.upload import upload_snapshot
+    from sightline_vault.snapshots.catalogue import upload_snapshot
 
     key = upload_snapshot(
         store, wanted.prefix, taken.file, manifest=taken.manifest, signed=signed, lock_days=wanted.lock_days
@@ -130,12 +130,12 @@ def _upload(store: Store, taken: TakenSnapshot, signed: bytes, wanted: Snapshots
 
 def _save_file(taken: TakenSnapshot, signed: bytes, out: Path) -> str:
     from sightline_core.atomic import write_bytes
-    from sightline_vault.snapshots import unnamed_file
     from sightline_vault.snapshots.manifest import SUFFIX
+    from sightline_vault.snapshots.take import link_file
 
     path = out / taken.manifest.name
     try:
-        unnamed_file.link_file(taken.file, path)
+        link_file(taken.file, path)
         write_bytes(path.with_name(f"{path.name}{SUFFIX}"), signed)
     except OSError as error:
         raise SightlineError("cannot write the snapshot", where=str(path), why=str(error)) from error

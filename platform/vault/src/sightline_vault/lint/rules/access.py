@@ -7,17 +7,20 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import VAULT, parse_seconds
+from sightline_core.indexes import TermIndex
 from sightline_core.rules import Finding, rule
-from sightline_kube.shapes import dig, items
-from sightline_vault.lint.asking import commands, containers, find_bindings, role_of, variables
+from sightline_kube.shapes import dig, items, words
+from sightline_vault.lint.asking import commands, containers
 from sightline_vault.lint.estate import Wanted
+from sightline_vault.lint.servers import variables
 from sightline_vault.model.naming import ADMIN_ROLE, Naming
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
 
+    from sightline_kube.manifests import Bundle, Manifest
     from sightline_vault.lint.estate import Estate
-
+    from sightline_vault.lint.servers import Server
 
 _INIT = re.compile(r"\b(vault|bao)\s+operator\s+init\b|/v1/sys/init\b")
 
@@ -79,8 +82,8 @@ https://developer.hashicorp.com/vault/docs/configuration/service-registration/ku
 )
 def check_rights(estate: Estate) -> Iterator[Finding]:
     """Compare the roles of the service account with the required permissions."""
-    for server, binding in find_bindings(estate.bundle, estate.servers):
-        role = role_of(estate.bundle, binding)
+    for server, binding in _find_bindings(estate.bundle, estate.servers):
+        role = _find_role(estate.bundle, binding)
         for index, entry in enumerate(items(role.get("rules")) if role else ()):
             resources, verbs = ([str(one) for one in items(dig(entry, (key,)))] for key in ("resources", "verbs"))
             more = [each for each in resources if each not in _NEEDED]
@@ -109,7 +112,7 @@ def check_delegator(estate: Estate) -> Iterator[Finding]:
         for spec in specs
         if any(role.cluster == spec.local.name for role in spec.roles)
     }
-    for server, each in find_bindings(estate.bundle, estate.servers):
+    for server, each in _find_bindings(estate.bundle, estate.servers):
         name = str(each.get("roleRef", "name"))
         local = (server.pod.namespace, server.pod.service_account) in reviewers
         if name in _BROAD_ROLES and not (local and name == "system:auth-delegator"):
@@ -188,3 +191,25 @@ def check_token_creation(estate: Estate) -> Iterator[Finding]:
                     text = f"{role} may create tokens of {', '.join(sorted(names)) or 'all service accounts'}"
                     help_text = "remove it, or declare `administrators` in the spec"
                     yield kind(text, role.at("rules", index), help=help_text, subject=role)
+
+
+def _find_bindings(bundle: Bundle, servers: Iterable[Server]) -> Iterator[tuple[Server, Manifest]]:
+    """Yield each server with each role binding of its service account."""
+    bindings = TermIndex(bundle.of("RoleBinding", "ClusterRoleBinding"), _list_accounts)
+    for server in servers:
+        account = server.pod.service_account
+        yield from (
+            (server, binding) for binding in bindings.find_any([(server.pod.namespace, account), (None, account)])
+        )
+
+
+def _list_accounts(binding: Manifest) -> Iterator[tuple[str | None, str | None]]:
+    for subject in map(words, binding.items("subjects")):
+        if subject.get("kind") == "ServiceAccount":
+            yield subject.get("namespace"), subject.get("name")
+
+
+def _find_role(bundle: Bundle, binding: Manifest) -> Manifest | None:
+    """Return the role of a binding, None if it is not in the manifests."""
+    kind, name = str(binding.get("roleRef", "kind")), str(binding.get("roleRef", "name"))
+    return bundle.find(kind, "" if kind == "ClusterRole" else binding.effective_namespace, name)

@@ -1,4 +1,4 @@
-"""Rules about the servers' configuration: syntax, memory locking, dev mode and exposed endpoints."""
+"""Rules about the servers' configuration: syntax, memory locking, dev mode, exposed endpoints and metrics."""
 
 from __future__ import annotations
 
@@ -148,3 +148,47 @@ def _find_open_endpoints(config: Configuration) -> Iterator[tuple[str, Span]]:
         for name, endpoint in _OPENBAO_SWITCHES.items():
             if block.get(name) is not None and not is_true(block.get(name)):
                 yield endpoint, block.at(name)
+
+
+_SINKS = ("prometheus_retention_time", "dogstatsd_addr", "statsd_address", "statsite_address", "circonus_api_token")
+
+
+@rule(
+    "VLT140",
+    "metrics off",
+    "Without metrics, lost leaders, slow commits and growing leases are not noticed.",
+    fix='Add `telemetry { prometheus_retention_time = "24h" }`.',
+)
+def check_telemetry(estate: Estate) -> Iterator[Finding]:
+    """Check that metrics are enabled."""
+    for config, _ in estate.configurations:
+        if not any(
+            each.get(name) not in (None, "0s", 0) for each, _ in config.sections("telemetry") for name in _SINKS
+        ):
+            help_text = 'add `telemetry { prometheus_retention_time = "24h" }`'
+            yield Finding(f"{config.manifest} has no `telemetry`", config.head, help=help_text, subject=config.manifest)
+
+
+_OPEN = {
+    "telemetry": "unauthenticated_metrics_access",
+    "profiling": "unauthenticated_pprof_access",
+    "inflight_requests_logging": "unauthenticated_in_flight_requests_access",
+}
+
+
+@rule(
+    "VLT141",
+    "metrics without authentication",
+    "Metrics, profiles or running requests are available without a token.",
+    fix="Remove the setting, and use a token for the Datadog Agent.",
+)
+def check_open_metrics(estate: Estate) -> Iterator[Finding]:
+    """Find settings that allow access without a token."""
+    for config, _ in estate.configurations:
+        for block in config.blocks("listener"):
+            for section, name in _OPEN.items():
+                for found, span in block.several(section):
+                    if is_true(found.get(name)):
+                        text = f"a listener of {config.manifest} has {name}"
+                        help_text = "use a token for the Agent, with a policy that reads sys/metrics"
+                        yield Finding(text, span, help=help_text, subject=config.manifest)

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.shapes import items
-from sightline_vault.lint.asking import commands, containers, variables
-from sightline_vault.lint.servers import find_release, parse_release
+from sightline_vault.lint.asking import commands, containers
+from sightline_vault.lint.servers import find_release, parse_release, variables
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

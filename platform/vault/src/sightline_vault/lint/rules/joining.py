@@ -57,7 +57,7 @@ def check_retry_join(estate: Estate) -> Iterator[Finding]:
         raft = config.raft
         if raft is None:
             continue
-        joins = [each for each, _ in raft.several("retry_join")]
+        joins = [each for each, _ in config.joins]
         leaders = {str(each.get("leader_api_addr")) for each in joins if each.get("leader_api_addr")}
         manifest, help_text = config.manifest, "add a `retry_join` for each of the others"
         if not joins:
@@ -82,7 +82,7 @@ def check_retry_join(estate: Estate) -> Iterator[Finding]:
 def check_join_tls(estate: Estate) -> Iterator[Finding]:
     """Check that each `retry_join` has https, a CA certificate and a server name."""
     for config, _ in estate.configurations:
-        for each, span in config.raft.several("retry_join") if config.raft else ():
+        for each, span in config.joins:
             plain = str(each.get("leader_api_addr", "https://")).startswith("http://")
             missing = ["https"] * (plain or each.get("auto_join_scheme") == "http")
             missing += ["a CA certificate"] * (not each.get("leader_ca_cert_file") and not each.get("leader_ca_cert"))

@@ -6,18 +6,22 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.flows.networks import network
+from sightline_kube.flows.policies import directions
 from sightline_kube.flows.world import NAME_LABEL
 from sightline_kube.pods import PodTemplate, templates
 from sightline_kube.selecting import PodIndex, matches
-from sightline_kube.shapes import dig, items, mapping
-from sightline_vault.lint.asking import allows_port, policies_for
+from sightline_kube.shapes import Path, dig, items, mapping
 from sightline_vault.model.naming import API_PORT, CLUSTER_PORT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
     from typing import Any
 
+    from sightline_core.diagnostics import Span
+    from sightline_kube.manifests import Manifest
     from sightline_vault.lint.estate import Estate, Selected
+
+_PEERS = {"ingress": "from", "egress": "to"}
 
 
 @rule(
@@ -30,9 +34,9 @@ def check_cluster_port(estate: Estate) -> Iterator[Finding]:
     """Check that all rules for the port only allow pods with the servers' labels."""
     pods = PodIndex(templates(estate.bundle))
     for each in estate.selected():
-        for policy in policies_for(estate.bundle, each.namespace, each.labels, "Ingress"):
+        for policy in _find_policies(estate, each, "ingress"):
             for index, entry in enumerate(policy.items("spec", "ingress")):
-                if allows_port(entry, CLUSTER_PORT) and not _allows_only_servers(entry, each, pods):
+                if _allows_port(entry, CLUSTER_PORT) and not _allows_only_servers(entry, each, pods):
                     text = f"{policy} allows {CLUSTER_PORT} from others than the servers"
                     help_text = "allow the port only from the servers' labels, in a separate rule"
                     yield Finding(text, policy.at("spec", "ingress", index), help=help_text, subject=policy)
@@ -60,22 +64,26 @@ _WIDEST = 8
 )
 def check_api_port(estate: Estate) -> Iterator[Finding]:
     """Check that ingress is restricted, and that each client is selected by labels or a network."""
+    help_text = "allow each client by its labels and namespace"
     for each in estate.selected():
-        policies = policies_for(estate.bundle, each.namespace, each.labels, "Ingress")
-        owner = each.server.manifest if each.server else None
-        help_text = "allow each client by its labels and namespace"
+        policies = _find_policies(estate, each, "ingress")
         if not policies:
-            yield Finding("all pods of all namespaces can connect", each.place, help=help_text, subject=owner)
-        for policy in policies:
-            for index, entry in enumerate(policy.items("spec", "ingress")):
-                peers = items(dig(entry, ("from",)))
-                wide = [place for place, peer in enumerate(peers) if _is_broad(peer)]
-                if allows_port(entry, API_PORT) and (wide or not peers):
-                    where: tuple[str | int, ...] = ("from", wide[0]) if wide else ()
-                    span = policy.at("spec", "ingress", index, *where)
-                    yield Finding(
-                        f"{policy} allows whole namespaces on port {API_PORT}", span, help=help_text, subject=policy
-                    )
+            yield Finding("all pods of all namespaces can connect", each.place, help=help_text, subject=each.owner)
+        for policy, entry, span in _find_broad_rules(policies, "ingress"):
+            if _allows_port(entry, API_PORT):
+                text = f"{policy} allows whole namespaces on port {API_PORT}"
+                yield Finding(text, span, help=help_text, subject=policy)
+
+
+def _find_broad_rules(policies: Sequence[Manifest], direction: str) -> Iterator[tuple[Manifest, Any, Span]]:
+    """Yield each rule that has no peers or a broad one, with its policy and the position of that peer."""
+    for policy in policies:
+        for index, entry in enumerate(policy.items("spec", direction)):
+            peers = items(dig(entry, (_PEERS[direction],)))
+            wide = [place for place, peer in enumerate(peers) if _is_broad(peer)]
+            if wide or not peers:
+                where: Path = (_PEERS[direction], wide[0]) if wide else ()
+                yield policy, entry, policy.at("spec", direction, index, *where)
 
 
 def _is_broad(peer: object) -> bool:
@@ -92,20 +100,13 @@ def _is_broad(peer: object) -> bool:
 )
 def check_egress(estate: Estate) -> Iterator[Finding]:
     """Check that egress is restricted, and that each destination is selected by labels or a network."""
+    help_text = "allow only DNS, the servers, the API servers and AWS's interface endpoints"
     for each in estate.selected():
-        policies = policies_for(estate.bundle, each.namespace, each.labels, "Egress")
-        owner = each.server.manifest if each.server else None
-        help_text = "allow only DNS, the servers, the API servers and AWS's interface endpoints"
+        policies = _find_policies(estate, each, "egress")
         if not policies:
-            yield Finding("all destinations are allowed", each.place, help=help_text, subject=owner)
-        for policy in policies:
-            for index, entry in enumerate(policy.items("spec", "egress")):
-                peers = items(dig(entry, ("to",)))
-                wide = [place for place, peer in enumerate(peers) if _is_broad(peer)]
-                if wide or not peers:
-                    where: tuple[str | int, ...] = ("to", wide[0]) if wide else ()
-                    span = policy.at("spec", "egress", index, *where)
-                    yield Finding(f"{policy} allows all egress", span, help=help_text, subject=policy)
+            yield Finding("all destinations are allowed", each.place, help=help_text, subject=each.owner)
+        for policy, _, span in _find_broad_rules(policies, "egress"):
+            yield Finding(f"{policy} allows all egress", span, help=help_text, subject=policy)
 
 
 @rule(
@@ -135,14 +136,16 @@ def check_servers_connect(estate: Estate) -> Iterator[Finding]:
     for each in estate.selected():
         if each.server and (each.server.replicas < 2 or each.server.pod.get("spec", "hostNetwork") is True):
             continue
-        for direction, side in (("ingress", "from"), ("egress", "to")):
-            policies = policies_for(estate.bundle, each.namespace, each.labels, direction.title())
+        for direction, side in _PEERS.items():
+            policies = _find_policies(estate, each, direction)
             rules = [entry for policy in policies for entry in policy.items("spec", direction)]
             own = [entry for entry in rules if _may_include(items(dig(entry, (side,))), each)]
             named = any(
                 isinstance(dig(port, ("port",)), str) for entry in own for port in items(dig(entry, ("ports",)))
             )
-            blocked = [str(port) for port in (API_PORT, CLUSTER_PORT) if not any(allows_port(one, port) for one in own)]
+            blocked = [
+                str(port) for port in (API_PORT, CLUSTER_PORT) if not any(_allows_port(one, port) for one in own)
+            ]
             if policies and blocked and not named:
                 text = f"no {direction} rule allows port {' and '.join(blocked)} between the servers"
                 help_text = f"allow ports {API_PORT} and {CLUSTER_PORT} {side} the servers' labels"
@@ -156,3 +159,24 @@ def _may_include(peers: Sequence[Any], servers: Selected) -> bool:
         and matches(dig(peer, ("podSelector",)) or {}, servers.labels)
         for peer in peers
     )
+
+
+def _find_policies(estate: Estate, servers: Selected, direction: str) -> list[Manifest]:
+    """Return the network policies that apply to a direction of the servers."""
+    return [
+        each
+        for each in estate.bundle.in_namespace("NetworkPolicy", servers.namespace)
+        if matches(each.get("spec", "podSelector"), servers.labels) and direction.title() in directions(each)
+    ]
+
+
+def _allows_port(entry: Any, port: int) -> bool:
+    """Return whether a rule of a network policy allows a port. Named ports are ignored."""
+    listed = items(dig(entry, ("ports",)))
+    if not listed:
+        return True
+    for each in listed:
+        first, last = dig(each, ("port",)), dig(each, ("endPort",))
+        if first is None or (isinstance(first, int) and first <= port <= (last if isinstance(last, int) else first)):
+            return True
+    return False

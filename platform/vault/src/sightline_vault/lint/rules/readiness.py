@@ -1,20 +1,70 @@
-"""Rules about probes, and about Services that route to sealed servers."""
+"""Rules about probes, and about Services that route to sealed servers.
+
+The result of a probe in each state is predicted as `sys/health` (http/sys_health.go) computes it.
+"""
 
 from __future__ import annotations
 
+import re
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
+from urllib.parse import parse_qsl
 
 from sightline_core.rules import Finding, rule
-from sightline_vault.lint import probes
+from sightline_kube.shapes import items
 from sightline_vault.lint.asking import find_services, is_headless
 from sightline_vault.lint.configurations import is_true
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from sightline_kube.pods import Container
     from sightline_vault.lint.configurations import Block
     from sightline_vault.lint.estate import Estate
     from sightline_vault.lint.servers import Server
+
+_HEALTH = re.compile(r"v1/sys/health\b/?(?:\?(?P<query>[^\s\"']*))?")
+_FAILS_ON_STATUS = re.compile(r"\bwget\b|\s(-[a-zA-Z]*f[a-zA-Z]*|--fail[\w-]*)\b")
+_IGNORES_EXIT_CODE = re.compile(r"\|\||\$\?")
+
+
+@dataclass(frozen=True, slots=True)
+class State:
+    """A state of a running server: its default `status`, and the parameters that change it (`code`) or allow it."""
+
+    name: str
+    status: int
+    code: str
+    allow: str = ""
+
+    @property
+    def fix(self) -> str:
+        """The query parameter with which a probe succeeds in this state."""
+        return f"{self.allow}=true" if self.allow else f"{self.code}=204"
+
+
+SEALED = State("sealed servers", 503, "sealedcode")
+UNINITIALISED = State("uninitialised servers", 501, "uninitcode")
+STANDBY = State("standbys", 429, "standbycode", "standbyok")
+DR_SECONDARY = State("disaster recovery secondaries", 472, "drsecondarycode")
+PERFORMANCE_STANDBY = State("performance standbys", 473, "performancestandbycode", "perfstandbyok")
+WITHOUT_LEADER = State("standbys that cannot reach the leader", 474, "haunhealthycode")
+"""Since Vault 1.19. It comes before the check of `standbyok`, which so does not cover it."""
+
+
+def _fails(container: Container, probe: str, state: State) -> bool | None:
+    """Return whether a probe, such as `livenessProbe`, fails in a state; None if there is none or it is not known."""
+    command = " ".join(map(str, items(container.get(probe, "exec", "command"))))
+    path = container.get(probe, "httpGet", "path")
+    if _IGNORES_EXIT_CODE.search(command):
+        return None
+    if health := _HEALTH.search(command if _FAILS_ON_STATUS.search(command) else str(path)):
+        query = dict(reversed(parse_qsl(health["query"] or "")))
+        return not is_true(query.get(state.allow)) and not re.fullmatch(r"[23]\d\d", query.get(state.code, ""))
+    if re.search(r"\b(vault|bao)\s+status\b", command):
+        return state in {SEALED, UNINITIALISED}
+    answers_always = re.search(r"v1/sys/(seal-status|init)\b", str(path)) or container.get(probe, "tcpSocket")
+    return False if answers_always else None
 
 
 @rule(
@@ -33,7 +83,7 @@ def check_not_ready(estate: Estate) -> Iterator[Finding]:
             span = service.at("spec", "publishNotReadyAddresses")
             yield Finding(text, span, help="remove it here", subject=service)
     for server in {id(server): server for server, _ in routed}.values():
-        if probes.fails(server.container, "readinessProbe", probes.SEALED) is False:
+        if _fails(server.container, "readinessProbe", SEALED) is False:
             text, help_text = f"sealed servers of {server.manifest} are ready", "use /v1/sys/health?standbyok=true"
             yield Finding(text, server.container.at("readinessProbe"), help=help_text, subject=server.manifest)
 
@@ -51,9 +101,9 @@ _RESTARTING = ("liveness", "startup")
 def check_liveness(estate: Estate) -> Iterator[Finding]:
     """Check that the probes that cause restarts succeed for sealed, uninitialised and standby servers."""
     for server in estate.servers:
-        states = [probes.SEALED, probes.UNINITIALISED, *[probes.STANDBY] * (server.replicas > 1)]
+        states = [SEALED, UNINITIALISED, *[STANDBY] * (server.replicas > 1)]
         for kind in _RESTARTING:
-            if state := next((each for each in states if probes.fails(server.container, f"{kind}Probe", each)), None):
+            if state := next((each for each in states if _fails(server.container, f"{kind}Probe", each)), None):
                 yield Finding(
                     f"the {kind} probe of {server.manifest} restarts {state.name}",
                     server.container.at(f"{kind}Probe"),
@@ -74,10 +124,10 @@ def check_health_codes(estate: Estate) -> Iterator[Finding]:
     """Check the codes that the release can answer. An unknown release may answer all of them, and OpenBao none."""
     for server in estate.servers:
         release = server.release
-        states = [] if release.is_community else [probes.DR_SECONDARY, probes.PERFORMANCE_STANDBY]
-        states += [probes.WITHOUT_LEADER] if server.replicas > 1 and not () < release.version < (1, 19) else []
+        states = [] if release.is_community else [DR_SECONDARY, PERFORMANCE_STANDBY]
+        states += [WITHOUT_LEADER] if server.replicas > 1 and not () < release.version < (1, 19) else []
         for kind in () if server.is_openbao else _RESTARTING:
-            if failing := [each for each in states if probes.fails(server.container, f"{kind}Probe", each)]:
+            if failing := [each for each in states if _fails(server.container, f"{kind}Probe", each)]:
                 yield Finding(
                     f"the {kind} probe of {server.manifest} restarts {' and '.join(each.name for each in failing)}",
                     server.container.at(f"{kind}Probe"),
@@ -144,7 +194,7 @@ def check_ordered_start(estate: Estate) -> Iterator[Finding]:
     for server in estate.servers:
         manifest = server.manifest
         ordered = manifest.kind == "StatefulSet" and manifest.get("spec", "podManagementPolicy") != "Parallel"
-        if ordered and server.replicas > 2 and probes.fails(server.container, "readinessProbe", probes.STANDBY):
+        if ordered and server.replicas > 2 and _fails(server.container, "readinessProbe", STANDBY):
             text = f"{manifest} waits for each server to be ready, but standbys never are"
             help_text = "set `podManagementPolicy: Parallel`, or add `standbyok=true`"
             yield Finding(text, server.container.at("readinessProbe"), help=help_text, subject=manifest)

@@ -1,12 +1,14 @@
-"""Rules about auto-unseal: its configuration, credentials and keys."""
+"""Rules about auto-unseal: its configuration and credentials, and the policies, rotation and deletion of KMS keys."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sightline_aws.simulation import Request, Verdict, statements, texts, verdict
 from sightline_core.diagnostics import Related
 from sightline_core.rules import Finding, rule
+from sightline_kube.shapes import mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -43,11 +45,10 @@ _VARIABLES = ("AWS_SECRET_ACCESS_KEY", "AWS_ACCESS_KEY_ID", "AZURE_CLIENT_SECRET
 def check_static_keys(estate: Estate) -> Iterator[Finding]:
     """Search the seal's section and the server's environment variables for credentials."""
     help_text = "use short-lived credentials (EKS Pod Identity)"
-    for config, _ in estate.configurations:
-        for block in config.blocks("seal"):
-            for name in sorted(_FIELDS & block.body.keys()):
-                text = f"the seal of {block.part.manifest} has static credentials"
-                yield Finding(text, block.at(name), help=help_text, subject=block.part.manifest)
+    for block in estate.blocks("seal"):
+        for name in sorted(_FIELDS & block.body.keys()):
+            text = f"the seal of {block.part.manifest} has static credentials"
+            yield Finding(text, block.at(name), help=help_text, subject=block.part.manifest)
     for server in estate.servers:
         for name in _VARIABLES:
             if found := server.env(name):
@@ -81,3 +82,113 @@ def check_shared_key(estate: Estate) -> Iterator[Finding]:
         (_, first), *others = found.values()
         for finding, _ in others:
             yield replace(finding, related=(first,))
+
+
+_ADMINISTRATION = ("kms:PutKeyPolicy", "kms:ScheduleKeyDeletion")
+_USE = ("kms:Decrypt", "kms:Encrypt", "kms:CreateGrant", "kms:ReEncryptFrom")
+
+
+@rule(
+    "VLT118",
+    "key policy too broad",
+    "The key policy lets somebody administer and use the key, share it with others, or opens it to the whole account.",
+    fix=(
+        "Allow `kms:Encrypt`, `kms:Decrypt` and `kms:DescribeKey` for named roles, administration for "
+        "others, and `kms:CreateGrant` for nobody."
+    ),
+)
+def check_key_use(estate: Estate) -> Iterator[Finding]:
+    """Evaluate the key policies for each of their principals."""
+    for document in estate.policies:
+        known: set[str] = set()
+        for index, each in enumerate(statements(document.value)):
+            actions = texts(each.get("Action"))
+            if each.get("Effect") != "Allow" or not any(
+                action == "*" or action.startswith("kms:") for action in actions
+            ):
+                continue
+            span = document.span_of(("Statement", index))
+            for who in dict.fromkeys(_principals(each)):
+                if who in known:
+                    continue
+                known.add(who)
+                if why := _find_problem(document.value, who):
+                    help_text = "allow usage only to named roles and actions, and administration to others"
+                    yield Finding(f"{who} {why}", span, help=help_text)
+
+
+def _principals(statement: object) -> list[str]:
+    found = mapping(statement).get("Principal")
+    return texts(found) + texts(mapping(found).get("AWS"))
+
+
+def _find_problem(policy: object, who: str) -> str:
+    may = {each for each in (*_ADMINISTRATION, *_USE) if verdict(policy, Request(who, each)) is Verdict.ALLOWED}
+    used = may & set(_USE)
+    if used and (who == "*" or who.endswith(":root")):
+        return "allows everybody with an IAM policy to use the key"
+    if used and may & set(_ADMINISTRATION):
+        return "can administer and use the key"
+    return "can grant others access to the key" if "kms:CreateGrant" in may else ""
+
+
+@rule(
+    "VLT119",
+    "key rotation off",
+    "Automatic rotation is off. Rotation keeps old key material for decryption, so it is safe to enable.",
+    fix="Set `rotation: true`.",
+)
+def check_key_rotation(estate: Estate) -> Iterator[Finding]:
+    """Check that automatic rotation of each key is on."""
+    for each in estate.asked:
+        for index, key in enumerate(each.needs.keys):
+            if not key.rotation:
+                span = each.document.span_of(("keys", index, "rotation"))
+                yield Finding(f"automatic rotation of the key {key.name} is off", span, help="set `rotation: true`")
+
+
+_DAYS = 30
+
+
+@rule(
+    "VLT120",
+    "short deletion window of a key",
+    "Deleting the seal key destroys all secrets and snapshots. The deletion window is the time to "
+    "notice and cancel it.",
+    fix="Set `deletion_window_days: 30`, the maximum of AWS.",
+)
+def check_deletion_window(estate: Estate) -> Iterator[Finding]:
+    """Check that each key has the longest deletion window of AWS."""
+    for each in estate.asked:
+        for index, key in enumerate(each.needs.keys):
+            if key.deletion_window_days < _DAYS:
+                span = each.document.span_of(("keys", index, "deletion_window_days"))
+                text = f"the deletion window of the key {key.name} is only {key.deletion_window_days} days"
+                yield Finding(text, span, help=f"set `deletion_window_days: {_DAYS}`")
+
+
+_SEAL = {"kms:Encrypt", "kms:Decrypt", "kms:DescribeKey"}
+_STORE = {"kms:GenerateDataKey", *_SEAL}
+
+
+@rule(
+    "VLT121",
+    "grant beyond the seal",
+    "The role has more rights on the key than the seal requires.",
+    fix=(
+        "Grant only `kms:Encrypt`, `kms:Decrypt` and `kms:DescribeKey`; for the snapshots' key "
+        "`kms:GenerateDataKey` instead of encrypting."
+    ),
+)
+def check_seal_grants(estate: Estate) -> Iterator[Finding]:
+    """Compare the grants on keys with the required actions. The key of a bucket also needs `kms:GenerateDataKey`."""
+    for each in estate.asked:
+        stored = {bucket.key for bucket in each.needs.buckets}
+        for index, role in enumerate(each.needs.roles):
+            for place, grant in enumerate(role.grants):
+                kind, _, name = grant.on.partition("/")
+                more = sorted(set(grant.actions) - (_STORE if name in stored else _SEAL)) if kind == "key" else []
+                if more:
+                    span = each.document.span_of(("roles", index, "grants", place, "actions"))
+                    text = f"{role.name} is granted {', '.join(more)} on {grant.on}"
+                    yield Finding(text, span, help=f"grant only {', '.join(sorted(_SEAL))}")

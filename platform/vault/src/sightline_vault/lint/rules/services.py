@@ -58,8 +58,7 @@ def _find_pod_domains(server: Server) -> list[str]:
     """Return SERVICE of each address `POD.SERVICE…` in the cluster, where POD is a server or a placeholder."""
     addresses = [(server.env("VAULT_CLUSTER_ADDR", "BAO_CLUSTER_ADDR") or ("",))[0]]
     for config in server.configurations:
-        joins = config.raft.several("retry_join") if config.raft else ()
-        addresses += [config.value("cluster_addr")[0], *(join.get("leader_api_addr") for join, _ in joins)]
+        addresses += [config.value("cluster_addr")[0], *(join.get("leader_api_addr") for join, _ in config.joins)]
     pod = rf"{re.escape(server.manifest.name)}-\d+|\$[({{]?\w+[)}}]?|HOSTNAME"
     form = re.compile(rf"https?://(?:{pod})\.([a-z0-9-]+)(?:\.[^.:/]+(?:\.svc[^:/]*)?)?(?::\d+)?/?")
     found = [match for each in addresses if (match := form.fullmatch(str(each)))]

@@ -109,7 +109,7 @@ def check_recovery_point(estate: Estate) -> Iterator[Finding]:
 
 def _longest_gap(schedule: str) -> int:
     """Return the longest time between two runs of a cron schedule in minutes; a week if it is not daily."""
-    minutes, hours, *days = schedule.split()
+    minutes, hours, *days = schedule.replace("?", "*").split()
     if any(each != "*" for each in days):
         return 7 * _DAY
     starts = [hour * 60 + minute for hour in _times(hours, 24) for minute in _times(minutes, 60)]

@@ -1,10 +1,11 @@
-"""Rules about the volumes and the memory of the servers."""
+"""Rules about the memory and the volumes of the servers, and the audit devices that write to them."""
 
 from __future__ import annotations
 
 import re
 from typing import TYPE_CHECKING
 
+from sightline_core.counts import count_of
 from sightline_core.rules import Finding, rule
 from sightline_kube.shapes import dig
 from sightline_vault.lint.configurations import is_true
@@ -13,7 +14,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_vault.lint.estate import Estate
-
 
 _LEAST = 512 * 2**20
 _UNITS = {"": 1, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "k": 10**3, "M": 10**6, "G": 10**9}
@@ -108,9 +108,58 @@ def check_data_volume(estate: Estate) -> Iterator[Finding]:
     for server in estate.servers:
         if server.configurations and not any(each.raft for each in server.configurations):
             continue
-        if server.claim(server.raft_path) is None:
+        if not server.has_claim(server.raft_path):
             shared = [dig(volume, ("persistentVolumeClaim", "claimName")) for _, volume, _ in server.mounts()]
             text = f"the Raft data of {server.manifest} is not on a separate volume"
             text += "".join(f", but on {each}" for each in shared if each)
             help_text = f"mount a claim of `volumeClaimTemplates` at {server.raft_path}"
             yield Finding(text, server.container.at("volumeMounts"), help=help_text, subject=server.manifest)
+
+
+@rule(
+    "VLT113",
+    "missing audit volume",
+    "Without a separate volume, the audit log is lost with the pod, or fills the Raft volume and stops Vault.",
+    fix="Add a volume claim mounted at `/vault/audit`, and monitor its free space.",
+)
+def check_audit_volume(estate: Estate) -> Iterator[Finding]:
+    """Check that each server has a persistent volume besides that of Raft."""
+    for server in estate.servers:
+        raft = server.raft_path
+        kept = [
+            (path, span)
+            for path, volume, span in server.mounts()
+            if server.has_claim(path) or dig(volume, ("persistentVolumeClaim",))
+        ]
+        if not any(path != raft and not path.startswith(f"{raft}/") for path, _ in kept):
+            text = f"{server.manifest} has no audit volume"
+            help_text = "add a volume claim, mounted at /vault/audit"
+            yield Finding(text, server.container.at("volumeMounts"), help=help_text, subject=server.manifest)
+
+
+@rule(
+    "VLT114",
+    "fewer than two audit devices",
+    "Vault stops answering if it cannot write to any audit device. With only one device, or one on "
+    "the Raft volume, a single failure is enough.",
+    fix="Use two devices of different types, such as a file on its own volume and stdout.",
+)
+def check_audit_devices(estate: Estate) -> Iterator[Finding]:
+    """Check the devices in the configuration. Only OpenBao requires them there; Vault has an API for them."""
+    for config, server in estate.configurations:
+        devices = [
+            (body, block.at(name))
+            for block in config.blocks("audit")
+            for name, body in block.body.items()
+            if isinstance(body, dict | list)
+        ]
+        help_text = "use two, not both of them files: a full disk affects all files"
+        if len(devices) < 2 and (devices or (server is not None and server.is_openbao)):
+            text = f"{config.manifest} declares {count_of(len(devices), 'audit device')}"
+            span = devices[0][1] if devices else config.head
+            yield Finding(text, span, help=help_text, subject=config.manifest)
+        raft = str(config.raft.get("path")) if config.raft else ""
+        for body, span in devices:
+            if raft and f"'{raft}/" in str(body):
+                text = f"an audit device of {config.manifest} writes to the Raft volume"
+                yield Finding(text, span, help="use a separate volume for the audit log", subject=config.manifest)

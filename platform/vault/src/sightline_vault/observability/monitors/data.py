@@ -4,10 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_vault.observability import signals
 from sightline_vault.observability.audit.ship import BEHIND, DENIED, RAW, USED
 from sightline_vault.observability.collect import METRICS
-from sightline_vault.observability.metric_map import datadog_name
+from sightline_vault.observability.metric_map import (
+    DRILL_FAILED,
+    DRILL_PASSED,
+    DRILL_SECONDS,
+    SNAPSHOT_FAILED,
+    SNAPSHOT_TAKEN,
+    datadog_name,
+)
 from sightline_vault.observability.monitors.watch import Watch, check
 
 if TYPE_CHECKING:
@@ -140,7 +146,7 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     yield Watch(
         "snapshot-missing",
         "no snapshot was taken",
-        f"sum(last_{window}m):sum:{signals.SNAPSHOT_TAKEN}{{{at}}}.as_count() < 1",
+        f"sum(last_{window}m):sum:{SNAPSHOT_TAKEN}{{{at}}}.as_count() < 1",
         f"No valid snapshot has been stored for {window} minutes.",
         "snapshot-missing",
         page=True,
@@ -148,7 +154,7 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     yield Watch(
         "snapshot-failed",
         "a snapshot failed",
-        f"sum(last_30m):sum:{signals.SNAPSHOT_FAILED}{{{at}}}.as_count() > 0",
+        f"sum(last_30m):sum:{SNAPSHOT_FAILED}{{{at}}}.as_count() > 0",
         "{{value}} snapshots could not be taken, verified or stored.",
         "snapshot-missing",
         page=False,
@@ -156,7 +162,7 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     yield Watch(
         "drill-failed",
         "a restore drill failed",
-        f"sum(last_1h):sum:{signals.DRILL_FAILED}{{{at}}}.as_count() > 0",
+        f"sum(last_1h):sum:{DRILL_FAILED}{{{at}}}.as_count() > 0",
         "The newest snapshot cannot be restored, or its data is incomplete.",
         "drill-failed",
         page=True,
@@ -166,7 +172,7 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     yield Watch(
         "drill-missing",
         "no successful restore drill",
-        f"sum(last_{period}):sum:{signals.DRILL_PASSED}{{{at}}}.as_count() < 1",
+        f"sum(last_{period}):sum:{DRILL_PASSED}{{{at}}}.as_count() < 1",
         f"No restore drill has passed for {said}.",
         "drill-failed",
         page=False,
@@ -174,7 +180,7 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     yield Watch(
         "restore-slow",
         "a restore takes too long",
-        f"max(last_1h):max:{signals.DRILL_SECONDS}{{{at}}} > {spec.snapshots.recovery_time_s}",
+        f"max(last_1h):max:{DRILL_SECONDS}{{{at}}} > {spec.snapshots.recovery_time_s}",
         f"The last restore drill took {{{{value}}}} s, but the objective is {spec.snapshots.recovery_time_s}.",
         "drill-failed",
         page=False,
