@@ -20,9 +20,8 @@ from sightline_vault.auth.gathering import Question, gather
 from sightline_vault.client import Secret, VaultClient
 from sightline_vault.client.kubernetes import login
 from sightline_vault.configuration.apply import apply
-from sightline_vault.configuration.objects import DesiredState
+from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.plan import plan
-from sightline_vault.configuration.reading import CachedReader
 from sightline_vault.model.cluster import Cluster, Role
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import ISSUER, kube_apiserver

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_vault.model import VaultClusterSpec, read_spec_file
-from sightline_vault.render.parts import aws
+from sightline_vault.render.parts import render_aws
 
 if TYPE_CHECKING:
     from tests.support.servers.cloudformation import Account
@@ -43,7 +43,7 @@ def unusual() -> VaultClusterSpec:
 
 
 def template(spec: VaultClusterSpec) -> str:
-    return aws.render(spec)["aws/cloudformation.json"]
+    return render_aws(spec)["aws/cloudformation.json"]
 
 
 def deploy(account: Account, spec: VaultClusterSpec) -> dict[str, str]:

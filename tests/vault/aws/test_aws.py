@@ -12,7 +12,7 @@ from sightline_aws.names import identifier
 from sightline_aws.reading import read_needs
 from sightline_aws.simulation import Request, Verdict, verdict
 from sightline_vault.aws import needs
-from sightline_vault.render.parts import aws
+from sightline_vault.render.parts import render_aws
 from tests.vault.aws.clusters import hub, moving, template, unusual, with_snapshots
 
 if TYPE_CHECKING:
@@ -31,7 +31,7 @@ each_spec = pytest.mark.parametrize("spec", SPECS.values(), ids=SPECS.keys())
 @each_spec
 def test_needs_are_read_back_without_a_finding(spec: VaultClusterSpec) -> None:
     """Other tools get an equal value, and no grant in it is too broad."""
-    assert read_needs(aws.render(spec)["aws/needs.json"], "needs.json") == (needs(spec), [])
+    assert read_needs(render_aws(spec)["aws/needs.json"], "needs.json") == (needs(spec), [])
 
 
 @each_spec
@@ -62,13 +62,13 @@ def test_cfn_lint_has_no_finding(spec: VaultClusterSpec) -> None:
 
 def test_each_policy_is_a_file_with_placeholders() -> None:
     """For other tools than CloudFormation. Any alias gives a valid file name."""
-    files = aws.render(moving(hub()))
+    files = render_aws(moving(hub()))
     policy = json.loads(files[f"aws/keys/{identifier('Team/new_seal')}.json"])
     assert verdict(policy, Request("${role/vault}", "kms:Decrypt")) is Verdict.ALLOWED
     assert verdict(policy, Request("${administrators}", "kms:Decrypt")) is Verdict.DENIED
     assert json.loads(files["aws/roles/vault.json"])["Statement"][0]["Resource"] == "${key/Team/new_seal}"
     assert len(files) == 2 + 3 + 1 + 2 * 4
-    assert max(map(len, aws.render(moving(hub(), "k" * 250)))) < 100
+    assert max(map(len, render_aws(moving(hub(), "k" * 250)))) < 100
 
 
 def test_s3_is_reached_by_its_regional_name(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -44,8 +44,7 @@ def test_the_rendered_hub_is_what_its_model_renders() -> None:
 
 def test_two_parts_may_not_write_one_path(monkeypatch: pytest.MonkeyPatch) -> None:
     """One of them would be lost, and which one is a matter of names."""
-    twice = parts.parts()[0]
-    monkeypatch.setattr(parts, "parts", lambda: [twice, twice])
+    monkeypatch.setattr(parts, "render_aws", parts.render_network)
     with pytest.raises(ValueError, match="two parts write "):
         parts.render_all(hub())
 

@@ -6,8 +6,7 @@ import dataclasses
 import json
 
 from sightline_vault.model import Naming
-from sightline_vault.render.places import Places, in_pods
-from sightline_vault.render.server import configuration, text
+from sightline_vault.render.server import Places, configuration, in_pods, text
 from tests.vault.chart.clusters import hub, openbao
 
 

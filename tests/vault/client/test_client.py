@@ -176,20 +176,25 @@ def test_who_answers_in_the_place_of_vault_has_no_words_of_its(body: object) -> 
     assert Answer(403, body, {}, A).errors == ()
 
 
-def test_a_token_comes_from_a_file_or_a_variable_and_is_one_word(tmp_path: Path) -> None:
+def test_a_token_comes_from_a_file_or_a_variable_and_is_one_word(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """A file with more in it than a token is refused: a line break would be a second header."""
     flags = {"address": (A,), "ca_file": None, "server_name": None, "token_file": None, "login": None}
-    assert open_client(flags, environ={"VAULT_TOKEN": "t"}).token == Secret("t")
+    monkeypatch.setattr("os.environ", environ := {"VAULT_TOKEN": "t"})
+    assert open_client(flags).token == Secret("t")
+    environ.clear()
     with pytest.raises(SightlineError, match="missing Vault token"):
-        open_client(flags, environ={})
+        open_client(flags)
     file = tmp_path / "token"
     for encoding in ("utf-8", "utf-8-sig", "utf-16"):
         file.write_text("hvs.one\n", encoding)
-        assert open_client({**flags, "token_file": file}, environ={}).token == Secret("hvs.one")
+        assert open_client({**flags, "token_file": file}).token == Secret("hvs.one")
     for text in ("hvs.one\nX-Other: 1", "hvs.\x00one", "hvs.öne"):
         file.write_text(text)
         with pytest.raises(SightlineError, match="invalid token in the file"):
-            open_client({**flags, "token_file": file}, environ={})
+            open_client({**flags, "token_file": file})
+        environ["VAULT_TOKEN"] = text
         with pytest.raises(SightlineError, match="invalid token in the variable") as error:
-            open_client(flags, environ={"VAULT_TOKEN": text})
+            open_client(flags)
         assert "hvs" not in str(error.value.diagnostic())

@@ -30,6 +30,9 @@ class FakeWire:
     def stream(self, address: str, request: Request, token: Secret | None) -> tuple[Answer, Iterator[bytes]]:
         return self.send(address, request, token), iter((b"pie", b"ces"))
 
+    def close(self) -> None:
+        pass
+
 
 def silent(why: str = "refused", *, maybe_done: bool = False) -> Callable[[Request], Exception]:
     """Return a node that does not answer."""

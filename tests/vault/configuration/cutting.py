@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_vault.client.secret import Secret
-    from sightline_vault.client.wire import Answer, Request, Wire
+    from sightline_vault.client.wire import Answer, HttpWire, Request
     from tests.support.servers.vault import VaultNode
 
 
@@ -51,7 +51,7 @@ class Killed(BaseException):
 class CutWire:
     """Raises at the n-th write (from 0), which Vault has done by then."""
 
-    def __init__(self, wire: Wire, at: int = -1) -> None:
+    def __init__(self, wire: HttpWire, at: int = -1) -> None:
         self._wire, self._at = wire, at
         self.writes: list[str] = []
 

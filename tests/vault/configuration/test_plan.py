@@ -19,7 +19,7 @@ from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan import Change, plan
 from sightline_vault.configuration.policy_text import from_text, to_text
 from sightline_vault.configuration.printer import PLANNED, as_data
-from sightline_vault.configuration.providers import providers
+from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.rights import rights
 from sightline_vault.configuration.saved import PlanInputs, find_stale
 from tests.vault.configuration.canned import HUB, ROLE, Canned, as_wanted, hub, mounted
@@ -50,10 +50,15 @@ def test_a_fresh_cluster_is_made_in_the_order_of_what_needs_what() -> None:
     kinds = [each.kind for each in made.changes]
     assert {each.action for each in made.changes} == {Action.CREATE}
     assert kinds[:2] == ["audit", "audit"]
-    for kind, provider in providers().items():
-        for needed in provider.AFTER:
-            after = max((i for i, each in enumerate(kinds) if each == needed), default=-1)
-            assert all(i > after for i, each in enumerate(kinds) if each == kind)
+    for chain in (
+        ("auth", "auth-config", "role", "quota"),
+        ("policy", "role"),
+        ("mount", "mount-config", "pki-root", "pki-role"),
+        ("mount", "transit-key"),
+        ("mount", "quota"),
+    ):
+        assert tuple(kind for kind in PROVIDERS if kind in chain) == chain
+    assert kinds == sorted(kinds, key=list(PROVIDERS).index)
 
 
 def test_the_same_in_vault_s_own_words_is_nothing_to_do() -> None:

@@ -18,11 +18,10 @@ from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client import Secret, VaultClient
 from sightline_vault.client.wire import HttpWire
 from sightline_vault.configuration.apply import apply
-from sightline_vault.configuration.objects import DesiredState
+from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.policy_text import to_text
-from sightline_vault.configuration.providers import providers
-from sightline_vault.configuration.reading import CachedReader
+from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.rights import rights
 from tests.vault.configuration.canned import HUB, hub
 from tests.vault.configuration.cutting import CutWire, Killed, killing_proxy, sink
@@ -65,7 +64,7 @@ def planned(client: VaultClient, spec: VaultClusterSpec, **options: Any) -> Plan
 
 def things(spec: VaultClusterSpec) -> int:
     """Count what a model asks for."""
-    return sum(len(list(each.wanted(DesiredState(spec)))) for each in providers().values())
+    return sum(len(list(each.wanted(DesiredState(spec)))) for each in PROVIDERS.values())
 
 
 def done(made: Plan, client: VaultClient) -> list[str]:

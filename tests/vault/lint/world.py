@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_vault.lint import Judgement, lint
-from sightline_vault.render.parts import aws
+from sightline_vault.render.parts import render_aws
 from tests.support.check_pages import EXAMPLES
 
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ class World:
 
     @classmethod
     def of(cls, spec: VaultClusterSpec, objects: list[dict[str, Any]]) -> World:
-        files = aws.render(spec)
+        files = render_aws(spec)
         keys = {name: json.loads(text) for name, text in files.items() if name.startswith("aws/keys/")}
         return cls(objects, json.loads(files["aws/needs.json"]), keys)
 

@@ -14,7 +14,7 @@ from urllib.request import Request, urlopen
 
 import pytest
 
-from sightline_vault.render.parts.observability import render
+from sightline_vault.render.parts import render_observability
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -74,7 +74,7 @@ def within(seconds: float, check: Callable[[], bool], what: Callable[[], object]
 
 def pushed(address: str, tmp_path: Path, spec: VaultClusterSpec) -> None:
     """Plan and apply what the model renders, SLOs and dashboard among it."""
-    for name, text in render(spec).items():
+    for name, text in render_observability(spec).items():
         path = tmp_path / "build" / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text, encoding="utf-8")

@@ -21,8 +21,8 @@ from sightline_vault.observability import monitors, slos
 from sightline_vault.observability.agent import helm_values, operator_patch, pod_annotations, token_agent
 from sightline_vault.observability.logs import RULES, pipeline
 from sightline_vault.observability.metric_map import metrics
-from sightline_vault.render.helpers import arguments
-from sightline_vault.render.parts.observability import render
+from sightline_vault.render.parts import render_observability
+from sightline_vault.render.values import arguments
 from tests.vault.observability.events import hub, minimal, spec_of
 
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ def openbao() -> VaultClusterSpec:
 
 def rendered(spec: VaultClusterSpec, folder: Path) -> Path:
     """Write the part as `sightline vault render` does; return the folder of documents."""
-    for name, text in render(spec).items():
+    for name, text in render_observability(spec).items():
         path = folder / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text, encoding="utf-8")
@@ -62,7 +62,7 @@ def test_the_documents_have_no_finding_and_the_board_none_of_the_dashboards(
 @pytest.mark.parametrize("spec", [hub(), openbao()], ids=["vault", "openbao"])
 def test_the_objectives_have_no_finding(spec: VaultClusterSpec) -> None:
     """`sightline slo validate` on the rendered file."""
-    made = compile_specs({"slos.yaml": render(spec)["observability/slos.yaml"]})
+    made = compile_specs({"slos.yaml": render_observability(spec)["observability/slos.yaml"]})
     assert made.findings == ()
     assert len(made.slos) == 2
     assert {each.key for each in made.documents if each.kind == "slo"} == {*slos.keys(spec)}

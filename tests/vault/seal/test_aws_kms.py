@@ -6,9 +6,8 @@ import time
 
 import pytest
 
-from sightline_vault.seal.aws_kms import KmsClient
 from sightline_vault.seal.failures import Failure
-from sightline_vault.seal.probe import probe
+from sightline_vault.seal.probe import KmsClient, probe
 from tests.support.servers.kms_faults import Fault, faulty_kms
 from tests.support.servers.moto import CREDENTIALS
 

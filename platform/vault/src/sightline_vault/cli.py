@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import click
 
-from sightline_vault.commands import Commands
+from sightline_core.command_files import FileCommands
 
 
-@click.group(cls=Commands, context_settings={"help_option_names": ["-h", "--help"]})
+class _Commands(FileCommands):
+    package = "sightline_vault.commands"
+
+
+@click.group(cls=_Commands, context_settings={"help_option_names": ["-h", "--help"]})
 def main() -> None:
     """Deploy, configure, back up and restore a Vault cluster.
 

@@ -5,8 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 
-from sightline_vault.render.places import Place, Places
-from sightline_vault.render.server import text
+from sightline_vault.render.server import Place, Places, text
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

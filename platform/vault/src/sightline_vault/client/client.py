@@ -18,7 +18,6 @@ if TYPE_CHECKING:
 
     from sightline_vault.client.connection import Connection
     from sightline_vault.client.secret import Secret
-    from sightline_vault.client.wire import Wire
 
 _REDIRECTS = {301, 302, 307, 308}
 _TOO_MANY = 429
@@ -45,7 +44,7 @@ class VaultClient:
         connection: Connection,
         token: Secret | None = None,
         *,
-        wire: Wire | None = None,
+        wire: HttpWire | None = None,
         retry: RetryPolicy = ELECTION,
         sleep: Callable[[float], None] = time.sleep,
     ) -> None:
@@ -62,9 +61,7 @@ class VaultClient:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        close = getattr(self._wire, "close", None)
-        if close:
-            close()
+        self._wire.close()
 
     def with_token(self, token: Secret | None) -> VaultClient:
         """Return a client with the same connection and another token, or without one."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_vault.client.client import expected
 from sightline_vault.client.secret import Secret
 from sightline_vault.model.naming import TOKEN_FOLDER
 
@@ -32,7 +31,5 @@ def login(client: VaultClient, mount: str, role: str, jwt: Secret) -> Login:
         VaultError: Vault denied the login; see `sightline vault why`.
         NoAnswerError: No server responds.
     """
-    path = f"auth/{mount}/login"
-    answer = client.with_token(None).ask("POST", path, {"role": role, "jwt": jwt.reveal()})
-    auth = expected(answer, "POST", path).body["auth"]
+    auth = client.with_token(None).write(f"auth/{mount}/login", {"role": role, "jwt": jwt.reveal()})["auth"]
     return Login(Secret(auth["client_token"]), int(auth["lease_duration"]), tuple(auth["token_policies"]))

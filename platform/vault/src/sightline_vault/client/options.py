@@ -11,12 +11,13 @@ import click
 from sightline_core.errors import SightlineError
 from sightline_core.files import STDIN, STDIN_NAME, read_text, read_texts
 from sightline_core.http_client import secret_text
+from sightline_vault.client.client import VaultClient
+from sightline_vault.client.connection import connection
+from sightline_vault.client.secret import Secret
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from sightline_vault.client.client import VaultClient
-    from sightline_vault.client.secret import Secret
     from sightline_vault.model import VaultClusterSpec
 
 _FILE = click.Path(dir_okay=False, path_type=Path)
@@ -44,34 +45,26 @@ def client_options(command: Callable[..., Any]) -> Callable[..., Any]:
     return command
 
 
-def open_client(
-    flags: Mapping[str, Any],
-    *,
-    default: Sequence[str] = (),
-    token: bool = True,
-    environ: Mapping[str, str] | None = None,
-) -> VaultClient:
+def open_client(flags: Mapping[str, Any], *, default: Sequence[str] = (), token: bool = True) -> VaultClient:
     """Return a client for the options. With `--login`, it is logged in.
 
     Args:
         flags: the values of the options of `client_options`.
         default: the addresses, if no option and no variable has one.
         token: whether a token is required.
-        environ: the environment variables.
 
     Raises:
         SightlineError: An address, the CA or the token is missing, or the login was refused.
     """
     from sightline_vault.client.kubernetes import TOKEN_FILE, login
 
-    env = os.environ if environ is None else environ
-    client = connect(flags, default, env)
+    client = connect(flags, default)
     if flags["login"]:
         if not flags["login_mount"]:
             raise SightlineError("missing auth method for --login", help="add --login-mount, such as kubernetes/hub")
         jwt = secret_file(flags["login_token"] or Path(TOKEN_FILE))
         return client.with_token(login(client, flags["login_mount"], flags["login"], jwt).token)
-    found = secret_file(flags["token_file"]) if flags["token_file"] is not None else secret_variable(env)
+    found = secret_file(flags["token_file"]) if flags["token_file"] is not None else secret_variable(os.environ)
     if found is None and token:
         raise SightlineError(
             "missing Vault token",
@@ -80,14 +73,11 @@ def open_client(
     return client.with_token(found)
 
 
-def connect(flags: Mapping[str, Any], default: Sequence[str], environ: Mapping[str, str] = os.environ) -> VaultClient:
+def connect(flags: Mapping[str, Any], default: Sequence[str]) -> VaultClient:
     """Return a client without a token; see `open_client`."""
-    from sightline_vault.client.client import VaultClient
-    from sightline_vault.client.connection import connection
-
     name = flags["server_name"] or ""
     return VaultClient(
-        connection(environ, flags["address"], ca_file=flags["ca_file"], server_name=name, default=default)
+        connection(os.environ, flags["address"], ca_file=flags["ca_file"], server_name=name, default=default)
     )
 
 
@@ -126,6 +116,4 @@ def secret_variable(environ: Mapping[str, str]) -> Secret | None:
 
 
 def _secret(text: str, message: str, where: str) -> Secret:
-    from sightline_vault.client.secret import Secret
-
     return Secret(secret_text(text, message, where))

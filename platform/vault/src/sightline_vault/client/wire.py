@@ -6,7 +6,7 @@ import json
 import re
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, BinaryIO, Protocol
+from typing import TYPE_CHECKING, Any, BinaryIO
 from urllib.parse import urlencode
 
 from sightline_core.http_client import HttpClient, Tls
@@ -62,8 +62,12 @@ class Answer:
         return (str(self.body)[:300],) if self.body else ()
 
 
-class Wire(Protocol):
-    """Sends requests to a server."""
+class HttpWire:
+    """Sends requests to a server with `sightline_core.http_client`."""
+
+    def __init__(self, connection: Connection) -> None:
+        tls = Tls(ca_file=connection.ca_file, server_name=connection.server_name)
+        self._http = HttpClient(timeout_s=connection.timeout_s, tls=tls)
 
     def send(self, address: str, request: Request, token: Secret | None) -> Answer:
         """Return the response, whatever its status.
@@ -71,24 +75,6 @@ class Wire(Protocol):
         Raises:
             NoAnswerError: The server does not respond.
         """
-
-    def stream(self, address: str, request: Request, token: Secret | None) -> tuple[Answer, Iterator[bytes]]:
-        """Return the response, and its body in pieces, which the caller must read completely or close.
-
-        Raises:
-            NoAnswerError: The server does not respond, or closes the connection while the pieces are read.
-        """
-
-
-class HttpWire:
-    """Implements `Wire` with `sightline_core.http_client`."""
-
-    def __init__(self, connection: Connection) -> None:
-        tls = Tls(ca_file=connection.ca_file, server_name=connection.server_name)
-        self._http = HttpClient(timeout_s=connection.timeout_s, tls=tls)
-
-    def send(self, address: str, request: Request, token: Secret | None) -> Answer:
-        """See `Wire`."""
         body = request.content or (None if request.body is None else json.dumps(request.body).encode())
         headers = _headers(request, token)
         if request.body is not None:
@@ -98,7 +84,11 @@ class HttpWire:
         return _parse_response(response, address)
 
     def stream(self, address: str, request: Request, token: Secret | None) -> tuple[Answer, Iterator[bytes]]:
-        """See `Wire`."""
+        """Return the response, and its body in pieces, which the caller must read completely or close.
+
+        Raises:
+            NoAnswerError: The server does not respond, or closes the connection while the pieces are read.
+        """
         method, url = _target(address, request)
         headers = _headers(request, token)
         head, pieces = self._http.stream(method, url, headers=headers, timeout_s=request.timeout_s or None)

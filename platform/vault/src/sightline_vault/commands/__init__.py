@@ -1,11 +1,1 @@
 """The sub-commands of `sightline vault`, one file each."""
-
-from typing import ClassVar
-
-from sightline_core.command_files import FileCommands
-
-
-class Commands(FileCommands):
-    """Finds the commands in this package."""
-
-    package: ClassVar[str] = __name__

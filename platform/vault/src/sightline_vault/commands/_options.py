@@ -1,4 +1,4 @@
-"""Options that several commands share."""
+"""Options that several commands share, and the reading of their spec."""
 
 from __future__ import annotations
 
@@ -7,14 +7,17 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from sightline_vault.client.options import client_options
-from sightline_vault.commands._model import read_model
+from sightline_core.envelope import dumps, envelope
+from sightline_core.exit_codes import ExitCode
+from sightline_vault.client.options import client_options, secret_file
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from sightline_core.console import Console
+    from sightline_core.diagnostics import Diagnostic
     from sightline_vault.configuration.request import PlanRequest
+    from sightline_vault.model import VaultClusterSpec
 
 spec_argument = click.argument("spec", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
@@ -63,6 +66,33 @@ def configuration_options(command: Callable[..., Any]) -> Callable[..., Any]:
     return command
 
 
+def model_of(path: Path, console: Console, *, as_json: bool = False) -> VaultClusterSpec:
+    """Return the spec; see `read_model`."""
+    return read_model(path, console, as_json=as_json)[0]
+
+
+def read_model(
+    path: Path, console: Console, *, as_json: bool = False
+) -> tuple[VaultClusterSpec, str, list[Diagnostic]]:
+    """Return the spec, its text and its warnings. If it has errors, print them and exit with code 1.
+
+    Raises:
+        SightlineError: The file cannot be read.
+    """
+    # Imported here, as `--help` does not need it.
+    from sightline_vault.model import read_spec, spec_file_text
+
+    text = spec_file_text(path)
+    spec, findings = read_spec(text, str(path))
+    if spec is not None:
+        return spec, text, findings
+    if as_json:
+        console.out(dumps(envelope(None, findings)), end="")
+    else:
+        console.findings(findings, {str(path): text})
+    raise click.exceptions.Exit(ExitCode.NO)
+
+
 def build_request(
     spec: Path,
     console: Console,
@@ -77,7 +107,6 @@ def build_request(
     Raises:
         SightlineError: A file cannot be read.
     """
-    from sightline_vault.client.options import secret_file
     from sightline_vault.configuration.request import PlanRequest
 
     tokens = {cluster: secret_file(file) for cluster, file in (reviewers or {}).items()}

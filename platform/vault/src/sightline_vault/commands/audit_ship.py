@@ -13,8 +13,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import spec_argument, statsd_option
+from sightline_vault.commands._options import model_of, spec_argument, statsd_option
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -64,7 +63,7 @@ def command(
     from sightline_vault.observability.audit.follow import Follower
     from sightline_vault.observability.audit.scrub import Scrubber
     from sightline_vault.observability.audit.vocabulary import vocabulary
-    from sightline_vault.seal.stop_signal import StopSignal
+    from sightline_vault.seal.processes import catch_stop
 
     console = Console.detect()
     cluster = model_of(spec, console)
@@ -79,13 +78,8 @@ def command(
             shipper.gauges()
             return ExitCode.OK
         tend = _tender(shipper, rotate_mib, keep, pid) if rotate_mib else lambda: None
-        with StopSignal() as stop:
-
-            def wait(seconds: float) -> bool:
-                stop.pause(seconds)
-                return not stop.is_running()
-
-            ship.run(shipper, clock=time.monotonic, wait=wait, tell=console.warn, tend=tend)
+        with catch_stop() as stop:
+            ship.run(shipper, clock=time.monotonic, wait=stop.wait, tell=console.warn, tend=tend)
     return ExitCode.OK
 
 

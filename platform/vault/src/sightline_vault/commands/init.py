@@ -42,20 +42,19 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     from sightline_core.diagnostics import has_errors
     from sightline_core.located import load_all
     from sightline_vault.client.options import open_client
-    from sightline_vault.model import Naming, read_spec, spec_file_text
+    from sightline_vault.commands._options import read_model
+    from sightline_vault.model import Naming
     from sightline_vault.seal import record
     from sightline_vault.seal.initialisation import Initialisation
     from sightline_vault.seal.operators import read_keys
 
     console, now = Console.detect(), dt.datetime.now(dt.UTC)
-    text = spec_file_text(spec)
-    model, findings = read_spec(text, str(spec))
-    if model is not None:
-        documents, _ = load_all(text, str(spec))
-        keys, found = read_keys(model.operators, documents[0], now, example=example)
-        findings = [*findings, *found]
+    model, text, findings = read_model(spec, console)
+    documents, _ = load_all(text, str(spec))
+    keys, found = read_keys(model.operators, documents[0], now, example=example)
+    findings = [*findings, *found]
     console.findings(findings, {str(spec): text})
-    if model is None or has_errors(findings):
+    if has_errors(findings):
         return ExitCode.NO
     if holder is not None and holder not in {key.operator for key in keys}:
         raise SightlineError(f"unknown operator {holder}", where=str(spec), help="use one of `operators`")
@@ -81,9 +80,8 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
 def _configure(spec: VaultClusterSpec, console: Console) -> Callable[[VaultClient], None]:
     """Return a function that applies the configuration in the spec to a new cluster."""
     from sightline_vault.configuration.apply import apply
-    from sightline_vault.configuration.objects import DesiredState
+    from sightline_vault.configuration.objects import CachedReader, DesiredState
     from sightline_vault.configuration.plan import Change, plan
-    from sightline_vault.configuration.reading import CachedReader
 
     def configure(client: VaultClient) -> None:
         planned = plan(DesiredState(spec, {}), CachedReader(client))

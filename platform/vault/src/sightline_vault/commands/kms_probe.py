@@ -8,8 +8,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import spec_argument, statsd_option
+from sightline_vault.commands._options import model_of, spec_argument, statsd_option
 
 
 @click.command("kms-probe", help=__doc__)
@@ -38,10 +37,9 @@ def command(
 
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import Naming
-    from sightline_vault.seal.aws_kms import KmsClient
     from sightline_vault.seal.failures import Failure
-    from sightline_vault.seal.probe import Outcome, Prober, format_log, probe, send
-    from sightline_vault.seal.stop_signal import StopSignal
+    from sightline_vault.seal.probe import KmsClient, Outcome, Prober, format_log, probe, send
+    from sightline_vault.seal.processes import catch_stop
 
     console = Console.detect()
     model = model_of(spec, console)
@@ -55,13 +53,13 @@ def command(
         send(outcome, metrics)
         console.out(format_log(outcome, model.name))
 
-    with StopSignal() as stop:
+    with catch_stop() as stop:
         prober = Prober(
             lambda: probe(kms, what, time.time),
             report,
             every_s or model.seal.probe_every_s,
             time.monotonic,
-            stop.pause,
+            stop.wait,
             alive,
         )
         if once:
@@ -70,5 +68,5 @@ def command(
                 job = f"kubectl -n {model.namespace} create job kms-check --from=cronjob/{naming.kms_check}"
                 console.note(f"only the cluster's pods may use the key: run `{job}`")
             return ExitCode.OK if outcome.ok else ExitCode.NO
-        prober.run(stop.is_running)
+        prober.run(lambda: not stop.is_set())
     return ExitCode.OK

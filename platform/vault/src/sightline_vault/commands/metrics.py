@@ -13,8 +13,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import spec_argument
+from sightline_vault.commands._options import model_of, spec_argument
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -71,7 +70,7 @@ def command(
     from sightline_vault.model import Naming
     from sightline_vault.observability.collect import Collector
     from sightline_vault.observability.server_status import Session, read_status
-    from sightline_vault.seal.stop_signal import StopSignal
+    from sightline_vault.seal.processes import catch_stop
 
     console = Console.detect()
     cluster = model_of(spec, console)
@@ -101,18 +100,18 @@ def command(
             report(node, found.problem)
             send(collector.series(found, now), collector.checks(found, now))
 
-    with StopSignal() as stop:
+    with catch_stop() as stop:
         if once:
             collect()
             return ExitCode.NO if any(problems.values()) else ExitCode.OK
-        while stop.is_running():
+        while not stop.is_set():
             began = time.monotonic()
             try:
                 collect()
                 report("metrics", "")
             except SightlineError as error:
                 report("metrics", f"{error.message}: {error.why or error.where}")
-            stop.pause(max(0.0, every_s - (time.monotonic() - began)))
+            stop.wait(max(0.0, every_s - (time.monotonic() - began)))
     return ExitCode.OK
 
 

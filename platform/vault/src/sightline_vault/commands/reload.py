@@ -12,8 +12,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import statsd_option
+from sightline_vault.commands._options import model_of, statsd_option
 from sightline_vault.model.naming import API_PORT, TLS_FOLDER
 
 _FILE = click.Path(dir_okay=False, path_type=Path)
@@ -58,8 +57,7 @@ def command(
     from sightline_vault.model import Naming
     from sightline_vault.seal.certificate_reload import Action, Reloader
     from sightline_vault.seal.certificates import CertificateStatus, check_certificate, read_pair, read_served
-    from sightline_vault.seal.processes import find_servers, send_sighup
-    from sightline_vault.seal.stop_signal import StopSignal
+    from sightline_vault.seal.processes import catch_stop, find_servers, send_sighup
 
     console = Console.detect()
     where, service = "", "vault"
@@ -87,14 +85,14 @@ def command(
         now,
         service,
     )
-    with StopSignal() as stop:
+    with catch_stop() as stop:
         if once:
             known = {"is_mounted": mounted() is not None, "is_served": read_served("localhost", port) is not None}
             _check_available(certificate, port, **known)
             return ExitCode.OK if reloader.run_once() is Action.NOTHING else ExitCode.NO
-        while stop.is_running():
+        while not stop.is_set():
             reloader.run_once()
-            stop.pause(every_s)
+            stop.wait(every_s)
     return ExitCode.OK
 
 

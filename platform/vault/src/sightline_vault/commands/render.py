@@ -24,19 +24,14 @@ if TYPE_CHECKING:
 def command(spec: Path, out: Path, *, check: bool, as_json: bool) -> int:
     """Write changed files, and delete those of an earlier run that are no longer rendered."""
     from sightline_core.envelope import dumps, envelope
-    from sightline_vault.model import read_spec, spec_file_text
+    from sightline_vault.commands._options import read_model
     from sightline_vault.render.parts import render_all
     from sightline_vault.render.writing import compare, write
 
     console = Console.detect()
-    text = spec_file_text(spec)
-    cluster, findings = read_spec(text, str(spec))
+    cluster, text, findings = read_model(spec, console, as_json=as_json)
     if not as_json:
         console.findings(findings, {str(spec): text})
-    if cluster is None:
-        if as_json:
-            console.out(dumps(envelope(None, findings)), end="")
-        return ExitCode.NO
     files = render_all(cluster)
     differs = compare(out, files) if check else write(out, files)
     if as_json:

@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import click
 
-from sightline_vault.commands.snapshots import SnapshotCommands
+from sightline_core.command_files import FileCommands
 
 
-@click.group("snapshot", cls=SnapshotCommands, help=__doc__)
+class _Commands(FileCommands):
+    package = "sightline_vault.commands.snapshots"
+
+
+@click.group("snapshot", cls=_Commands, help=__doc__)
 def command() -> None:
     """Group the snapshot commands."""

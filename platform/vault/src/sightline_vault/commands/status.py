@@ -17,8 +17,7 @@ from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_vault.client.options import client_options, describe_port_forward, open_client
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import json_option
+from sightline_vault.commands._options import json_option, model_of
 from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:

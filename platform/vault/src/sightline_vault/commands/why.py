@@ -20,8 +20,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_bytes, read_text
 from sightline_vault.client.options import client_options
-from sightline_vault.commands._model import read_model
-from sightline_vault.commands._options import json_option
+from sightline_vault.commands._options import json_option, read_model
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic

@@ -12,16 +12,15 @@ from sightline_core.plan import changes
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.suggest import KnownNames, suggestion
 from sightline_vault.configuration.diff import differences
-from sightline_vault.configuration.providers import providers
-from sightline_vault.configuration.providers.auth_config import KIND as AUTH_CONFIG
-from sightline_vault.configuration.providers.auth_config import REVIEWED, REVIEWER
+from sightline_vault.configuration.providers import PROVIDERS
+from sightline_vault.configuration.providers.auth import REVIEWED, REVIEWER, AuthConfigs
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping
 
     from sightline_core.diagnostics import Span
     from sightline_core.plan.diff import FieldChange
-    from sightline_vault.configuration.objects import DesiredObject, DesiredState, Provider, Reading
+    from sightline_vault.configuration.objects import CachedReader, DesiredObject, DesiredState, Provider
 
 FIXED = Code(
     "VLT200",
@@ -64,7 +63,9 @@ class Change(changes.Change):
     before: Mapping[str, Any] | None = None
 
 
-def plan(state: DesiredState, reading: Reading, *, prune: bool = False, destroy: Collection[str] = ()) -> Plan[Change]:
+def plan(
+    state: DesiredState, reading: CachedReader, *, prune: bool = False, destroy: Collection[str] = ()
+) -> Plan[Change]:
     """Compare the spec with Vault.
 
     Args:
@@ -80,7 +81,7 @@ def plan(state: DesiredState, reading: Reading, *, prune: bool = False, destroy:
     made: list[Change] = []
     unmanaged: list[Change] = []
     problems: list[Diagnostic] = []
-    for kind, provider in providers().items():
+    for kind, provider in PROVIDERS.items():
         wanted = list(provider.wanted(state))
         actual = provider.actual(reading, state)
         for desired in wanted:
@@ -117,7 +118,7 @@ def _find_problems(
     provider: Provider, wanted: DesiredObject, change: Change, span: Span | None
 ) -> Iterator[Diagnostic]:
     cluster = wanted.key.rpartition("/")[2]
-    if provider.KIND == AUTH_CONFIG and _lacks_reviewer(wanted, change):
+    if isinstance(provider, AuthConfigs) and _lacks_reviewer(wanted, change):
         text = f"no token reviewer for {cluster}: all logins will be denied"
         way_out = f"set its token by `{shell.command('sightline', 'vault', 'apply', '--reviewer', f'{cluster}=FILE')}`"
         yield Diagnostic(REVIEWER_MISSING, Severity.WARNING, text, span, help=way_out, url=page(REVIEWER_MISSING))
@@ -128,7 +129,7 @@ def _find_problems(
             text = f"{change.name} exists, and Vault cannot change {field}"
             way_out = "use the existing value, or create another one and move to it"
             yield Diagnostic(FIXED, Severity.ERROR, text, span, help=way_out, url=page(FIXED))
-    if provider.KIND == AUTH_CONFIG and change.before.get(REVIEWED) and REVIEWER not in wanted.body:
+    if isinstance(provider, AuthConfigs) and change.before.get(REVIEWED) and REVIEWER not in wanted.body:
         text = f"changing {change.name} removes the reviewer's token"
         way_out = f"use --reviewer {cluster}=FILE"
         yield Diagnostic(REVIEWER_LOST, Severity.ERROR, text, span, help=way_out, url=page(REVIEWER_LOST))

@@ -10,9 +10,8 @@ import click
 
 from sightline_core.located import load_all
 from sightline_vault.client.health import ALWAYS_200
-from sightline_vault.configuration.objects import DesiredState
+from sightline_vault.configuration.objects import CachedReader, DesiredState, ReadClient
 from sightline_vault.configuration.plan import plan
-from sightline_vault.configuration.reading import CachedReader, ReadClient
 from sightline_vault.configuration.reviewers import find_unfit_reviewers
 from sightline_vault.configuration.saved import PlanInputs
 

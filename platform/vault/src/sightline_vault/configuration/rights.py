@@ -8,10 +8,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import TermIndex
-from sightline_vault.configuration.providers import providers
+from sightline_vault.configuration.objects import CachedReader
+from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.model.paths import matches
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from sightline_vault.configuration.objects import DesiredState
 
 ANY = "+"
@@ -21,21 +24,21 @@ _WRITES = {"POST": {"create", "update"}, "PUT": {"create", "update"}, "DELETE": 
 
 
 class _Recorder:
-    """Implements `objects.Reading` and records the paths. All mounts in the spec exist, and each list has one key."""
+    """Implements `ReadClient` and records the paths. All mounts in the spec exist, and each list has one key."""
 
     def __init__(self, state: DesiredState) -> None:
-        kinds = providers()
         self._mounts = {
-            "sys/mounts": {f"{each.key}/": each.body for each in kinds["mount"].wanted(state)},
-            "sys/auth": {f"{each.key}/": each.body for each in kinds["auth"].wanted(state)},
+            "sys/mounts": {f"{each.key}/": each.body for each in PROVIDERS["mount"].wanted(state)},
+            "sys/auth": {f"{each.key}/": each.body for each in PROVIDERS["auth"].wanted(state)},
         }
         self.asked: dict[str, set[str]] = {}
 
-    def data(self, path: str) -> dict[str, Any] | None:
+    def read(self, path: str, *, query: Mapping[str, str] | None = None) -> dict[str, Any] | None:
+        del query
         self.asked.setdefault(path, set()).add("read")
-        return dict(self._mounts.get(path, {})) or None
+        return {"data": self._mounts.get(path)}
 
-    def keys(self, path: str) -> tuple[str, ...]:
+    def list(self, path: str) -> tuple[str, ...]:
         self.asked.setdefault(path, set()).add("list")
         return (ANY,)
 
@@ -45,16 +48,16 @@ def rights(state: DesiredState, *, write: bool) -> dict[str, list[str]]:
 
     A token that may write policies and roles can get any permission, so protect it like a root token.
     """
-    reading = _Recorder(state)
-    for provider in providers().values():
+    recorder = _Recorder(state)
+    reading, found = CachedReader(recorder), recorder.asked
+    for provider in PROVIDERS.values():
         provider.actual(reading, state)
         if not write:
             continue
         for each in provider.wanted(state):
             steps = [*provider.write(each.key, each.body, None), *provider.write(each.key, each.body, {})]
             for step in steps:
-                reading.asked.setdefault(step.path, set()).update(_WRITES[step.method])
-    found = reading.asked
+                found.setdefault(step.path, set()).update(_WRITES[step.method])
     for path, capabilities in found.items():
         if path.startswith(_GUARDED):
             capabilities.add("sudo")

@@ -16,7 +16,7 @@ from sightline_vault.lint import rendered
 from sightline_vault.lint.configurations import read_file
 from sightline_vault.lint.estate import AwsRequirement, Model
 from sightline_vault.model import Naming, read_spec
-from sightline_vault.render.parts import aws, network
+from sightline_vault.render.parts import render_aws, render_network
 from sightline_vault.render.server import text as server_text
 
 if TYPE_CHECKING:
@@ -160,7 +160,7 @@ def add_rendered(inputs: Inputs, *, servers: bool) -> bool:
     """
     count, has_needs = len(inputs.manifests), bool(inputs.asked)
     for model in inputs.models:
-        for name, text in ({} if has_needs else aws.render(model.spec)).items():
+        for name, text in ({} if has_needs else render_aws(model.spec)).items():
             if name == "aws/needs.json":
                 inputs.needs(text, _rendered_name(model, name))
             elif name.startswith("aws/keys/"):
@@ -181,7 +181,7 @@ def _render_manifests(spec: VaultClusterSpec) -> Mapping[str, str]:
         "data": {f"{pod}.json": server_text(spec, ordinal) for ordinal, pod in enumerate(names.pods)},
     }
     name = "network/policies.json"
-    return {name: network.render(spec)[name], "servers.json": dumps(config)}
+    return {name: render_network(spec)[name], "servers.json": dumps(config)}
 
 
 def _rendered_name(model: Model, name: str) -> str:

@@ -12,8 +12,10 @@ from sightline_vault.model.naming import (
     CLUSTER_PORT,
     CONFIG_FOLDER,
     DATA_FOLDER,
+    METRICS_ROLE,
     PROGRAMS_FOLDER,
     SIGNER_FILE,
+    SNAPSHOT_ROLE,
     SPEC_FILE,
     TLS_FOLDER,
     TOKEN_FOLDER,
@@ -23,11 +25,13 @@ from sightline_vault.model.releases import needs_ipc_lock
 from sightline_vault.network import network_policies
 from sightline_vault.observability.agent import pod_annotations
 from sightline_vault.render.documents import plain, spec_text
-from sightline_vault.render.helpers import arguments, audit_shippers
 from sightline_vault.render.server import configuration
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
+
+ALIVE_FILE = "/tmp/alive"  # noqa: S108 - in a pod, whose /tmp is its own
+"""The file that the KMS probe touches after each check."""
 
 
 def values(spec: VaultClusterSpec) -> dict[str, Any]:
@@ -108,6 +112,46 @@ def values(spec: VaultClusterSpec) -> dict[str, Any]:
         **_load_balancer(spec),
         "specification": spec_text(spec),
     }
+
+
+def arguments(spec: VaultClusterSpec) -> dict[str, list[str]]:
+    """Return the arguments of the `sightline` containers: reload, metrics, probe, check, snapshot and drill."""
+    names = Naming(spec)
+    login = [
+        *(f"--address={address}" for address in names.apis),
+        f"--ca-file={TLS_FOLDER}/ca.crt",
+        f"--login-mount={names.auth_path(spec.local.name)}",
+        f"--login={SNAPSHOT_ROLE}",
+    ]
+    own = [f"--address=https://localhost:{API_PORT}", f"--ca-file={TLS_FOLDER}/ca.crt", f"--login={METRICS_ROLE}"]
+    return {
+        "reload": ["vault", "reload", SPEC_FILE],
+        **(
+            {}
+            if names.agent_scrapes
+            else {"metrics": ["vault", "metrics", SPEC_FILE, *own, f"--statsd={names.statsd}"]}
+        ),
+        "probe": ["vault", "kms-probe", SPEC_FILE, f"--alive={ALIVE_FILE}"],
+        "check": ["vault", "kms-probe", SPEC_FILE, "--once", "--statsd="],
+        "snapshot": ["vault", "snapshot", "take", SPEC_FILE, "--prune", *login],
+        "drill": ["vault", "snapshot", "drill", SPEC_FILE],
+    }
+
+
+def audit_shippers(spec: VaultClusterSpec) -> list[dict[str, object]]:
+    """Return the name and the arguments of a container for each audit log on the volume.
+
+    A log is rotated at an eighth of the volume and two old ones are kept, so each log uses less than half of it.
+    """
+    mib = max(1, spec.storage.audit_gib * 1024 // 8)
+    return [
+        {
+            "name": f"audit-{device.name}",
+            "arguments": ["vault", "audit-ship", SPEC_FILE, device.path, f"--rotate-mib={mib}"],
+        }
+        for device in spec.audit
+        if device.kind == "file"
+    ]
 
 
 def _to_go_duration(text: str) -> str:

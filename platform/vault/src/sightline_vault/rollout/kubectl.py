@@ -23,13 +23,13 @@ _TIMEOUT_S = 60
 
 @dataclass(frozen=True, slots=True)
 class Kubectl:
-    """Implements `running.Cluster`. `program` is the kubectl command with its global options, such as the context."""
+    """The pods of a cluster. `program` is the kubectl command with its global options, such as the context."""
 
     spec: VaultClusterSpec
     program: Sequence[str] = ("kubectl",)
 
     def read_status(self) -> ClusterStatus | None:
-        """See `running.Cluster`.
+        """Return the status; None if the StatefulSet controller has not processed the last change yet.
 
         Raises:
             SightlineError: kubectl is not installed, or failed.
@@ -45,7 +45,7 @@ class Kubectl:
         return ClusterStatus(status["updateRevision"], owner["spec"]["replicas"], tuple(pods))
 
     def delete(self, pod: str) -> None:
-        """See `running.Cluster`.
+        """Delete a pod gracefully, without waiting for its end.
 
         Raises:
             SightlineError: kubectl failed.

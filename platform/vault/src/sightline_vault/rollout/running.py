@@ -2,29 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_vault.rollout.steps import ClusterStatus, Done, Replace, next_step
+from sightline_vault.rollout.steps import Done, Replace, next_step
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from sightline_vault.rollout.kubectl import Kubectl
+
 EVERY_S = 2.0
 
 
-class Cluster(Protocol):
-    """The access to the pods of a cluster."""
-
-    def read_status(self) -> ClusterStatus | None:
-        """Return the status; None if the StatefulSet controller has not processed the last change yet."""
-
-    def delete(self, pod: str) -> None:
-        """Delete a pod gracefully, without waiting for its end."""
-
-
 def roll(
-    cluster: Cluster,
+    cluster: Kubectl,
     *,
     find_problem: Callable[[], str],
     clock: Callable[[], float],

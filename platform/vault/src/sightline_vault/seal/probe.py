@@ -11,7 +11,7 @@ import json
 import secrets
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from sightline_vault.seal.failures import Failure, classify, describe
 
@@ -28,6 +28,9 @@ LATENCY = "vault.kms.probe.latency"
 FAILURES = "vault.kms.probe.failures"
 """Count, tagged `failure:CLASS` (see `failures.Failure`)."""
 
+CONNECT_S = 3.0
+READ_S = 5.0
+
 
 class Kms(Protocol):
     """The methods of boto3's KMS client that are used here."""
@@ -37,6 +40,34 @@ class Kms(Protocol):
 
     def decrypt(self, *, KeyId: str, CiphertextBlob: bytes) -> dict[str, Any]:  # noqa: N803 - names of boto3
         """Return `Plaintext`."""
+
+
+class KmsClient:
+    """Creates a client without retries, so that the probe sees every failure.
+
+    `AWS_ENDPOINT_URL_KMS` sets another endpoint. After a failure, call `reset`: boto3 looks for credentials and
+    a region only when a client is created.
+    """
+
+    def __init__(self, region: str) -> None:
+        self._region = region
+        self._made: Kms | None = None
+
+    def __call__(self) -> Kms:
+        """Return the client. Errors of boto3 are not caught."""
+        if self._made is None:
+            # Takes 0.3 s to import, which would slow down `--help`.
+            import boto3  # type: ignore[import-untyped]  # boto3 ships none
+            from botocore.config import Config  # type: ignore[import-untyped]  # botocore ships none
+
+            config = Config(connect_timeout=CONNECT_S, read_timeout=READ_S, retries={"total_max_attempts": 1})
+            session = boto3.session.Session()
+            self._made = cast("Kms", session.client("kms", region_name=self._region, config=config))
+        return self._made
+
+    def reset(self) -> None:
+        """Create a new client at the next call."""
+        self._made = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +140,7 @@ class Prober:
     report: Callable[[Outcome], None]
     every_s: float
     clock: Callable[[], float]
-    sleep: Callable[[float], None]
+    sleep: Callable[[float], object]
     alive: Path | None = None
 
     def run_once(self) -> Outcome:

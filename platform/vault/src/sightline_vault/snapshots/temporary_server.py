@@ -25,8 +25,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import ONCE
 from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.model.naming import AUDIT_FOLDER
-from sightline_vault.render.places import Place, Places
-from sightline_vault.render.server import text
+from sightline_vault.render.server import Place, Places, text
 from sightline_vault.snapshots import recovery
 from sightline_vault.snapshots.loopback_tls import write_certificate
 from sightline_vault.snapshots.source import VaultTarget

@@ -14,8 +14,7 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import json_option, spec_argument, statsd_option
+from sightline_vault.commands._options import json_option, model_of, spec_argument, statsd_option
 from sightline_vault.commands.snapshots import _options as options
 from sightline_vault.model.naming import PROGRAMS_FOLDER
 

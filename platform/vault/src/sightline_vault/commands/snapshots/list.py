@@ -14,8 +14,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import json_option, spec_argument
+from sightline_vault.commands._options import json_option, model_of, spec_argument
 from sightline_vault.commands.snapshots import _options as options
 
 if TYPE_CHECKING:

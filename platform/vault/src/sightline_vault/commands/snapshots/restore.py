@@ -16,8 +16,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
 from sightline_vault.client.options import client_options, connect, open_client
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import json_option, spec_argument
+from sightline_vault.commands._options import json_option, model_of, spec_argument
 from sightline_vault.commands.snapshots import _options as options
 from sightline_vault.model.naming import Naming
 

@@ -16,8 +16,7 @@ from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_bytes
-from sightline_vault.commands._model import model_of
-from sightline_vault.commands._options import json_option, spec_argument
+from sightline_vault.commands._options import json_option, model_of, spec_argument
 from sightline_vault.commands.snapshots import _options as options
 
 if TYPE_CHECKING:

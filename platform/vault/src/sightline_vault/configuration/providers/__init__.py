@@ -1,21 +1,29 @@
-"""The providers, one module for each kind of object. Every module in this package with a `KIND` is a provider."""
+"""The providers: one for each kind of object."""
 
 from __future__ import annotations
 
-import pkgutil
-from functools import cache
-from graphlib import TopologicalSorter
-from importlib import import_module
-from typing import TYPE_CHECKING, cast
+from sightline_vault.configuration.providers.auth import AuthConfigs, AuthMethods, Roles
+from sightline_vault.configuration.providers.engines import PkiRoles, PkiRoots, TransitKeys
+from sightline_vault.configuration.providers.mounts import MountConfigs, Mounts
+from sightline_vault.configuration.providers.system import AuditDevices, Autopilot, Policies, Quotas
 
-if TYPE_CHECKING:
-    from sightline_vault.configuration.objects import Provider
-
-
-@cache
-def providers() -> dict[str, Provider]:
-    """Return the providers by kind, each after those in its `AFTER`."""
-    modules = [import_module(f"{__name__}.{each.name}") for each in pkgutil.iter_modules(__path__)]
-    found = {module.KIND: cast("Provider", module) for module in modules if hasattr(module, "KIND")}
-    order = TopologicalSorter({kind: each.AFTER for kind, each in sorted(found.items())}).static_order()
-    return {kind: found[kind] for kind in order}
+PROVIDERS = {
+    provider.KIND: provider
+    for provider in (
+        # The first kind, so that all other changes are in the audit log.
+        AuditDevices(),
+        AuthMethods(),
+        Autopilot(),
+        Mounts(),
+        Policies(),
+        AuthConfigs(),
+        MountConfigs(),
+        TransitKeys(),
+        Roles(),
+        PkiRoots(),
+        # The mount of a quota's path must exist.
+        Quotas(),
+        PkiRoles(),
+    )
+}
+"""The providers by kind, in the order of creation: each comes after those whose objects it needs."""

@@ -1,44 +1,149 @@
-"""The auth method of each Kubernetes cluster. <https://developer.hashicorp.com/vault/api-docs/system/auth>."""
+"""The auth method of each Kubernetes cluster, its configuration and its roles."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.configuration.objects import DesiredObject, Step
-from sightline_vault.configuration.providers._mounting import CLEAR, parse_mounts, write_mount
+from sightline_core.durations import VAULT, parse_seconds
+from sightline_vault.configuration.objects import DesiredObject, Provider
+from sightline_vault.configuration.providers.mounts import CLEAR, MountProvider, parse_mounts
 from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_vault.configuration.objects import DesiredState, Reading
+    from sightline_vault.configuration.objects import CachedReader, DesiredState
 
-KIND = "auth"
-AFTER = ("audit",)
-DESTROYS = True
-FIXED = frozenset({"type"})
+REVIEWER = "token_reviewer_jwt"
+REVIEWED = "token_reviewer_jwt_set"
 
-_BUILTIN = {"token", "ns_token"}
+_CONFIG_FIELDS = (
+    "kubernetes_host",
+    "kubernetes_ca_cert",
+    "issuer",
+    "disable_iss_validation",
+    "disable_local_ca_jwt",
+    "pem_keys",
+    "use_annotations_as_alias_metadata",
+)
+_ROLE_LISTS = ("bound_service_account_names", "bound_service_account_namespaces", "token_policies", "token_bound_cidrs")
+_NARROW_ROLE: dict[str, Any] = {
+    "bound_service_account_namespace_selector": "",
+    # Not the name, as another account could get the same name later.
+    "alias_name_source": "serviceaccount_uid",
+    "token_bound_cidrs": [],
+    "token_explicit_max_ttl": 0,
+    "token_no_default_policy": False,
+    "token_num_uses": 0,
+    "token_period": 0,
+    "token_type": "default",
+}
 
 
-def wanted(state: DesiredState) -> Iterator[DesiredObject]:
-    """Yield one auth method for each cluster."""
-    for index, cluster in enumerate(state.spec.clusters):
-        body = {"type": "kubernetes", "description": f"pods of {cluster.name}", **CLEAR}
-        yield DesiredObject(Naming(state.spec).auth_path(cluster.name), body, ("clusters", index))
+class AuthMethods(MountProvider):
+    """Auth methods. <https://developer.hashicorp.com/vault/api-docs/system/auth>."""
+
+    KIND = "auth"
+    PATH = "sys/auth/{key}"
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield one auth method for each cluster."""
+        for index, cluster in enumerate(state.spec.clusters):
+            body = {"type": "kubernetes", "description": f"pods of {cluster.name}", **CLEAR}
+            yield DesiredObject(Naming(state.spec).auth_path(cluster.name), body, ("clusters", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return all auth methods except for tokens."""
+        del state
+        return parse_mounts(reading.data("sys/auth"), {"token", "ns_token"})
 
 
-def actual(reading: Reading, state: DesiredState) -> dict[str, dict[str, Any]]:
-    """Return all auth methods except for tokens."""
-    del state
-    return parse_mounts(reading.data("sys/auth"), _BUILTIN)
+class AuthConfigs(Provider):
+    """The configuration of each auth method: the API server of its cluster, and the token reviewer.
+
+    For the cluster that Vault runs on, Vault uses the CA and the service account of its pod. For others, the token of
+    a reviewer is required: without it, Vault sends each login token to review itself, which the API server refuses
+    (401), as its audience is Vault. Vault does not return the reviewer's token, and deletes it if a write does not
+    contain it. <https://developer.hashicorp.com/vault/api-docs/auth/kubernetes>
+    """
+
+    KIND = "auth-config"
+    PATH = "auth/{key}/config"
+    DELETABLE = False
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the configuration for each cluster. Vault checks the issuer, too, not only the API server."""
+        for index, cluster in enumerate(state.spec.clusters):
+            body: dict[str, Any] = {
+                "kubernetes_host": cluster.api,
+                "kubernetes_ca_cert": cluster.ca.strip(),
+                "issuer": cluster.issuer,
+                "disable_iss_validation": False,
+                "disable_local_ca_jwt": not cluster.local,
+                "pem_keys": [],
+                "use_annotations_as_alias_metadata": False,
+            }
+            if cluster.name in state.reviewers:
+                body[REVIEWER] = state.reviewers[cluster.name]
+            yield DesiredObject(Naming(state.spec).auth_path(cluster.name), body, ("clusters", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return the configuration of the existing auth methods that are in the spec."""
+        found = {}
+        for mount in _find_enabled(reading, state):
+            config = reading.data(self.path_of(mount))
+            if config:
+                body = {name: config.get(name) for name in _CONFIG_FIELDS}
+                body["kubernetes_ca_cert"] = str(config.get("kubernetes_ca_cert") or "").strip()
+                body["pem_keys"] = list(config.get("pem_keys") or [])
+                found[mount] = {**body, REVIEWED: bool(config.get(REVIEWED))}
+        return found
+
+    def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return all fields, as Vault resets missing ones, with the reviewer's token revealed."""
+        return {name: value.reveal() if name == REVIEWER else value for name, value in body.items()}
 
 
-def write(key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
-    """Enable or tune the auth method."""
-    return write_mount(f"sys/auth/{key}", body, before)
+class Roles(Provider):
+    """The roles of each auth method. The tokens of a deleted role stay valid until they expire.
+
+    Fields that could widen a role are always set, so that a change of them is drift.
+    """
+
+    KIND = "role"
+    PATH = "auth/{mount}/role/{name}"
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the roles in the spec, with the current field names (`token_ttl`, not `ttl`)."""
+        audiences = {each.name: each.audience for each in state.spec.clusters}
+        for index, role in enumerate(state.spec.roles):
+            body = {
+                "bound_service_account_names": sorted(role.service_accounts),
+                "bound_service_account_namespaces": sorted(role.namespaces),
+                "audience": role.audience or audiences[role.cluster],
+                "token_policies": sorted(each.lower() for each in role.policies),
+                "token_ttl": parse_seconds(role.ttl, VAULT),
+                "token_max_ttl": parse_seconds(role.max_ttl, VAULT),
+                **_NARROW_ROLE,
+            }
+            mount = Naming(state.spec).auth_path(role.cluster)
+            yield DesiredObject(f"{mount}/{role.name.lower()}", body, ("roles", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return the roles of the auth methods in the spec."""
+        found = {}
+        for mount in _find_enabled(reading, state):
+            for name in reading.keys(f"auth/{mount}/role"):
+                role = reading.data(f"auth/{mount}/role/{name}") or {}
+                lists = {each: sorted(role.get(each) or []) for each in _ROLE_LISTS}
+                found[f"{mount}/{name}"] = {"audience": "", **role, **lists}
+        return found
 
 
-def delete(key: str) -> Iterator[Step]:
-    """Disable the auth method, which revokes all its tokens."""
-    yield Step("DELETE", f"sys/auth/{key}")
+def _find_enabled(reading: CachedReader, state: DesiredState) -> Iterator[str]:
+    """Yield the paths of the existing Kubernetes auth methods that are in the spec."""
+    there = reading.data("sys/auth") or {}
+    for cluster in state.spec.clusters:
+        path = Naming(state.spec).auth_path(cluster.name)
+        if (there.get(f"{path}/") or {}).get("type") == "kubernetes":
+            yield path

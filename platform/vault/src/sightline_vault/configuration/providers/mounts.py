@@ -1,56 +1,151 @@
-"""Secrets engines. <https://developer.hashicorp.com/vault/api-docs/system/mounts>."""
+"""Secrets engines and their `config` endpoints, and what auth methods have in common with them."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.durations import VAULT, parse_seconds
-from sightline_vault.configuration.objects import DesiredObject, Step
-from sightline_vault.configuration.providers._mounting import CLEAR, parse_mounts, write_mount
+from sightline_core.durations import GO, VAULT, parse_seconds, seconds_or_text
+from sightline_vault.configuration.objects import DesiredObject, Provider, Step, changed
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_vault.configuration.objects import DesiredState, Reading
+    from sightline_vault.configuration.objects import CachedReader, DesiredState
 
-KIND = "mount"
-AFTER = ("audit",)
-DESTROYS = True
-FIXED = frozenset({"type"})
+CLEAR: dict[str, Any] = {
+    "audit_non_hmac_request_keys": [],
+    "audit_non_hmac_response_keys": [],
+    "listing_visibility": "",
+}
+"""Settings that must stay off: plain values in the audit log, and mounts that are visible without a token."""
+PKI_ROOT = "root"
+"""The entry in the `config` of a PKI mount that is no endpoint, but its root certificate."""
 
+_TIMES = ("default_lease_ttl", "max_lease_ttl")
 _BUILTIN = {"system", "identity", "cubbyhole", "ns_cubbyhole", "ns_identity", "ns_system", "agent_registry"}
 
 
-def wanted(state: DesiredState) -> Iterator[DesiredObject]:
-    """Yield the mounts in the spec. The default version of KV mounts is 1."""
-    for index, mount in enumerate(state.spec.mounts):
-        options = dict(mount.options) or ({"version": "1"} if mount.type == "kv" else {})
-        body = {
-            "type": mount.type,
-            "description": mount.description,
-            "options": options,
-            "default_lease_ttl": parse_seconds(mount.default_lease_ttl or "0", VAULT),
-            "max_lease_ttl": parse_seconds(mount.max_lease_ttl or "0", VAULT),
-            **CLEAR,
+class MountProvider(Provider):
+    """Secrets engines or auth methods. A deletion loses all data of an engine, and revokes all tokens of a method."""
+
+    DESTROYS = True
+    FIXED = frozenset({"type"})
+
+    def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
+        """Create or tune the mount."""
+        if before is None:
+            made = {name: body[name] for name in ("type", "description", "options") if name in body}
+            made["config"] = {name: f"{body[name]}s" for name in _TIMES if body.get(name)}
+            yield Step("POST", self.path_of(key), made, done="path is already in use")
+            return
+        tuned = changed(body, before, "description", "options", *CLEAR)
+        # An empty TTL would not change it; `system` sets the default.
+        tuned |= {name: f"{value}s" if value else "system" for name, value in changed(body, before, *_TIMES).items()}
+        if tuned.get("listing_visibility") == "":
+            tuned["listing_visibility"] = "hidden"
+        yield Step("POST", f"{self.path_of(key)}/tune", tuned)
+
+
+class Mounts(MountProvider):
+    """Secrets engines. <https://developer.hashicorp.com/vault/api-docs/system/mounts>."""
+
+    KIND = "mount"
+    PATH = "sys/mounts/{key}"
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the mounts in the spec. The default version of KV mounts is 1."""
+        for index, mount in enumerate(state.spec.mounts):
+            options = dict(mount.options) or ({"version": "1"} if mount.type == "kv" else {})
+            body = {
+                "type": mount.type,
+                "description": mount.description,
+                "options": options,
+                "default_lease_ttl": parse_seconds(mount.default_lease_ttl or "0", VAULT),
+                "max_lease_ttl": parse_seconds(mount.max_lease_ttl or "0", VAULT),
+                **CLEAR,
+            }
+            yield DesiredObject(mount.path.strip("/"), body, ("mounts", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return all mounts, without Vault's built-in ones."""
+        del state
+        found = parse_mounts(reading.data("sys/mounts"), _BUILTIN)
+        for each in found.values():
+            if each["type"] == "kv":
+                each["options"].setdefault("version", "1")
+        return found
+
+
+class MountConfigs(Provider):
+    """The `config` endpoints of a mount: `urls` in the spec is `MOUNT/config/urls`, `config` is `MOUNT/config`.
+
+    Only fields in the spec are compared, and only if Vault returns them. It does not return passwords, for example.
+    """
+
+    KIND = "mount-config"
+    PATH = "{key}"
+    DELETABLE = False
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the endpoints in the spec."""
+        for _, each in _find_endpoints(state):
+            yield each
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return the current values of these endpoints."""
+        there = set(mounted(reading, state, ""))
+        found = {}
+        for mount, each in _find_endpoints(state):
+            if mount in there:
+                data = reading.data(each.key)
+                if data:
+                    found[each.key] = {**each.body, **{key: _normalise(value) for key, value in data.items()}}
+        return found
+
+
+def mounted(reading: CachedReader, state: DesiredState, kind: str) -> Iterator[str]:
+    """Yield the paths of the existing mounts of a type (empty for all) that are in the spec."""
+    there = reading.data("sys/mounts") or {}
+    for mount in state.spec.mounts:
+        path = mount.path.strip("/")
+        if kind in {mount.type, ""} and (there.get(f"{path}/") or {}).get("type") == mount.type:
+            yield path
+
+
+def parse_mounts(data: Mapping[str, Any] | None, builtin: set[str]) -> dict[str, dict[str, Any]]:
+    """Return the mounts in `sys/mounts` or `sys/auth` by path, without built-in types. A TTL of 0 is the default."""
+    found = {}
+    for path, each in (data or {}).items():
+        if each["type"] in builtin:
+            continue
+        config = each.get("config") or {}
+        visible = config.get("listing_visibility") or ""
+        found[path.rstrip("/")] = {
+            "type": each["type"],
+            "description": each.get("description") or "",
+            "options": dict(each.get("options") or {}),
+            **{name: int(config.get(name) or 0) for name in _TIMES},
+            "audit_non_hmac_request_keys": sorted(config.get("audit_non_hmac_request_keys") or []),
+            "audit_non_hmac_response_keys": sorted(config.get("audit_non_hmac_response_keys") or []),
+            "listing_visibility": "" if visible == "hidden" else visible,
         }
-        yield DesiredObject(mount.path.strip("/"), body, ("mounts", index))
-
-
-def actual(reading: Reading, state: DesiredState) -> dict[str, dict[str, Any]]:
-    """Return all mounts, without Vault's built-in ones."""
-    del state
-    found = parse_mounts(reading.data("sys/mounts"), _BUILTIN)
-    for each in found.values():
-        if each["type"] == "kv":
-            each["options"].setdefault("version", "1")
     return found
 
 
-def write(key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
-    """Create or tune the mount."""
-    return write_mount(f"sys/mounts/{key}", body, before)
+def _find_endpoints(state: DesiredState) -> Iterator[tuple[str, DesiredObject]]:
+    for index, mount in enumerate(state.spec.mounts):
+        path = mount.path.strip("/")
+        for name, body in mount.config.items():
+            if (mount.type, name) != ("pki", PKI_ROOT):
+                plain = {key: _normalise(value) for key, value in body.items()}
+                place = f"{path}/config" if name == "config" else f"{path}/config/{name}"
+                yield path, DesiredObject(place, plain, ("mounts", index, "config", name))
 
 
-def delete(key: str) -> Iterator[Step]:
-    """Delete the mount and all its data."""
-    yield Step("DELETE", f"sys/mounts/{key}")
+def _normalise(value: Any) -> Any:
+    """Return durations in seconds, and lists sorted, so that equal values compare equal."""
+    if isinstance(value, str):
+        return seconds_or_text(value, GO)
+    if isinstance(value, list) and all(isinstance(each, str) for each in value):
+        return sorted(value)
+    return value

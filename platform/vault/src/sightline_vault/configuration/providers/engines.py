@@ -1,0 +1,131 @@
+"""Objects inside of secrets engines: the root certificates and roles of PKI, and the keys of transit."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.durations import VAULT, parse_seconds
+from sightline_vault.configuration.objects import DesiredObject, Provider, Step, changed
+from sightline_vault.configuration.providers.mounts import PKI_ROOT, mounted
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from sightline_vault.configuration.objects import CachedReader, DesiredState
+
+# Vault's defaults would allow certificates for `localhost` and any IP address.
+_NARROW_PKI_ROLE: dict[str, Any] = {
+    "allow_any_name": False,
+    "allow_bare_domains": False,
+    "allow_glob_domains": False,
+    "allow_ip_sans": False,
+    "allow_localhost": False,
+    "enforce_hostnames": True,
+    "allowed_uri_sans": [],
+    "allowed_other_sans": [],
+}
+
+
+class PkiRoots(Provider):
+    """The root certificate of a PKI mount with `root` in its `config`. It is created if the mount has no issuer."""
+
+    KIND = "pki-root"
+    PATH = "{key}/root/generate/internal"
+    DESTROYS = True
+    DELETABLE = False
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the root certificates in the spec. Their keys never leave Vault."""
+        for index, mount in enumerate(state.spec.mounts):
+            if mount.type == "pki" and PKI_ROOT in mount.config:
+                body = dict(mount.config[PKI_ROOT])
+                yield DesiredObject(mount.path.strip("/"), body, ("mounts", index, "config", PKI_ROOT))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return the mounts with an issuer. Any existing issuer counts as unchanged."""
+        there = {mount for mount in mounted(reading, state, "pki") if reading.keys(f"{mount}/issuers")}
+        return {each.key: dict(each.body) for each in self.wanted(state) if each.key in there}
+
+    def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
+        """Create the root certificate. The request must not be repeated, as that would create a second one."""
+        del before
+        yield Step("POST", self.path_of(key), body, once=True)
+
+
+class PkiRoles(Provider):
+    """Roles of PKI mounts. <https://developer.hashicorp.com/vault/api-docs/secret/pki>."""
+
+    KIND = "pki-role"
+    PATH = "{mount}/roles/{name}"
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the roles in the spec."""
+        for index, role in enumerate(state.spec.pki_roles):
+            body = {
+                "allowed_domains": sorted(role.allowed_domains),
+                "allow_subdomains": role.allow_subdomains,
+                "max_ttl": parse_seconds(role.max_ttl, VAULT),
+                "key_type": role.key_type,
+                # Vault requires 0 for ed25519, whose length is fixed.
+                "key_bits": 0 if role.key_type == "ed25519" else role.key_bits,
+                **_NARROW_PKI_ROLE,
+            }
+            yield DesiredObject(f"{role.mount.strip('/')}/{role.name}", body, ("pki_roles", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return the roles of the PKI mounts in the spec."""
+        found = {}
+        for mount in mounted(reading, state, "pki"):
+            for name in reading.keys(f"{mount}/roles"):
+                role = dict(reading.data(f"{mount}/roles/{name}") or {})
+                lists = ("allowed_domains", "allowed_uri_sans", "allowed_other_sans")
+                found[f"{mount}/{name}"] = role | {each: sorted(role.get(each) or []) for each in lists}
+        return found
+
+
+class TransitKeys(Provider):
+    """Keys of transit mounts. <https://developer.hashicorp.com/vault/api-docs/secret/transit>."""
+
+    KIND = "transit-key"
+    PATH = "{mount}/keys/{name}"
+    DESTROYS = True
+    # Vault cannot turn off `exportable` and `allow_plaintext_backup`, as the key may have been exported already.
+    FIXED = frozenset({"type", "exportable", "allow_plaintext_backup", "derived"})
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the keys in the spec, protected from export and deletion."""
+        for index, key in enumerate(state.spec.transit):
+            body = {
+                "type": key.type,
+                "auto_rotate_period": parse_seconds(key.auto_rotate_period or "0", VAULT),
+                "deletion_allowed": False,
+                "exportable": False,
+                "allow_plaintext_backup": False,
+                "derived": False,
+            }
+            yield DesiredObject(f"{key.mount.strip('/')}/{key.name}", body, ("transit", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return the keys of the transit mounts in the spec."""
+        return {
+            f"{mount}/{name}": reading.data(f"{mount}/keys/{name}") or {}
+            for mount in mounted(reading, state, "transit")
+            for name in reading.keys(f"{mount}/keys")
+        }
+
+    def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Add the unit to the period."""
+        return {name: f"{value}s" if name == "auto_rotate_period" else value for name, value in body.items()}
+
+    def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
+        """Create the key, or change its settings."""
+        if before is None:
+            yield from super().write(key, body, before)
+            return
+        config = changed(body, before, "auto_rotate_period", "deletion_allowed")
+        yield Step("POST", f"{self.path_of(key)}/config", self.encode(config))
+
+    def delete(self, key: str) -> Iterator[Step]:
+        """Delete the key. Data that is encrypted with it is lost."""
+        yield Step("POST", f"{self.path_of(key)}/config", {"deletion_allowed": True})
+        yield from super().delete(key)

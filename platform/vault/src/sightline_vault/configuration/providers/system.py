@@ -1,0 +1,145 @@
+"""Objects that belong to no mount: audit devices, autopilot, policies and quotas."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.durations import GO, seconds_or_text
+from sightline_vault.client.autopilot import CONFIGURATION
+from sightline_vault.configuration.objects import DesiredObject, Provider, Step
+from sightline_vault.configuration.policy_text import from_text, to_text
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from sightline_vault.configuration.objects import CachedReader, DesiredState
+
+
+class AuditDevices(Provider):
+    """Audit devices. Vault cannot change them, so a changed device is disabled and enabled again; its log is kept.
+
+    <https://developer.hashicorp.com/vault/api-docs/system/audit>
+    """
+
+    KIND = "audit"
+    PATH = "sys/audit/{key}"
+    DESTROYS = True
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the devices in the spec. For Vault, `stdout` is a file device with that path."""
+        for index, device in enumerate(state.spec.audit):
+            if device.kind == "socket":
+                body = {"type": "socket", "options": {"address": device.address, "socket_type": "tcp"}}
+            else:
+                body = {"type": "file", "options": {"file_path": "stdout" if device.kind == "stdout" else device.path}}
+            yield DesiredObject(device.name, body, ("audit", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return the enabled devices."""
+        del state
+        devices = reading.data("sys/audit") or {}
+        return {
+            key.rstrip("/"): {"type": device["type"], "options": dict(device.get("options") or {})}
+            for key, device in devices.items()
+        }
+
+    def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
+        """Enable the device; an existing one is disabled first."""
+        if before is not None:
+            yield from self.delete(key)
+        yield Step("PUT", self.path_of(key), body, done="path already in use")
+
+
+class Autopilot(Provider):
+    """The settings of Raft autopilot, which always exist."""
+
+    KIND = "autopilot"
+    PATH = CONFIGURATION
+    DELETABLE = False
+    _KEY = "raft"
+    _TIMES = ("dead_server_last_contact_threshold", "last_contact_threshold", "server_stabilization_time")
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the settings in the spec."""
+        yield DesiredObject(self._KEY, self._in_seconds(asdict(state.spec.autopilot)), ("autopilot",))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return the settings; none if the storage is not Raft."""
+        del state
+        settings = reading.data(self.PATH)
+        return {self._KEY: self._in_seconds(settings)} if settings else {}
+
+    def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Add the unit to durations."""
+        return {name: f"{value}s" if name in self._TIMES else value for name, value in body.items()}
+
+    def _in_seconds(self, settings: Mapping[str, Any]) -> dict[str, Any]:
+        return {key: seconds_or_text(str(each), GO) if key in self._TIMES else each for key, each in settings.items()}
+
+
+class Policies(Provider):
+    """Policies. Tokens lose the permissions of a deleted one.
+
+    <https://developer.hashicorp.com/vault/api-docs/system/policies>
+    """
+
+    KIND = "policy"
+    PATH = "sys/policies/acl/{key}"
+    METHOD = "PUT"
+    _BUILTIN = frozenset({"root", "default", "default-ceiling"})
+    """Vault 2.0 added the last one."""
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the policies in the spec, as capabilities by path."""
+        for index, policy in enumerate(state.spec.policies):
+            paths = {path: sorted(capabilities) for path, capabilities in policy.paths.items()}
+            # Vault converts names to lower case.
+            yield DesiredObject(policy.name.lower(), {"paths": paths}, ("policies", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return all policies but built-in ones. One with more than capabilities has its text instead of paths."""
+        found = {}
+        builtin = self._BUILTIN - {policy.name for policy in state.spec.policies}
+        for name in reading.keys("sys/policies/acl"):
+            if name not in builtin:
+                text = str((reading.data(self.path_of(name)) or {}).get("policy", ""))
+                paths = from_text(text)
+                found[name] = {"paths": {"(text)": text} if paths is None else paths}
+        return found
+
+    def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the whole policy as text."""
+        return {"policy": to_text(body["paths"])}
+
+
+class Quotas(Provider):
+    """Rate limit quotas. <https://developer.hashicorp.com/vault/api-docs/system/rate-limit-quotas>."""
+
+    KIND = "quota"
+    PATH = "sys/quotas/rate-limit/{key}"
+
+    def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
+        """Yield the quotas in the spec: requests per second, without a block interval."""
+        for index, quota in enumerate(state.spec.quotas):
+            body = {
+                "rate": float(quota.rate),
+                "path": quota.path.strip("/"),
+                "role": "",
+                "interval": 1,
+                "block_interval": 0,
+            }
+            yield DesiredObject(quota.name, body, ("quotas", index))
+
+    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+        """Return all quotas."""
+        del state
+        found = {}
+        for name in reading.keys("sys/quotas/rate-limit"):
+            quota = dict(reading.data(self.path_of(name)) or {})
+            quota["rate"] = float(quota.get("rate") or 0)
+            quota["path"] = str(quota.get("path") or "").strip("/")
+            quota["role"] = quota.get("role") or ""
+            quota |= {each: seconds_or_text(str(quota.get(each) or 0), GO) for each in ("interval", "block_interval")}
+            found[name] = quota
+        return found
