@@ -24,6 +24,8 @@ SERVERS = ["vault-0", "vault-1", "vault-2"]
 SIDECARS = {"reload", "audit-file"}
 REPLICA_REGION = "eu-west-1"
 KUBECTL = "kubectl -n vault"
+ADMINISTRATOR = ("--as=grace", "--as-group=vault-admins")
+"""Somebody who has no rights in Kubernetes but those that the chart gives to the spec's administrators."""
 
 
 @pytest.fixture(params=["1.21.0", "2.0.1"])
@@ -66,7 +68,7 @@ def describe_spec(version: str, vault: str, helper: str) -> dict[str, Any]:
             {"name": "stdout", "kind": "stdout"},
         ],
         "snapshots": {"bucket": "s3://acme-vault-snapshots/raft/", "replica_region": REPLICA_REGION},
-        "administrators": {"groups": [facts.GROUP]},
+        "administrators": {"groups": [facts.GROUP, "vault-admins"]},
         "operators": [{"name": name, "pgp_key": person(name).operator.pgp_key} for name in ("ada", "grace")],
     }
 
@@ -76,8 +78,9 @@ def test_installation(user: User) -> None:
     """Each step works with the results of those before it, and no container is restarted on the way."""
     install(user)
     run_job(user, "kms-check")
-    with user.forward("vault", "pod/vault-0", 8200):
+    with user.forward("vault", "pod/vault-0", 8200, *ADMINISTRATOR):
         initialise(user)
+    with user.forward("vault", "service/vault-active", 8200, *ADMINISTRATOR):
         log_in(user)
         back_up(user)
         check_audit(user)
@@ -124,13 +127,15 @@ def initialise(user: User) -> None:
 def log_in(user: User) -> None:
     """An administrator needs no root token, and finds three voters and nothing to change."""
     user.exported["VAULT_TOKEN"] = user.run(
-        f"{KUBECTL} create token vault-admin --audience vault"
+        f"{KUBECTL} {' '.join(ADMINISTRATOR)} create token vault-admin --audience vault"
         " | vault write -field=token auth/kubernetes/hub/login role=admin jwt=-"
     )
     wait_for_voters(user)
     user.run("sightline vault status vault.yaml")
     # Its exit code is 1 if there is a change.
     user.run("sightline vault plan vault.yaml")
+    # The CLI works in the pod, also where the image's own program cannot run.
+    user.run(f"{KUBECTL} exec vault-0 -- vault status")
 
 
 def back_up(user: User) -> None:
@@ -143,6 +148,8 @@ def back_up(user: User) -> None:
     newest = user.read(f"{snapshot} list /etc/sightline/cluster.yaml --json")["data"][0]
     assert newest["whole"]
     user.run(f"{snapshot} verify /etc/sightline/cluster.yaml {newest['key']}")
+    # The pod must end on SIGTERM: it is not killed before the timeout.
+    user.run(f"{KUBECTL} delete pod --selector job-name=toolbox --grace-period=600 --timeout=120s")
 
 
 def check_audit(user: User) -> None:

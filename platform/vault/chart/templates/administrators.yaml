@@ -25,6 +25,14 @@ rules:
       {{- end }}
     verbs: {{ $verbs }}
   {{- end }}
+  # For `kubectl port-forward service/NAME`, which looks for the pods of the Service.
+  - apiGroups: [""]
+    resources: [services]
+    resourceNames: [{{ $.Values.services.api }}, {{ $.Values.services.active }}]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,6 +1,7 @@
 {{- /* The snapshot job, and the toolbox: the same pod, which waits for `kubectl exec`, as people cannot read the snapshots. */}}
 {{- $snapshot := dict "name" "snapshot" "arguments" .Values.arguments.snapshot "schedule" .Values.schedules.snapshot "retries" 1 "deadline" .Values.deadlines.snapshot }}
-{{- $toolbox := dict "name" "toolbox" "command" (list "sleep" "3600") "retries" 0 "deadline" 3900 }}
+{{- /* As process 1, `sleep` alone would ignore SIGTERM. */}}
+{{- $toolbox := dict "name" "toolbox" "command" (list "sh" "-c" "trap exit TERM; sleep 3600 & wait") "retries" 0 "deadline" 3900 }}
 {{- range $job := list $snapshot $toolbox }}
 {{- with $ }}
 ---

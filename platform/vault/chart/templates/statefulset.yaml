@@ -87,6 +87,9 @@ spec:
             - {name: {{ $prefix }}_ADDR, value: "https://localhost:{{ .Values.ports.api }}"}
             - {name: {{ $prefix }}_CACERT, value: {{ .Values.folders.tls }}/ca.crt}
             - {name: HOME, value: /tmp}
+            {{- if .Values.copyProgram }}
+            - {name: PATH, value: "{{ .Values.folders.programs }}:/usr/sbin:/usr/bin:/sbin:/bin"}
+            {{- end }}
             # More garbage collection near the limit, to avoid that the kernel kills the server.
             - {name: GOMEMLIMIT, value: {{ div (mul .Values.resources.memoryMib 9) 10 }}MiB}
           ports:

@@ -49,9 +49,9 @@ class User:
         return json.loads(self.run(script))
 
     @contextmanager
-    def forward(self, namespace: str, target: str, port: int) -> Iterator[None]:
+    def forward(self, namespace: str, target: str, port: int, *options: str) -> Iterator[None]:
         """Keep `kubectl port-forward` running."""
-        command = self.cluster.enter("kubectl", "-n", namespace, "port-forward", target, str(port))
+        command = self.cluster.enter("kubectl", "-n", namespace, "port-forward", target, str(port), *options)
         server = Server("port-forward", ["/usr/bin/env", *command], self.folder)
         server.log.unlink(missing_ok=True)
         try:
