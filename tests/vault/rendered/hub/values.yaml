@@ -4,7 +4,8 @@ namespace: vault
 product: vault
 version: 1.21.0
 image: docker.io/hashicorp/vault@sha256:4f3d4c5e6a7b8c9d0e1f2a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e7f
-helperImage: ghcr.io/sightline/sightline@sha256:5a4d4c5e6a7b8c9d0e1f2a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e80
+helperImage: registry.example/sightline-vault-helper@sha256:5a4d4c5e6a7b8c9d0e1f2a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e80
+copyProgram: false
 region: eu-central-1
 zones:
 - eu-central-1a
@@ -21,18 +22,19 @@ podAnnotations:
   ad.datadoghq.com/server.checks: '{"vault": {"instances": [{"use_openmetrics": true, "api_url": "https://%%host%%:8200/v1",
     "client_token_path": "/var/run/vault-agent/token", "detect_leader": true, "headers": {"Host": "vault.vault.svc"},
     "tls_use_host_header": true, "tags": ["env:prod", "service:vault", "team:platform", "pod_name:%%kube_pod_name%%"],
-    "extra_metrics": [{"vault_core_active": "vault.core.active"}, {"vault_core_unsealed": "vault.core.unsealed"},
-    {"vault_core_in_flight_requests": "vault.core.in_flight_requests"}, {"vault_core_response_status_code": "vault.core.response_status_code"},
-    {"vault_autopilot_healthy": "vault.autopilot.healthy"}, {"vault_autopilot_failure_tolerance": "vault.autopilot.failure_tolerance"},
-    {"vault_autopilot_node_healthy": "vault.autopilot.node.healthy"}, {"vault_raft_apply": "vault.raft.apply"},
-    {"vault_raft_commitTime": "vault.raft.commit_time"}, {"vault_raft_leader_lastContact": "vault.raft.leader.last_contact"},
-    {"vault_raft_peers": "vault.raft.peers"}, {"vault_raft_storage_follower_applied_index_delta": "vault.raft.follower.behind"},
-    {"vault_audit_sink_failure": "vault.audit.sink.failure"}, {"vault_audit_sink_success": "vault.audit.sink.success"},
-    {"vault_expire_num_irrevocable_leases": "vault.expire.num_irrevocable_leases"}, {"vault_token_creation": "vault.token.creation"},
-    {"vault_token_create_root": "vault.token.create_root"}, {"vault_token_count": "vault.token.count"}, {"vault_seal_unreachable_time":
-    "vault.seal.unreachable_time"}], "tls_verify": true, "tls_ca_cert": "/etc/datadog-agent/vault-ca.crt"}]}, "tls":
-    {"instances": [{"server": "%%host%%", "port": 8200, "server_hostname": "vault.vault.svc", "tags": ["env:prod",
-    "service:vault", "team:platform", "pod_name:%%kube_pod_name%%"], "tls_verify": true, "tls_ca_cert": "/etc/datadog-agent/vault-ca.crt"}]}}'
+    "allow_redirects": false, "exclude_metrics_by_labels": {"code": ["501", "503"]}, "extra_metrics": [{"vault_core_active":
+    "vault.core.active"}, {"vault_core_unsealed": "vault.core.unsealed"}, {"vault_core_in_flight_requests": "vault.core.in_flight_requests"},
+    {"vault_core_response_status_code": "vault.core.response_status_code"}, {"vault_autopilot_healthy": "vault.autopilot.healthy"},
+    {"vault_autopilot_failure_tolerance": "vault.autopilot.failure_tolerance"}, {"vault_autopilot_node_healthy":
+    "vault.autopilot.node.healthy"}, {"vault_raft_apply": "vault.raft.apply"}, {"vault_raft_commitTime": "vault.raft.commit_time"},
+    {"vault_raft_leader_lastContact": "vault.raft.leader.last_contact"}, {"vault_raft_peers": "vault.raft.peers"},
+    {"vault_raft_storage_follower_applied_index_delta": "vault.raft.follower.behind"}, {"vault_audit_sink_failure":
+    "vault.audit.sink.failure"}, {"vault_audit_sink_success": "vault.audit.sink.success"}, {"vault_expire_num_irrevocable_leases":
+    "vault.expire.num_irrevocable_leases"}, {"vault_token_creation": "vault.token.creation"}, {"vault_token_create_root":
+    "vault.token.create_root"}, {"vault_token_count": "vault.token.count"}, {"vault_seal_unreachable_time": "vault.seal.unreachable_time"}],
+    "tls_verify": true, "tls_ca_cert": "/etc/datadog-agent/vault-ca.crt"}]}, "tls": {"instances": [{"server": "%%host%%",
+    "port": 8200, "server_hostname": "vault.vault.svc", "tags": ["env:prod", "service:vault", "team:platform", "pod_name:%%kube_pod_name%%"],
+    "tls_verify": true, "tls_ca_cert": "/etc/datadog-agent/vault-ca.crt"}]}}'
   ad.datadoghq.com/tags: '{"env": "prod", "service": "vault", "team": "platform"}'
   ad.datadoghq.com/server.logs: '[{"source": "vault", "service": "vault", "log_processing_rules": [{"type": "mask_sequences",
     "name": "audit_event_to_its_type", "pattern": "^\\s*\\{.*\"type\":\"(request|response)\"[,}].*$", "replace_placeholder":
@@ -113,6 +115,7 @@ certificate:
   - vault-3.vault-internal.vault.svc
   - vault-4.vault-internal.vault.svc
   - localhost
+  - vault.sightline.example
 schedules:
   snapshot: '*/15 * * * *'
   drill: 20 4 * * *
@@ -130,6 +133,12 @@ arguments:
   - kms-probe
   - /etc/sightline/cluster.yaml
   - --alive=/tmp/alive
+  check:
+  - vault
+  - kms-probe
+  - /etc/sightline/cluster.yaml
+  - --once
+  - --statsd=
   snapshot:
   - vault
   - snapshot
@@ -436,6 +445,12 @@ networkPolicies:
             app.kubernetes.io/name: argocd-repo-server
       - namespaceSelector:
           matchLabels:
+            kubernetes.io/metadata.name: cert-manager
+        podSelector:
+          matchLabels:
+            app.kubernetes.io/name: cert-manager
+      - namespaceSelector:
+          matchLabels:
             kubernetes.io/metadata.name: external-secrets
         podSelector:
           matchLabels:
@@ -447,15 +462,16 @@ networkPolicies:
             component: snapshot
       - podSelector:
           matchLabels:
-            app.kubernetes.io/name: vault
-            app.kubernetes.io/instance: vault
-            component: injector
+            app.kubernetes.io/name: vault-agent-injector
+            component: webhook
       - namespaceSelector:
           matchLabels:
             kubernetes.io/metadata.name: datadog
         podSelector:
           matchLabels:
-            app.kubernetes.io/name: datadog-agent
+            agent.datadoghq.com/component: agent
+      - ipBlock:
+          cidr: 10.0.253.0/24
       - ipBlock:
           cidr: 10.1.0.0/17
       - ipBlock:
@@ -517,7 +533,7 @@ networkPolicies:
             kubernetes.io/metadata.name: datadog
         podSelector:
           matchLabels:
-            app.kubernetes.io/name: datadog-agent
+            agent.datadoghq.com/component: agent
       ports:
       - port: 8125
         protocol: UDP
@@ -561,7 +577,7 @@ networkPolicies:
             kubernetes.io/metadata.name: datadog
         podSelector:
           matchLabels:
-            app.kubernetes.io/name: datadog-agent
+            agent.datadoghq.com/component: agent
       ports:
       - port: 8125
         protocol: UDP
@@ -620,7 +636,7 @@ networkPolicies:
             kubernetes.io/metadata.name: datadog
         podSelector:
           matchLabels:
-            app.kubernetes.io/name: datadog-agent
+            agent.datadoghq.com/component: agent
       ports:
       - port: 8125
         protocol: UDP
@@ -670,7 +686,7 @@ networkPolicies:
             kubernetes.io/metadata.name: datadog
         podSelector:
           matchLabels:
-            app.kubernetes.io/name: datadog-agent
+            agent.datadoghq.com/component: agent
       ports:
       - port: 8125
         protocol: UDP
@@ -678,9 +694,8 @@ networkPolicies:
   spec:
     podSelector:
       matchLabels:
-        app.kubernetes.io/name: vault
-        app.kubernetes.io/instance: vault
-        component: injector
+        app.kubernetes.io/name: vault-agent-injector
+        component: webhook
     policyTypes:
     - Ingress
     - Egress
@@ -725,6 +740,22 @@ networkPolicies:
         protocol: TCP
   annotations:
     sightline/suppress-KUBE015: the injector's pods are in another chart
+administrators:
+  account: vault-admin
+  subjects:
+  - kind: Group
+    name: platform-admins
+loadBalancer:
+  name: vault-external
+  className: service.k8s.aws/nlb
+  annotations:
+    service.beta.kubernetes.io/aws-load-balancer-scheme: internal
+    service.beta.kubernetes.io/aws-load-balancer-nlb-target-type: ip
+    service.beta.kubernetes.io/aws-load-balancer-attributes: load_balancing.cross_zone.enabled=true
+    external-dns.alpha.kubernetes.io/hostname: vault.sightline.example
+  sourceRanges:
+  - 10.1.0.0/17
+  - 10.2.0.0/17
 specification: |
   version: sightline/vault-cluster/v1
   name: vault
@@ -739,7 +770,7 @@ specification: |
     digest: sha256:4f3d4c5e6a7b8c9d0e1f2a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e7f
     product: vault
   helper:
-    image: ghcr.io/sightline/sightline
+    image: registry.example/sightline-vault-helper
     digest: sha256:5a4d4c5e6a7b8c9d0e1f2a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e80
   storage:
     class_name: gp3-encrypted
@@ -757,6 +788,7 @@ specification: |
     duration: 2160h
     renew_before: 720h
     min_tls: tls13
+    names: []
   network:
     kms_cidrs:
     - 10.0.255.16/28
@@ -769,7 +801,7 @@ specification: |
     injector: true
     datadog_namespace: datadog
     datadog_labels:
-      app.kubernetes.io/name: datadog-agent
+      agent.datadoghq.com/component: agent
   clusters:
   - name: hub
     api: https://kubernetes.default.svc
@@ -952,6 +984,20 @@ specification: |
   nodes: 5
   recovery_threshold: 2
   ui: false
+  administrators:
+    groups:
+    - platform-admins
+    users: []
+    ttl: 1h
+  unauthenticated_generate_root: false
+  load_balancer:
+    names:
+    - vault.sightline.example
+    cidrs:
+    - 10.0.253.0/24
+    client_cidrs: []
+    class_name: service.k8s.aws/nlb
+    annotations: {}
   resources:
     cpu_millis: 1000
     memory_mib: 2048
@@ -981,6 +1027,11 @@ specification: |
     labels:
       app.kubernetes.io/name: argocd-repo-server
     why: reads the deploy keys
+  - name: cert-manager
+    namespace: cert-manager
+    labels:
+      app.kubernetes.io/name: cert-manager
+    why: requests the certificates of the services
   - name: external-secrets
     namespace: external-secrets
     labels:
@@ -1006,6 +1057,10 @@ specification: |
       pki/sign/services:
       - create
       - update
+  - name: metrics
+    paths:
+      sys/metrics:
+      - read
   - name: snapshot
     paths:
       sys/storage/raft/snapshot:
@@ -1015,10 +1070,20 @@ specification: |
       secret/data/sightline/canary:
       - create
       - update
-  - name: metrics
+  - name: admin
     paths:
-      sys/metrics:
+      '*':
+      - create
       - read
+      - update
+      - patch
+      - delete
+      - list
+      - sudo
+      sys/leases/lookup:
+      - list
+      - update
+      - sudo
   mounts:
   - path: secret
     type: kv
@@ -1092,6 +1157,17 @@ specification: |
     ttl: 15m
     max_ttl: 1h
     audience: ''
+  - name: datadog
+    cluster: hub
+    service_accounts:
+    - datadog-agent
+    namespaces:
+    - datadog
+    policies:
+    - metrics
+    ttl: 15m
+    max_ttl: 1h
+    audience: ''
   - name: snapshot
     cluster: hub
     service_accounts:
@@ -1103,15 +1179,15 @@ specification: |
     ttl: 10m
     max_ttl: 10m
     audience: ''
-  - name: datadog
+  - name: admin
     cluster: hub
     service_accounts:
-    - datadog-agent
+    - vault-admin
     namespaces:
-    - datadog
+    - vault
     policies:
-    - metrics
-    ttl: 15m
+    - admin
+    ttl: 1h
     max_ttl: 1h
     audience: ''
   quotas:

@@ -34,7 +34,8 @@ slos:
   runbook: https://runbooks.example/vault/slow-commits.md
   sli:
     time_slice:
-      datadog: max:vault.vault.core.handle.request.quantile{env:prod,service:vault,quantile:0.99}
+      datadog: max:vault.vault.core.handle.request.quantile{env:prod,service:vault,quantile:0.99} * clamp_max(cutoff_min(sum:vault.vault.core.handle.request.count{env:prod,service:vault}.as_count(),
+        300), 1)
       comparator: <=
       threshold: 500
   alerting:

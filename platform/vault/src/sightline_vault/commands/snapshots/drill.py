@@ -95,4 +95,5 @@ def command(
         console.out(dumps(envelope(data, outcome.findings)), end="")
     else:
         console.out_lines("\n".join(reporting.describe(outcome)))
+        console.note("the drill passed" if outcome.ok else "the drill failed")
     return ExitCode.OK if outcome.ok else ExitCode.NO
