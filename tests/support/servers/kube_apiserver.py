@@ -87,12 +87,13 @@ def kube_apiserver(
     arguments: Sequence[str] = (),
     names: Sequence[str] = (),
     accounts: Sequence[str] = (),
+    port: int = 0,
     within: float = 60,
 ) -> Iterator[KubeApiServer]:
     """Serve an empty cluster.
 
     `arguments` are added to the command (the last word on a flag is theirs), `names` to the certificate, and
-    `accounts` to the token file, each as `TOKEN,USER,UID,GROUP`.
+    `accounts` to the token file, each as `TOKEN,USER,UID,GROUP`. Without `port`, it takes a free one.
     """
     folder.mkdir(parents=True, exist_ok=True)
     authority = Authority(folder / "tls")
@@ -102,7 +103,7 @@ def kube_apiserver(
     tokens = folder / "tokens.csv"
     tokens.touch(mode=0o600)
     tokens.write_text("\n".join([f"{token},admin,admin,system:masters", *accounts, ""]))
-    (port,) = ports.free(1)
+    port = port or ports.free(1)[0]
     with etcd(folder / "etcd") as memory:
         command = [need("kube-apiserver"), f"--etcd-servers={memory}", f"--cert-dir={folder / 'run'}"]
         command += ["--bind-address=127.0.0.1", f"--secure-port={port}", f"--token-auth-file={tokens}"]

@@ -56,6 +56,7 @@ def start_api_server(stack: ExitStack, folder: Path) -> KubeApiServer:
             arguments=arguments,
             names=[facts.CONTROL_PLANE, facts.API_SERVICE, "kubernetes.default.svc.cluster.local"],
             accounts=[f"{token},{facts.USER},{facts.USER},{facts.GROUP}"],
+            port=443,
             within=_WITHIN,
         )
     )
