@@ -1,7 +1,8 @@
-"""The specs in docs/vault.md are valid, and have no finding."""
+"""The specs in docs/vault.md have no finding, and the reference has every field."""
 
 from __future__ import annotations
 
+import dataclasses
 import datetime as dt
 import re
 
@@ -9,6 +10,7 @@ import pytest
 import yaml
 
 from sightline_vault.lint import lint
+from sightline_vault.model import cluster
 from tests.vault.chart.clusters import ROOT
 
 BLOCKS = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs" / "vault.md").read_text(), re.DOTALL)
@@ -20,3 +22,18 @@ def test_the_spec_of_the_guide_has_no_finding(addition):
     spec |= added | {"clusters": spec["clusters"] + added.get("clusters", [])}
     checked = lint({"cluster.yaml": yaml.safe_dump(spec, sort_keys=False)}, dt.date(2026, 1, 1))
     assert [each.message for each in checked.findings] == []
+
+
+def test_the_reference_has_each_field_with_its_default():
+    page = (ROOT / "docs" / "vault-spec.md").read_text()
+    classes = [each for each in vars(cluster).values() if dataclasses.is_dataclass(each)]
+    missing = []
+    for field in (field for each in classes for field in dataclasses.fields(each)):
+        entry = f"`{field.name}`"
+        if field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING:
+            entry = f"**{entry}**"
+        elif isinstance(field.default, str | int) and field.default != "" and field.name != "runbooks":
+            value = str(field.default).lower() if isinstance(field.default, bool) else str(field.default)
+            entry += f" (`{value}`)" if "*" in value else f" ({value})"
+        missing += [entry] * (entry not in page)
+    assert missing == []

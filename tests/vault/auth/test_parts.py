@@ -12,6 +12,7 @@ from click.testing import CliRunner
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from sightline_core.cli import run
 from sightline_vault.auth import claims
 from sightline_vault.auth.evidence import Evidence, Login, Mount, Role, Token
 from sightline_vault.auth.explaining import findings, read_evidence, verdict
@@ -162,3 +163,15 @@ def test_a_time_outside_of_the_calendar_is_a_reason_too(times: dict[str, int]) -
     told = claims.read(token({"sub": "system:serviceaccount:n:a", **times}))
     evidence = Evidence(now=1_798_000_000, role=Role("r", "yes", ("a",), ("n",)), token=told)
     assert [each.code for each in findings(evidence)] == ["VLT254"]
+
+
+@pytest.mark.parametrize(("given", "codes"), [([], []), (["--audience", "other"], ["VLT256"])])
+def test_an_audience_that_is_not_given_is_the_roles(given, codes, monkeypatch, capsys):
+    """A path that could not be checked is named in the verdict."""
+    for name in ("VAULT_TOKEN", "VAULT_CACERT", "VAULT_SKIP_VERIFY"):
+        monkeypatch.delenv(name, raising=False)
+    who = ["--cluster", "prod", "--role", "payments", "--namespace", "shop", "--service-account", "payments"]
+    run(["vault", "why", str(HUB), *who, *given, "--path", "secret/a", "--address", "https://127.0.0.1:1", "--json"])
+    answer = json.loads(capsys.readouterr().out)
+    assert [each["code"] for each in answer["diagnostics"]] == codes
+    assert codes or answer["data"]["verdict"] == "no problem found with the login; secret/a was not checked"

@@ -71,6 +71,8 @@ def verdict(evidence: Evidence, reasons: list[Diagnostic]) -> tuple[str, ExitCod
         return f"the token may {access.want} {access.path}", ExitCode.OK
     if login.tried:
         return f"login as {evidence.role.name} at {evidence.mount.path} succeeded", ExitCode.OK
+    if evidence.unchecked_path:
+        return f"no problem found with the login; {evidence.unchecked_path} was not checked", ExitCode.OK
     return "no problem found", ExitCode.OK
 
 

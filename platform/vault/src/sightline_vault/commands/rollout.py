@@ -52,6 +52,8 @@ def command(spec: Path, *, context: str | None, within: float, check: bool, **fl
         outdated = order(status)
         for pod in outdated:
             console.out(pod.name)
+        if not outdated:
+            console.note("no server needs a restart")
         return ExitCode.NO if outdated else ExitCode.OK
     count = roll(
         pods,

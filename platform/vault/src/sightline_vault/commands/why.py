@@ -43,7 +43,7 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
     "audiences",
     multiple=True,
     metavar="NAME",
-    help="Audience of the token, instead of --jwt. Repeatable.",
+    help="Audience of the token, instead of --jwt. Default: the role's. Repeatable.",
 )
 @click.option("--path", default="", metavar="PATH", help="Path of the request, such as secret/data/payments/key.")
 @click.option("--want", default="read", show_default=True, help="Capability that the request needs.")
@@ -120,7 +120,8 @@ def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
         text = content.decode(json.detect_encoding(content), "replace").strip()
         jwt, token = Secret(text), claims.read(text)
     elif flags["service_account"]:
-        audiences = tuple(flags["audiences"])
+        roles = (each for each in model.roles if (each.cluster, each.name) == (cluster.name, flags["role"]))
+        audiences = tuple(flags["audiences"]) or (next((role.audience for role in roles), "") or cluster.audience,)
         account, namespace = flags["service_account"], flags["namespace"] or ""
         token = Token(issuer=cluster.issuer, audiences=audiences, namespace=namespace, service_account=account)
     else:

@@ -15,6 +15,7 @@ from sightline_core.indexes import SpanIndex
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
 
+    from sightline_core.codes import Code
     from sightline_core.diagnostics import Diagnostic
     from sightline_vault.lint.estate import Estate
 
@@ -140,12 +141,13 @@ class PointResult:
     point: Point
     state: State
     codes: tuple[str, ...]
-    wanted: tuple[str, ...] = ()
+    wanted: tuple[Code, ...] = ()
 
     def line(self) -> str:
         """Return the result as a line of text."""
         why = {State.FAILED: f" ({', '.join(self.codes)})", State.UNSEEN: f" (needs {self.point.evidence})"}
-        wanted = f" (accepted by the spec: {', '.join(self.wanted)})" * bool(self.wanted)
+        exceptions = "; ".join(f"{code} {code.summary}" for code in self.wanted)
+        wanted = f" (except, as the spec has it: {exceptions})" * bool(exceptions)
         return f"{self.point.number:>3} {self.state:<7} {self.point.title}{why.get(self.state, '')}{wanted}"
 
 
@@ -185,7 +187,7 @@ class Score:
         }
 
 
-def score(estate: Estate, findings: Sequence[Diagnostic], wanted: Collection[str] = ()) -> Score:
+def score(estate: Estate, findings: Sequence[Diagnostic], wanted: Collection[Code] = ()) -> Score:
     """Return the score. Findings of `sightline_kube` only count if they are about the servers."""
     about_servers = [*_filter_servers(estate, findings)]
     results = []
@@ -193,7 +195,7 @@ def score(estate: Estate, findings: Sequence[Diagnostic], wanted: Collection[str
         codes = [each.code for each in findings if each.code in point.rules]
         codes += [each.code for each in about_servers if point.others and each.code.startswith(point.others)]
         state = State.PASSED if _is_available(estate, point.evidence) else State.UNSEEN
-        excepted = tuple(code for code in point.rules if code in wanted)
+        excepted = tuple(sorted(code for code in wanted if code in point.rules))
         results.append(PointResult(point, State.FAILED if codes else state, tuple(sorted(set(codes))), excepted))
     return Score(tuple(results))
 
