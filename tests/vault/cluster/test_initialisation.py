@@ -16,8 +16,8 @@ import yaml
 from sightline_vault.testing import KmsSeal, by_model
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
-from tests.vault.chart.clusters import HUB, hub
-from tests.vault.cluster.recovery import new_root
+from tests.vault.chart.clusters import HUB
+from tests.vault.cluster.recovery import new_root, open_hub
 from tests.vault.seal.people import Person, person
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ def test_it_is_initialised_once_and_configured_and_its_shares_make_a_new_root_to
     to, seal = tmp_path / "shares.json", KmsSeal(moto.url, moto.create_key())
     with (
         socket.create_server(("127.0.0.1", 0)) as listening,
-        servers.servers(tmp_path, seal, count=1, render=by_model(hub())) as cluster,
+        servers.servers(tmp_path, seal, count=1, render=by_model(open_hub())) as cluster,
     ):
         spec = spec_of(people, tmp_path / "hub.yaml", f"127.0.0.1:{listening.getsockname()[1]}")
         cluster.start()

@@ -19,8 +19,7 @@ from tests.support.servers.asking import Answer
 from tests.support.servers.fixtures import require
 from tests.support.servers.moto import CREDENTIALS
 from tests.support.servers.vault import VaultNode
-from tests.vault.chart.clusters import hub
-from tests.vault.cluster.recovery import new_root
+from tests.vault.cluster.recovery import new_root, open_hub
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -54,7 +53,7 @@ def test_after_a_restart_by_the_new_key_the_old_one_is_needed_no_more(tmp_path: 
     require("vault")
     old, new = moto.create_key(), moto.create_key()
     with kms_faults.faulty_kms(moto.url) as kms:
-        gone, seal, render = Gone(kms), KmsSeal(kms.url, old), by_model(hub())
+        gone, seal, render = Gone(kms), KmsSeal(kms.url, old), by_model(open_hub())
         with servers.vault_cluster(tmp_path, seal, count=1, render=render) as cluster:
             (node,) = cluster.nodes
             cluster.ask("POST", "sys/mounts/kv", {"type": "kv"}).expect()

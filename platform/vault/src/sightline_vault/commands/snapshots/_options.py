@@ -12,6 +12,7 @@ import click
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.installation import require_extra
 from sightline_core.outputs import shell
 from sightline_vault.model.naming import SIGNER_FILE, SPEC_FILE, Naming
 
@@ -103,6 +104,7 @@ class Access:
         return load_signer(self._require_mounted(path, "--key"))
 
     def _require_mounted(self, path: Path, option: str) -> Path:
+        require_extra("vault", "cryptography", what="a key file")
         if path.parent == Path(SIGNER_FILE).parent and not path.parent.is_dir():
             why = f"only the pods of the jobs have this file; elsewhere, {option} names the key"
             raise SightlineError("signing key not found", where=str(path), why=why, help=self.advice)
