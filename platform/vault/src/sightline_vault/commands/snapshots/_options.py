@@ -104,8 +104,8 @@ class Access:
         return load_signer(self._require_mounted(path, "--key"))
 
     def _require_mounted(self, path: Path, option: str) -> Path:
-        require_extra("vault", "cryptography", what="a key file")
         if path.parent == Path(SIGNER_FILE).parent and not path.parent.is_dir():
+            require_extra("vault", "boto3", what="sightline vault snapshot")
             why = f"only the pods of the jobs have this file; elsewhere, {option} names the key"
             raise SightlineError("signing key not found", where=str(path), why=why, help=self.advice)
         return path
