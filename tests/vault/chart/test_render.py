@@ -11,14 +11,15 @@ import yaml
 from click.testing import CliRunner
 
 from sightline_core.errors import SightlineError
+from sightline_core.rendered import Difference, compare, write
 from sightline_vault.cli import main
 from sightline_vault.client.kubernetes import TOKEN_FILE
 from sightline_vault.model import Naming, read_spec
 from sightline_vault.render import parts
 from sightline_vault.render.documents import spec_text
+from sightline_vault.render.parts import MANIFEST
 from sightline_vault.render.server import configuration
 from sightline_vault.render.values import values
-from sightline_vault.render.writing import MANIFEST, Difference, compare, write
 from tests.support.golden import UPDATE
 from tests.vault.chart.clusters import CHART, HUB, ROOT, hub, openbao
 
@@ -36,8 +37,8 @@ def test_the_rendered_hub_is_what_its_model_renders() -> None:
     for name in [name for name in files if name.startswith("chart/")]:
         assert files.pop(name) == (CHART.parent / name).read_text()
     if UPDATE:
-        write(RENDERED, files)
-    assert compare(RENDERED, files) == Difference((), (), ())
+        write(RENDERED, files, MANIFEST)
+    assert compare(RENDERED, files, MANIFEST) == Difference((), (), ())
     there = {str(each.relative_to(RENDERED)) for each in RENDERED.rglob("*") if each.is_file()}
     assert there == {MANIFEST, *files}
 
@@ -77,40 +78,40 @@ def test_the_right_to_review_tokens_is_asked_for_only_where_they_are_reviewed() 
 def test_a_folder_is_written_once_and_stale_files_go(tmp_path: Path) -> None:
     """A second run writes nothing; a file that is rendered no more goes, with its folder; another's stays."""
     folder = tmp_path / "out"
-    assert set(write(folder, {"a/b": "1\n", "c": "2\n"}).missing) == {"a/b", "c"}
+    assert set(write(folder, {"a/b": "1\n", "c": "2\n"}, MANIFEST).missing) == {"a/b", "c"}
     (folder / "mine").write_text("by hand")
-    assert not write(folder, {"a/b": "1\n", "c": "2\n"})
-    differs = write(folder, {"c": "3\n"})
+    assert not write(folder, {"a/b": "1\n", "c": "2\n"}, MANIFEST)
+    differs = write(folder, {"c": "3\n"}, MANIFEST)
     assert (differs.changed, differs.missing, differs.stale) == (("c",), (), ("a/b",))
     assert sorted(each.name for each in folder.iterdir()) == [MANIFEST, "c", "mine"]
 
 
 def test_a_run_that_was_killed_is_finished_by_the_next(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Killed between two files, what it wrote is known to be ours: the next run deletes it where it is stale."""
-    write(tmp_path, {"old": "1\n"})
+    write(tmp_path, {"old": "1\n"}, MANIFEST)
 
     def killed(folder: Path, names: object) -> None:
         remember(folder, names)  # type: ignore[arg-type]
         raise KeyboardInterrupt
 
-    from sightline_vault.render import writing
+    from sightline_core import rendered as writing
 
     remember = writing._write_manifest
     monkeypatch.setattr(writing, "_write_manifest", killed)
     with pytest.raises(KeyboardInterrupt):
-        write(tmp_path, {"new": "2\n"})
+        write(tmp_path, {"new": "2\n"}, MANIFEST)
     (tmp_path / "new").write_text("2\n")
     monkeypatch.undo()
-    write(tmp_path, {"other": "3\n"})
+    write(tmp_path, {"other": "3\n"}, MANIFEST)
     assert sorted(each.name for each in tmp_path.iterdir()) == [MANIFEST, "other"]
 
 
 def test_what_a_killed_run_had_begun_is_swept_away(tmp_path: Path) -> None:
     """Half a file has a name of its own beside the whole one; what others left is theirs."""
-    write(tmp_path, {"a/b": "1\n"})
+    write(tmp_path, {"a/b": "1\n"}, MANIFEST)
     for name in ("a/.b.k3x_9abc.tmp", ".c.k3x_9abc.tmp", f".{MANIFEST}.k3x_9abc.tmp", "a/.other.tmp", "a/b.tmp"):
         (tmp_path / name).write_text("ha")
-    assert write(tmp_path, {"c": "2\n"}).stale == ("a/b",)
+    assert write(tmp_path, {"c": "2\n"}, MANIFEST).stale == ("a/b",)
     left = sorted(str(each.relative_to(tmp_path)) for each in tmp_path.rglob("*") if each.is_file())
     assert left == [MANIFEST, "a/.other.tmp", "a/b.tmp", "c"]
 
@@ -152,12 +153,12 @@ def test_a_manifest_deletes_nothing_outside_of_its_folder(tmp_path: Path) -> Non
     folder.mkdir()
     names = ["../kept", str(tmp_path / "kept"), "a/../../kept", ""]
     (folder / MANIFEST).write_text(json.dumps({"version": 1, "files": names}))
-    assert not write(folder, {}).stale
+    assert not write(folder, {}, MANIFEST).stale
     assert (tmp_path / "kept").exists()
     for text in ("[", '{"files": "kept"}', "[" * 100_000):
         (folder / MANIFEST).write_text(text)
         with pytest.raises(SightlineError, match="cannot read the manifest"):
-            write(folder, {})
+            write(folder, {}, MANIFEST)
 
 
 def test_the_command_writes_and_checks(tmp_path: Path) -> None:

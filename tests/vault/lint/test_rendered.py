@@ -10,11 +10,11 @@ from click.testing import CliRunner
 
 from sightline_core.diagnostics import Severity
 from sightline_core.render import render
+from sightline_core.rendered import write
 from sightline_vault.commands.lint import command
 from sightline_vault.lint import lint
 from sightline_vault.model import read_spec
-from sightline_vault.render.parts import render_all
-from sightline_vault.render.writing import write
+from sightline_vault.render.parts import MANIFEST, render_all
 from tests.support.check_pages import EXAMPLES, hold_answer
 from tests.vault.lint.world import MINIMAL, SPECS, TODAY
 
@@ -45,7 +45,7 @@ def edited(text: str, name: str, before: str, after: str) -> dict[str, str]:
 )
 def test_the_folder_has_no_finding(text: str, tmp_path: Path) -> None:
     """No file is skipped, and the points of the configuration, the network and the spec are seen."""
-    write(tmp_path, rendered(text))
+    write(tmp_path, rendered(text), MANIFEST)
     done = CliRunner().invoke(command, ["--strict", "--format", "text", str(tmp_path)], standalone_mode=False)
     assert done.return_value == 0, done.output
     assert "8 of 20 points, 12 unseen" in done.stderr

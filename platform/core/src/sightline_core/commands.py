@@ -34,6 +34,7 @@ COMMANDS = {
     "dashboards": Command("sightline_dashboards.cli:main", "Compile, plan and push dashboards."),
     "datadog": Command("sightline_datadog.cli:main", "Manage Datadog objects as files: check, plan, apply, import."),
     "demo": Command("sightline_demo.cli:main", "Run the shop, break it, and show the alert and the recovery.", "demo"),
+    "eks": Command("sightline_eks.cli:main", "Render, check and bootstrap EKS clusters.", "eks"),
     "journeys": Command(
         "sightline_synthetics.cli:journeys", "Run and schedule browser journeys and probes.", "browser"
     ),

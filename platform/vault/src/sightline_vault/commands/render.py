@@ -3,17 +3,11 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.render.writing import Difference
 
 
 @click.command("render", help=__doc__)
@@ -24,28 +18,21 @@ if TYPE_CHECKING:
 def command(spec: Path, out: Path, *, check: bool, as_json: bool) -> int:
     """Write changed files, and delete those of an earlier run that are no longer rendered."""
     from sightline_core.envelope import dumps, envelope
+    from sightline_core.rendered import compare, write
     from sightline_vault.commands._options import read_model
-    from sightline_vault.render.parts import render_all
-    from sightline_vault.render.writing import compare, write
+    from sightline_vault.render.parts import MANIFEST, render_all
 
     console = Console.detect()
     cluster, text, findings = read_model(spec, console, as_json=as_json)
     if not as_json:
         console.findings(findings, {str(spec): text})
     files = render_all(cluster)
-    differs = compare(out, files) if check else write(out, files)
+    differs = (compare if check else write)(out, files, MANIFEST)
     if as_json:
         data = {"files": list(files), "changed": differs.changed, "missing": differs.missing, "stale": differs.stale}
         console.out(dumps(envelope(data, findings)), end="")
     else:
-        for line in _lines(differs, check=check):
+        for line in differs.describe(written=not check):
             console.note(line)
         console.note(f"{len(files)} files of {cluster.name}" + (", up to date" if not differs else ""))
     return ExitCode.NO if check and differs else ExitCode.OK
-
-
-def _lines(differs: Difference, *, check: bool) -> Iterator[str]:
-    words = ("differs", "is missing", "no longer rendered") if check else ("written", "written", "deleted")
-    for names, word in zip((differs.changed, differs.missing, differs.stale), words, strict=True):
-        for name in names:
-            yield f"{name}: {word}"

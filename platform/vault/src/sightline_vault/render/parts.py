@@ -21,6 +21,8 @@ from sightline_vault.render.values import values
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
 
+MANIFEST = ".sightline-vault"
+"""The list of the written files."""
 _HEAD = "# Rendered by `sightline vault render`: edit the cluster spec instead.\n"
 _PROFILE = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "audit", "warn")}
 _PACKAGE = Path(__file__).resolve().parents[1]

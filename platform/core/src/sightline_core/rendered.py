@@ -1,8 +1,8 @@
 """Writes rendered files into a folder, and deletes files of earlier runs that are no longer rendered.
 
-A manifest lists the written files; other files are never changed. It is written first with the old and the new names,
-and at the end with the new ones, so that the next run can clean up after an interruption. Concurrent runs for the same
-folder wait for each other.
+A manifest, a file in the folder that the caller names, lists the written files; other files are never changed. It is
+written first with the old and the new names, and at the end with the new ones, so that the next run can clean up after
+an interruption. Concurrent runs for the same folder wait for each other.
 """
 
 from __future__ import annotations
@@ -21,10 +21,8 @@ from sightline_core import atomic
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Collection, Iterable, Iterator, Mapping
     from pathlib import Path
-
-MANIFEST = ".sightline-vault"
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,9 +37,16 @@ class Difference:
         """Return whether there is any difference."""
         return bool(self.changed or self.missing or self.stale)
 
+    def describe(self, *, written: bool) -> Iterator[str]:
+        """Yield a line for each path: what was done to it, or how it differs."""
+        words = ("written", "written", "deleted") if written else ("differs", "is missing", "no longer rendered")
+        for names, word in zip((self.changed, self.missing, self.stale), words, strict=True):
+            for name in names:
+                yield f"{name}: {word}"
 
-def compare(folder: Path, files: Mapping[str, str]) -> Difference:
-    """Compare a folder with the rendered files.
+
+def compare(folder: Path, files: Mapping[str, str], manifest: str, *, only: Collection[str] = ()) -> Difference:
+    """Compare a folder with the rendered files. With `only`, files are stale only in these subfolders.
 
     Raises:
         SightlineError: The folder cannot be read.
@@ -57,31 +62,32 @@ def compare(folder: Path, files: Mapping[str, str]) -> Difference:
             missing.append(name)
         except OSError as error:
             raise _io_error("read", place, error) from error
-    stale = sorted(name for name in set(_read_manifest(folder)) - set(files) if (folder / name).exists())
+    earlier = {name for name in _read_manifest(folder / manifest) if _is_within(name, only)}
+    stale = sorted(name for name in earlier - set(files) if (folder / name).exists())
     return Difference(tuple(changed), tuple(missing), tuple(stale))
 
 
-def write(folder: Path, files: Mapping[str, str]) -> Difference:
-    """Write the files, and return what was changed.
+def write(folder: Path, files: Mapping[str, str], manifest: str, *, only: Collection[str] = ()) -> Difference:
+    """Write the files, and return what was changed. With `only`, files are deleted only in these subfolders.
 
     Raises:
         SightlineError: A file cannot be written. Each file has either its old or its new content.
     """
-    place = folder / MANIFEST
+    place = folder / manifest
     try:
         with _lock(folder):
-            return _write(folder, files)
+            return _write(folder, files, manifest, only)
     except OSError as error:
         raise _io_error("write", place, error) from error
 
 
-def _write(folder: Path, files: Mapping[str, str]) -> Difference:
-    done = compare(folder, files)
-    place = folder / MANIFEST
-    names = {*_read_manifest(folder), *files}
+def _write(folder: Path, files: Mapping[str, str], manifest: str, only: Collection[str]) -> Difference:
+    done = compare(folder, files, manifest, only=only)
+    place = folder / manifest
+    names = {*_read_manifest(folder / manifest), *files}
     try:
-        _write_manifest(folder, names)
-        _delete_unfinished(folder, {MANIFEST, *names})
+        _write_manifest(folder / manifest, names)
+        _delete_unfinished(folder, {manifest, *names})
         for name in (*done.changed, *done.missing):
             place = folder / name
             atomic.write_text(place, files[name])
@@ -89,11 +95,15 @@ def _write(folder: Path, files: Mapping[str, str]) -> Difference:
             place = folder / name
             place.unlink(missing_ok=True)
             _delete_empty(folder, place.parent)
-        place = folder / MANIFEST
-        _write_manifest(folder, files)
+        place = folder / manifest
+        _write_manifest(folder / manifest, {*files, *(name for name in names if not _is_within(name, only))})
     except OSError as error:
         raise _io_error("write", place, error) from error
     return done
+
+
+def _is_within(name: str, only: Collection[str]) -> bool:
+    return not only or name.partition("/")[0] in only
 
 
 @contextmanager
@@ -126,12 +136,11 @@ def _delete_empty(folder: Path, emptied: Path) -> None:
         emptied = emptied.parent
 
 
-def _write_manifest(folder: Path, names: Iterable[str]) -> None:
-    atomic.write_text(folder / MANIFEST, json.dumps({"version": 1, "files": sorted(names)}, indent=1) + "\n")
+def _write_manifest(path: Path, names: Iterable[str]) -> None:
+    atomic.write_text(path, json.dumps({"version": 1, "files": sorted(names)}, indent=1) + "\n")
 
 
-def _read_manifest(folder: Path) -> list[str]:
-    path = folder / MANIFEST
+def _read_manifest(path: Path) -> list[str]:
     try:
         names: Any = json.loads(path.read_text(encoding="utf-8"))["files"]
     except (FileNotFoundError, NotADirectoryError):

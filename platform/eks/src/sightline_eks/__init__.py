@@ -1,0 +1,1 @@
+"""EKS clusters from typed specs: CloudFormation, manifests, checks and operations."""

@@ -1,0 +1,1 @@
+"""The commands of `sightline eks`, one in each module."""

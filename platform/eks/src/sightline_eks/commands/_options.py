@@ -1,0 +1,47 @@
+"""The arguments that the commands share."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.envelope import dumps, envelope
+from sightline_core.exit_codes import ExitCode
+
+if TYPE_CHECKING:
+    from sightline_core.console import Console
+    from sightline_eks.model.fleet import Fleet
+
+RENDERED = "rendered"
+"""The rendered folder, below that of the specs."""
+
+
+def _find_folder() -> Path:
+    return Path("platform/eks") if Path("platform/eks").is_dir() else Path()
+
+
+folder_argument = click.argument(
+    "folder", type=click.Path(exists=True, file_okay=False, path_type=Path), default=_find_folder
+)
+env_option = click.option("--env", "names", metavar="NAME", multiple=True, help="Only this environment. Repeatable.")
+json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+
+
+def load_fleet(folder: Path, console: Console, *, as_json: bool) -> Fleet:
+    """Return the fleet and print its warnings. If it has errors, print them and exit with code 1.
+
+    Raises:
+        SightlineError: A file cannot be read.
+    """
+    from sightline_eks.loading import load
+
+    reading = load(folder)
+    if reading.fleet is None and as_json:
+        console.out(dumps(envelope(None, reading.findings)), end="")
+    else:
+        console.findings(reading.findings, reading.sources)
+    if reading.fleet is None:
+        raise click.exceptions.Exit(ExitCode.NO)
+    return reading.fleet

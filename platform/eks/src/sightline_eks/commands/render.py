@@ -1,0 +1,41 @@
+"""Render the CloudFormation templates, manifests and Helm values."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
+
+
+@click.command("render", help=__doc__)
+@folder_argument
+@env_option
+@click.option(
+    "-o", "--out", type=click.Path(file_okay=False, path_type=Path), help="Output directory; default: FOLDER/rendered."
+)
+@click.option("--check", is_flag=True, help="Write nothing. Exit code 1 if the directory is not up to date.")
+@json_option
+def command(folder: Path, names: tuple[str, ...], out: Path | None, *, check: bool, as_json: bool) -> int:
+    """Write changed files, and delete those of an earlier run that are no longer rendered."""
+    from sightline_core.envelope import dumps, envelope
+    from sightline_core.rendered import compare, write
+    from sightline_eks.render.files import MANIFEST, render_environment
+
+    console, out = Console.detect(), out or folder / RENDERED
+    chosen = load_fleet(folder, console, as_json=as_json).select(names)
+    files = {name: text for env in chosen for name, text in render_environment(env).items()}
+    only = [env.name for env in chosen] if names else []
+    differs = (compare if check else write)(out, files, MANIFEST, only=only)
+    if as_json:
+        data = {"files": sorted(files), "changed": differs.changed, "missing": differs.missing, "stale": differs.stale}
+        console.out(dumps(envelope(data)), end="")
+    else:
+        for line in differs.describe(written=not check):
+            console.note(line)
+        summary = f"{len(files)} files of {', '.join(env.name for env in chosen)} in {out}"
+        console.note(summary + ("" if differs else ", up to date"))
+    return ExitCode.NO if check and differs else ExitCode.OK

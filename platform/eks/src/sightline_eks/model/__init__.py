@@ -1,0 +1,1 @@
+"""The specs, and the values that all other parts derive from them."""

@@ -1,0 +1,64 @@
+"""Divides a VPC into subnets, one in each zone for each purpose.
+
+Three quarters are for nodes and pods. A subnet cannot be resized, so this plan must never change for a given network.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from ipaddress import IPv4Network
+from itertools import islice
+from typing import Literal
+
+SERVICE_CIDR = IPv4Network("172.20.0.0/16")
+"""The addresses of the Services in each cluster."""
+API_SERVICE = IPv4Network("172.20.0.1/32")
+"""The Service `kubernetes`."""
+POD_IDENTITY_AGENT = IPv4Network("169.254.170.23/32")
+
+Subnets = tuple[IPv4Network, ...]
+HubService = Literal["vault", "argocd-agent"]
+_HOSTS: dict[HubService, int] = {"vault": 4, "argocd-agent": 5}  # AWS reserves the first four addresses.
+
+
+@dataclass(frozen=True, slots=True)
+class AddressPlan:
+    """The subnets of a VPC, in the order of its zones.
+
+    Args:
+        nodes: nodes, pods and the SSM host; they reach the internet through NAT.
+        public: NAT gateways and load balancers that face the internet.
+        load_balancers: internal load balancers.
+        endpoints: interface endpoints.
+        control_plane: the network interfaces of the API server.
+        hub_services: only in the hub, the load balancers of Vault and the Argo CD principal, with fixed addresses.
+    """
+
+    nodes: Subnets
+    public: Subnets
+    load_balancers: Subnets
+    endpoints: Subnets
+    control_plane: Subnets
+    hub_services: Subnets
+
+    def addresses_of(self, service: HubService) -> Subnets:
+        """Return the address of a hub service's load balancer in each zone, as /32."""
+        return tuple(IPv4Network(subnet[_HOSTS[service]]) for subnet in self.hub_services)
+
+
+def plan_addresses(vpc: IPv4Network) -> AddressPlan:
+    """Return the subnets of a network from /16 to /20."""
+    *nodes, rest = vpc.subnets(2)
+    public, internal, endpoints, control_plane, hub_services, *_ = rest.subnets(3)
+    return AddressPlan(
+        tuple(nodes),
+        _first_three(public, public.prefixlen + 2),
+        _first_three(internal, internal.prefixlen + 2),
+        _first_three(endpoints, endpoints.prefixlen + 2),
+        _first_three(control_plane, 27),
+        _first_three(hub_services, 27),
+    )
+
+
+def _first_three(block: IPv4Network, prefix: int) -> Subnets:
+    return tuple(islice(block.subnets(new_prefix=prefix), 3))

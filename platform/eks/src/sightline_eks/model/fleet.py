@@ -1,0 +1,170 @@
+"""All environments with what they share: the one input of rendering."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+from sightline_eks.model.addresses import plan_addresses
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from sightline_aws.needs import AwsNeeds
+    from sightline_core.located import Located
+    from sightline_eks.model.addresses import AddressPlan, HubService
+    from sightline_eks.model.spec import EnvironmentSpec, Hub
+    from sightline_eks.model.versions import Versions
+
+
+@dataclass(frozen=True, slots=True)
+class ImageRef:
+    """An image; `digest` is empty while it is unresolved."""
+
+    repository: str
+    tag: str
+    digest: str = ""
+
+    @property
+    def name(self) -> str:
+        """`REPOSITORY:TAG`, its key in the lock file."""
+        return f"{self.repository}:{self.tag}"
+
+    @property
+    def pinned_tag(self) -> str:
+        """`TAG@DIGEST`, for charts without a value for the digest."""
+        return f"{self.tag}@{self.digest}" if self.digest else self.tag
+
+    def __str__(self) -> str:
+        """Return the reference for a container."""
+        return f"{self.repository}:{self.pinned_tag}"
+
+
+@dataclass(frozen=True, eq=False)
+class Environment:
+    """An environment of a fleet.
+
+    Args:
+        spec: its spec.
+        fleet: all environments.
+        document: the spec with its positions, for findings.
+        outputs: the outputs of its stack; empty until it is deployed.
+        needs: the AWS resources of `addons.needs`.
+    """
+
+    spec: EnvironmentSpec
+    fleet: Fleet = field(repr=False)
+    document: Located = field(repr=False)
+    outputs: Mapping[str, str]
+    needs: tuple[AwsNeeds, ...]
+
+    @property
+    def name(self) -> str:
+        """The name of the environment and of its cluster."""
+        return self.spec.name
+
+    @cached_property
+    def addresses(self) -> AddressPlan:
+        """The subnets."""
+        return plan_addresses(self.spec.network.cidr)
+
+    @property
+    def prefix(self) -> str:
+        """`COMPANY-NAME`: the name of the stack, and the prefix of all fixed names in AWS."""
+        return f"{self.fleet.shared.company}-{self.name}"
+
+    @property
+    def node_role(self) -> str:
+        """The name of the IAM role and of the instance profile of Karpenter's nodes."""
+        return f"{self.prefix}-node"
+
+    @property
+    def interruption_queue(self) -> str:
+        """The name of Karpenter's SQS queue."""
+        return f"{self.prefix}-karpenter"
+
+    def subnet_name(self, purpose: str, zone: str) -> str:
+        """Return the tag `Name` of a subnet; `purpose` is a field of `AddressPlan`."""
+        return f"{self.prefix}-{purpose.replace('_', '-')}-{zone}"
+
+    def bucket_name(self, purpose: str) -> str:
+        """Return the name of a bucket; `purpose` has up to 8 characters."""
+        return f"{self.prefix}-{purpose}-{self.spec.account}"
+
+
+@dataclass(frozen=True, slots=True)
+class Member:
+    """What was read for one environment; see `Environment`."""
+
+    spec: EnvironmentSpec
+    document: Located
+    outputs: Mapping[str, str] = field(default_factory=dict)
+    needs: tuple[AwsNeeds, ...] = ()
+
+
+@dataclass(frozen=True, eq=False)
+class Fleet:
+    """The hub and the environments that it manages.
+
+    Args:
+        members: the hub, then the others by name.
+        shared: the hub's section `hub`.
+        versions: the table of versions.
+        vault: the user's part of Vault's spec.
+        digests: the lock file: digests by `REPOSITORY:TAG`.
+        ca: the certificate of the hub's CA in PEM; empty until the hub is bootstrapped.
+    """
+
+    members: tuple[Member, ...]
+    shared: Hub
+    versions: Versions
+    vault: Located
+    digests: Mapping[str, str] = field(default_factory=dict)
+    ca: str = ""
+
+    @cached_property
+    def environments(self) -> tuple[Environment, ...]:
+        """The hub, then the others by name."""
+        return tuple(Environment(each.spec, self, each.document, each.outputs, each.needs) for each in self.members)
+
+    @property
+    def hub(self) -> Environment:
+        """The hub."""
+        return self.environments[0]
+
+    @property
+    def spokes(self) -> tuple[Environment, ...]:
+        """All environments but the hub."""
+        return self.environments[1:]
+
+    def select(self, names: Sequence[str]) -> tuple[Environment, ...]:
+        """Return the named environments in the given order; all if there are no names.
+
+        Raises:
+            SightlineError: A name is unknown.
+        """
+        known = {each.name: each for each in self.environments}
+        for name in names:
+            if name not in known:
+                fix = suggestion(name, known, f"use one of {', '.join(known)}")
+                raise SightlineError(f"unknown environment `{name}`", where="--env", help=fix)
+        return tuple(known[name] for name in dict.fromkeys(names)) or self.environments
+
+    def host(self, service: HubService) -> str:
+        """Return the DNS name of a hub service, which resolves in the VPC of each environment."""
+        return f"{service}.{self.shared.internal_domain}"
+
+    def image(self, name: str) -> ImageRef:
+        """Return an image of the table of versions."""
+        entry = self.versions.images[name]
+        return self._pin(entry.repository, entry.tag)
+
+    def own_image(self, name: str) -> ImageRef:
+        """Return an image of `make images`, such as `storefront`."""
+        return self._pin(f"{self.shared.registry}/sightline-{name}", self.shared.release)
+
+    def _pin(self, repository: str, tag: str) -> ImageRef:
+        return ImageRef(repository, tag, self.digests.get(f"{repository}:{tag}", ""))

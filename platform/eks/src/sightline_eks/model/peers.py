@@ -1,0 +1,81 @@
+"""The peers and ports that several components name in their flows."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cache
+from ipaddress import IPv4Network
+from typing import TYPE_CHECKING
+
+from sightline_eks.model.addresses import API_SERVICE, POD_IDENTITY_AGENT
+from sightline_eks.model.component import Addresses, Pods
+
+if TYPE_CHECKING:
+    from sightline_eks.model.addresses import HubService
+    from sightline_eks.model.fleet import Environment
+
+HTTPS, KUBELET = 443, 10250
+HUB_PORTS: dict[HubService, int] = {"vault": 8200, "argocd-agent": 8443}
+"""The port of each hub service, at its load balancer and at its pods."""
+NOT_INTERNET = tuple(
+    map(IPv4Network, ("10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16"))
+)
+"""Private networks, and the link-local one with the instance metadata."""
+
+DNS = Pods("dns", "kube-system", {"k8s-app": "kube-dns"})
+POD_IDENTITY = Addresses("pod-identity-agent", (POD_IDENTITY_AGENT,))
+
+
+@dataclass(frozen=True, slots=True)
+class Peers:
+    """The networks around an environment's pods."""
+
+    env: Environment
+
+    @property
+    def api_server(self) -> Addresses:
+        """The API server as a target. The VPC CNI judges the address of the Service, other plug-ins the endpoints."""
+        return Addresses("api-server", (API_SERVICE, *self.env.addresses.control_plane))
+
+    @property
+    def control_plane(self) -> Addresses:
+        """The API server as a source, for webhooks."""
+        return Addresses("control-plane", self.env.addresses.control_plane)
+
+    @property
+    def nodes(self) -> Addresses:
+        """The nodes. Pods have addresses in the same subnets."""
+        return Addresses("nodes", self.env.addresses.nodes)
+
+    @property
+    def endpoints(self) -> Addresses:
+        """The interface endpoints of AWS's services. Services without one are on the internet."""
+        return Addresses("vpc-endpoints", self.env.addresses.endpoints)
+
+    @property
+    def internet(self) -> Addresses:
+        """All public addresses."""
+        return Addresses("internet", _list_public_networks())
+
+    def load_balancers(self, *, public: bool) -> Addresses:
+        """Return the load balancers of Ingresses as a source."""
+        plan = self.env.addresses
+        return (
+            Addresses("public-load-balancers", plan.public)
+            if public
+            else Addresses("load-balancers", plan.load_balancers)
+        )
+
+    def hub_service(self, service: HubService) -> Addresses:
+        """Return the load balancer of a hub service: a target for the other environments, a source in the hub."""
+        return Addresses(f"{service}-load-balancer", self.env.fleet.hub.addresses.addresses_of(service))
+
+
+@cache
+def _list_public_networks() -> tuple[IPv4Network, ...]:
+    networks = [IPv4Network("0.0.0.0/0")]
+    for hole in NOT_INTERNET:
+        networks = [
+            part for each in networks for part in (each.address_exclude(hole) if hole.subnet_of(each) else [each])
+        ]
+    return tuple(sorted(networks))

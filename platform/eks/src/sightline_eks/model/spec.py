@@ -1,0 +1,256 @@
+"""The fields of an environment's spec: one AWS account with one cluster."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import field
+from ipaddress import IPv4Network
+from typing import Annotated, Any, Literal
+
+from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
+
+VERSION = "sightline/eks/v1"
+_LABEL = "[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?"
+
+
+def _parse_network(text: str) -> IPv4Network:
+    try:
+        return IPv4Network(text)
+    except ValueError as error:
+        raise ParseError(f"`{text}` is not an IPv4 network: {error}") from error
+
+
+def _parse_date(text: str) -> dt.date:
+    try:
+        return dt.date.fromisoformat(text)
+    except ValueError as error:
+        raise ParseError(f"`{text}` is not a date") from error
+
+
+Name = Annotated[
+    str,
+    Pattern("[a-z]([-a-z0-9]{0,18}[a-z0-9])?", help="use up to 20 lower-case letters, digits and -, a letter first"),
+]
+Label = Annotated[str, Pattern(_LABEL, help="use up to 63 lower-case letters, digits and -")]
+Domain = Annotated[str, Pattern(rf"({_LABEL}\.)+[a-z]{{2,}}", help="write a DNS name in lower case, such as acme.com")]
+Folder = Annotated[
+    str, Pattern(r"\w[\w.-]*(/\w[\w.-]*)*", help="write a path from the root of the repository, without ./ or ../")
+]
+Tag = Annotated[str, Pattern(r"\w[\w.-]{0,62}", help="write the tag of an image, such as 1.2.0")]
+Date = Annotated[dt.date, Parsed(_parse_date, help="write 2027-06-30", scalars=str)]
+Cidr = Annotated[IPv4Network, Parsed(_parse_network, help="write an address and a prefix: 10.1.0.0/16")]
+Count = Annotated[int, Range(least=1)]
+Retention = Literal[30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653]
+RoleArn = Annotated[
+    str,
+    Pattern(
+        r"arn:aws:iam::[0-9]{12}:role/[\w+=.@/-]+", help="write the ARN of an IAM role, as `aws iam get-role` prints it"
+    ),
+]
+
+
+@spec_class
+class Hub:
+    """What all environments share. The environment with this section runs Argo CD's control plane and Vault."""
+
+    company: Annotated[Name, Doc("The prefix of names that must be unique in AWS, such as those of buckets.")]
+    repository: Annotated[
+        str,
+        Pattern(r"(https|ssh)://[\w.@:~/-]+|git@[\w.-]+:[\w.~/-]+", help="write the URL of a Git repository"),
+        Doc("The Git repository that Argo CD reads."),
+    ]
+    registry: Annotated[
+        str,
+        Pattern(r"[a-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*", help="write a registry and a path: ghcr.io/acme"),
+        Doc("The registry and path of the images of `make images`."),
+    ]
+    release: Annotated[Tag, Doc("The tag of those images.")]
+    path: Annotated[Folder, Doc("The rendered folder in the repository.")] = "platform/eks/rendered"
+    vault: Annotated[str, Doc("The file with your part of Vault's spec, relative to this one.")] = "vault.yaml"
+    internal_domain: Annotated[Domain, Doc("The private zone for the hub's services.")] = "platform.internal"
+    datadog_site: Annotated[Domain, Doc("The site of your Datadog organisation.")] = "datadoghq.com"
+    team: Annotated[Label, Doc("The tag `team` of resources and monitors.")] = "platform"
+    notify: Annotated[tuple[str, ...], Doc("The recipients of the monitors, such as @pagerduty-platform.")] = ()
+
+
+@spec_class
+class Network:
+    """The VPC."""
+
+    cidr: Annotated[Cidr, Doc("A private network from /16 to /20 that overlaps no other environment's.")]
+    zones: Annotated[tuple[str, ...], Doc("Three availability zones; default: a, b and c of the region.")] = ()
+    nat_gateways: Annotated[Literal[1, 3], Doc("One for all zones, or one in each.")] = 3
+    flow_log_days: Annotated[Retention, Doc("The retention of the flow logs.")] = 365
+    endpoints: Annotated[tuple[str, ...], Doc("Further services with an interface endpoint, such as sqs.")] = ()
+    dns_zone: Annotated[Domain | None, Doc("A public zone to create, in which ExternalDNS publishes names.")] = None
+
+
+@spec_class
+class Cluster:
+    """The control plane."""
+
+    version: Annotated[str, Pattern(r"1\.[0-9]+", help='write a minor version in quotes: "1.36"')]
+    log_days: Annotated[Retention, Doc("The retention of the control plane's logs.")] = 365
+
+
+@spec_class
+class NodeGroup:
+    """A managed node group. The one called `system` runs the add-ons."""
+
+    name: Name
+    instance_types: Annotated[tuple[str, ...], Range(least=1), Doc("Types of one architecture.")] = ("m7i.large",)
+    min_size: Annotated[int, Range(least=0), Doc("The number of nodes.")] = 3
+    max_size: Annotated[Count, Doc("The limit for scaling by hand.")] = 6
+    disk_gib: Annotated[int, Range(least=20), Doc("The size of the encrypted root volume.")] = 50
+    version: Annotated[str, Doc("The minor version during an upgrade; default: the cluster's.")] = ""
+
+
+@spec_class
+class Karpenter:
+    """The nodes for applications."""
+
+    cpu_limit: Annotated[Count, Doc("Karpenter starts no nodes beyond this number of vCPUs.")] = 64
+    expected_cpus: Annotated[int, Range(least=0), Doc("The average number of vCPUs, for the cost estimate.")] = 8
+    spot: Annotated[bool, Doc("Whether Spot instances are allowed.")] = False
+    instance_categories: Annotated[tuple[Literal["c", "m", "r"], ...], Range(least=1)] = ("c", "m", "r")
+    ami: Annotated[str, Doc("The alias of the AMI, such as al2023@v20260801; default: from the versions.")] = ""
+
+
+@spec_class
+class Permission:
+    """A rule of a persona, as in a Kubernetes Role."""
+
+    resources: Annotated[tuple[str, ...], Range(least=1), Doc("As kubectl names them: pods/log, deployments.apps.")]
+    verbs: Annotated[tuple[str, ...], Range(least=1)]
+
+
+@spec_class
+class Persona:
+    """A kind of user: the permissions of other personas, and its own in the cluster and in granted namespaces."""
+
+    why: str
+    includes: tuple[Label, ...] = ()
+    cluster: tuple[Permission, ...] = ()
+    namespaced: tuple[Permission, ...] = ()
+
+
+@spec_class
+class Grant:
+    """A persona for an IAM role."""
+
+    persona: Label
+    role: RoleArn
+    namespaces: Annotated[
+        tuple[Label, ...], Doc("Where its namespaced permissions apply; default: the applications'.")
+    ] = ()
+
+
+@spec_class
+class Waiver:
+    """Allows a persona a way to gain further rights, until a date."""
+
+    name: Label
+    persona: Label
+    escalations: Annotated[tuple[str, ...], Range(least=1), Doc("As `sightline eks access` names them.")]
+    why: Annotated[str, Pattern(r"(?s).*\S.*", help="give the reason")]
+    until: Date
+
+
+@spec_class
+class Access:
+    """Who may do what."""
+
+    grants: Annotated[tuple[Grant, ...], Range(least=1)]
+    key_administrators: Annotated[
+        tuple[RoleArn, ...],
+        Range(least=1),
+        Doc("The roles that manage keys and buckets. Include the one that deploys."),
+    ]
+    personas: Annotated[Mapping[str, Persona], Doc("Further personas by name.")] = field(default_factory=dict)
+    waivers: tuple[Waiver, ...] = ()
+
+
+@spec_class
+class Addons:
+    """Changes to what Argo CD installs."""
+
+    values: Annotated[Mapping[str, Mapping[str, Any]], Doc("Helm values by component, merged into ours.")] = field(
+        default_factory=dict
+    )
+    needs: Annotated[tuple[str, ...], Doc("Files with further AWS resources (sightline/aws-needs/v1).")] = ()
+
+
+@spec_class
+class Budget:
+    """The monthly budget of the account."""
+
+    monthly_usd: Count
+    notify: Annotated[
+        tuple[Annotated[str, Pattern(r"[^@\s]+@[^@\s]+\.[^@\s]+", help="write an email address")], ...],
+        Doc("The email addresses for alerts of AWS Budgets."),
+    ] = ()
+
+
+@spec_class
+class Shop:
+    """The sample shop."""
+
+    replicas: Annotated[int, Range(least=2), Doc("The pods of each service.")] = 2
+    host: Annotated[Domain | None, Doc("A name in `network.dns_zone`; without one there is no Ingress.")] = None
+    public: Annotated[bool, Doc("Whether its load balancer faces the internet.")] = False
+
+
+@spec_class
+class Application:
+    """An application of yours: a namespace that denies all traffic but DNS, and a folder that Argo CD applies."""
+
+    name: Annotated[Label, Doc("Also the name of its namespace.")]
+    path: Annotated[Folder, Doc("Its manifests, kustomization or chart in the repository.")]
+    vault: Annotated[bool, Doc("Whether the Vault Agent Injector serves the namespace.")] = False
+
+
+@spec_class
+class SyncWindow:
+    """A time in which Argo CD may, or may not, change the applications."""
+
+    kind: Literal["allow", "deny"]
+    schedule: Annotated[str, Pattern(r"[\w*/,-]+( [\w*/,-]+){4}", help="write five fields of cron: 0 8 * * 1-5")]
+    duration: Annotated[str, Pattern(r"[0-9]+h([0-9]+m)?|[0-9]+m", help="write 8h or 30m")]
+    time_zone: str = "UTC"
+
+
+@spec_class
+class EnvironmentSpec:
+    """An environment. Its name is also that of its cluster and of its Argo CD agent."""
+
+    name: Name
+    account: Annotated[str, Pattern("[0-9]{12}", help="write the 12 digits of the account, in quotes")]
+    region: Annotated[
+        str, Pattern("(?!cn-|us-gov-)[a-z]{2}-[a-z]+-[0-9]", help="write a commercial region: eu-central-1")
+    ]
+    network: Network
+    cluster: Cluster
+    access: Access
+    budget: Budget
+    production: Annotated[bool, Doc("Stricter checks; unless it is the hub, `revision` must be pinned.")] = False
+    revision: Annotated[
+        str, Pattern(r"\w[\w./-]*", help="write a branch, a tag or a commit"), Doc("What Argo CD deploys.")
+    ] = "main"
+    hub: Hub | None = None
+    node_groups: tuple[NodeGroup, ...] = (NodeGroup("system"),)
+    karpenter: Karpenter = field(default_factory=Karpenter)
+    addons: Addons = field(default_factory=Addons)
+    shop: Shop | None = None
+    applications: tuple[Application, ...] = ()
+    sync_windows: tuple[SyncWindow, ...] = ()
+
+    @property
+    def is_hub(self) -> bool:
+        """Whether this environment is the hub."""
+        return self.hub is not None
+
+    @property
+    def zones(self) -> tuple[str, ...]:
+        """The three availability zones."""
+        return self.network.zones or tuple(self.region + letter for letter in "abc")

@@ -1,0 +1,1 @@
+"""Turns a fleet into files."""

@@ -1,0 +1,56 @@
+"""The sample fleet, and copies of it with changes."""
+
+import hashlib
+import shutil
+from functools import cache
+from pathlib import Path
+
+import yaml
+
+from sightline_eks.assembly import components_of
+from sightline_eks.loading import load
+
+SPECS = Path(__file__).resolve().parents[2] / "platform/eks"
+RENDERED = SPECS / "rendered"
+ENVIRONMENTS = ("hub", "nonprod", "prod")
+
+
+@cache
+def sample():
+    return fleet_of(SPECS)
+
+
+def environment(name):
+    (found,) = sample().select([name])
+    return found
+
+
+def component(env, name):
+    return next(each for each in components_of(env) if each.name == name)
+
+
+def fleet_of(folder):
+    reading = load(folder)
+    assert reading.fleet is not None, [(str(each.span), each.message) for each in reading.findings]
+    return reading.fleet
+
+
+def copy_specs(folder, **changes):
+    """Copy the sample specs; `prod={"revision": "v2.0.0"}` replaces top-level fields of prod.yaml."""
+    folder.mkdir(parents=True, exist_ok=True)
+    for file in SPECS.glob("*.yaml"):
+        shutil.copy(file, folder)
+    for name, fields in changes.items():
+        file = folder / f"{name}.yaml"
+        file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | fields, sort_keys=False))
+    return folder
+
+
+def write_test_lock(folder):
+    """Give each image a made-up digest, as tests reach no registry."""
+    names = {
+        image.name for env in fleet_of(folder).environments for part in components_of(env) for image in part.images
+    }
+    images = {name: f"sha256:{hashlib.sha256(name.encode()).hexdigest()}" for name in sorted(names)}
+    (folder / "images.lock").write_text(yaml.safe_dump({"version": "sightline/eks-images/v1", "images": images}))
+    return folder
