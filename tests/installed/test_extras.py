@@ -21,7 +21,8 @@ EXTRA = os.environ.get("SIGHTLINE_EXTRA", "all")
 BRINGS = {
     "base": {""},
     **{extra: {"", "service", extra} for extra in ("browser", "ddtrace", "load", "otel", "postgres")},
-    "demo": {"", *EXTRAS} - {"postgres", "vault"},
+    "demo": {"", *EXTRAS} - {"eks", "postgres", "vault"},
+    "eks": {"", "eks", "vault"},
     "local": {"", "local", "datadog"},  # its tests bring the vendor's client
     "all": {"", *EXTRAS},
 }
@@ -29,6 +30,7 @@ BRINGS = {
 INSTALLED = BRINGS.get(EXTRA, {"", EXTRA})
 SPECS = str(shop_path("slo/specs/shop"))
 HUB = str(Path(__file__).parents[2] / "platform/vault/clusters/hub.yaml")
+FLEET = str(Path(__file__).parents[2] / "platform/eks")
 NOBODY = "http://127.0.0.1:1"
 JOBS = [
     ("", ("slo", "validate", SPECS), 0),
@@ -45,6 +47,8 @@ JOBS = [
     ("", ("vault", "status"), 2),
     ("", ("vault", "render", HUB, "--out", "hub"), 0),
     ("vault", ("vault", "snapshot", "verify", HUB, "none.snap"), 2),
+    ("", ("eks", "init", "--company", "acme"), 0),
+    ("eks", ("eks", "render", FLEET, "--env", "nonprod", "--check"), 0),
     ("demo", ("demo", "--rate", "3", "--dir", "/dev/null/no"), 2),
 ]
 """An extra, a command that needs it, and how it ends where the extra is there."""

@@ -16,6 +16,7 @@ FAMILIES = {
     "DDP": "Datadog plans",
     "DDQ": "Datadog queries",
     "DDT": "Tests of monitors",
+    "EKS": "EKS clusters",
     "FLOW": "Network flows",
     "GATE": "Policies of `slo gate`",
     "KUBE": "Kubernetes manifests",

@@ -132,8 +132,8 @@ def test_two_runs_follow_each_other(tmp_path: Path) -> None:
             order.append("second")
             return super().items()
 
-    first = threading.Thread(target=write, args=(tmp_path, Slow({"a": "1\n", "b": "1\n"})))
-    second = threading.Thread(target=write, args=(tmp_path, Next({"b": "2\n"})))
+    first = threading.Thread(target=write, args=(tmp_path, Slow({"a": "1\n", "b": "1\n"}), MANIFEST))
+    second = threading.Thread(target=write, args=(tmp_path, Next({"b": "2\n"}), MANIFEST))
     first.start()
     assert begun.wait(10)
     second.start()

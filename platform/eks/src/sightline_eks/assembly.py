@@ -33,10 +33,16 @@ def components_of(env: Environment) -> Parts:
 
 
 @lru_cache(maxsize=4)
-def _assemble(fleet: Fleet) -> dict[str, Parts]:
+def declared_parts(fleet: Fleet) -> Mapping[str, Parts]:
+    """Return the components of the first stage by environment; the later stages need validated specs."""
     names = [module.name for module in pkgutil.iter_modules(components.__path__) if not module.name.startswith("_")]
     builders = [import_module(f"{components.__name__}.{name}").build for name in names]
-    parts = {env.name: _finish(env, (part for build in builders for part in build(env))) for env in fleet.environments}
+    return {env.name: _finish(env, (part for build in builders for part in build(env))) for env in fleet.environments}
+
+
+@lru_cache(maxsize=4)
+def _assemble(fleet: Fleet) -> dict[str, Parts]:
+    parts = declared_parts(fleet)
     for stage in ("vault", "network", "access", "gitops"):
         if find_spec(f"sightline_eks.{stage}") is None or find_spec(f"sightline_eks.{stage}.stage") is None:
             continue

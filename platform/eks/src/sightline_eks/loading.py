@@ -26,4 +26,6 @@ def load(folder: Path) -> Reading:
     for part in ("vault", "access", "gitops", "infrastructure"):
         if find_spec(f"sightline_eks.{part}") and find_spec(f"sightline_eks.{part}.validation"):
             findings += import_module(f"sightline_eks.{part}.validation").validate(reading.fleet)
+        if has_errors(findings):
+            break
     return Reading(None if has_errors(findings) else reading.fleet, ordered(findings), reading.sources)

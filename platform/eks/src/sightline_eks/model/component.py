@@ -6,11 +6,11 @@ declarations.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Literal
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
     from ipaddress import IPv4Network
 
     from sightline_aws.needs import AwsNeeds
@@ -140,7 +140,7 @@ class Component:
         namespace: where it runs. Components that share a namespace declare it alike; None = only objects of the
             cluster, or objects that name other components' namespaces.
         release: its Helm release, written to `values.yaml`.
-        manifests: its own objects by file name, written to `manifests/`. With a `kustomization.yaml` they are an overlay.
+        manifests: its own objects by file name, written to `manifests/`. A `kustomization.yaml` makes an overlay.
         files: further texts by their path below the rendered folder. Environments may share a path and its text.
         images: all images that its pods run.
         flows: the connections of its pods, except DNS, webhooks, Pod Identity and Vault roles, which are derived.

@@ -14,7 +14,6 @@ import json
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
 from sightline_aws.reading import read_needs
@@ -29,13 +28,15 @@ from sightline_eks.model.spec import VERSION, EnvironmentSpec
 from sightline_eks.model.validation import CONFLICT, validate
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from sightline_core.located import Located
 
 LOCK, LOCK_VERSION = "images.lock", "sightline/eks-images/v1"
 CA = "outputs/ca.crt"
 _CODES = Codes(versions.INVALID)
 _OTHER_FORMAT = re.compile(
-    r"""^["']?version["']?: *["']?sightline/(eks-versions|vault-cluster|aws-needs)/""", re.MULTILINE
+    r"""^["']?version["']?: *["']?sightline/(eks-versions|eks-prices|vault-cluster|aws-needs)/""", re.MULTILINE
 )
 _CERTIFICATES = re.compile(r"(-----BEGIN CERTIFICATE-----\n[A-Za-z0-9+/=\n]+-----END CERTIFICATE-----\n*)+")
 
@@ -161,7 +162,7 @@ def _read_outputs(file: Path) -> dict[str, str]:
         outputs = document["Stacks"][0]["Outputs"] if isinstance(document, dict) else document
         return {str(each["OutputKey"]): str(each["OutputValue"]) for each in outputs}
     except (ValueError, TypeError, LookupError, RecursionError) as error:
-        fix = "write it again: aws cloudformation describe-stacks --stack-name STACK --query 'Stacks[0].Outputs' --output json"
+        fix = "write it again: aws cloudformation describe-stacks --stack-name STACK --output json"
         raise SightlineError(
             "cannot read the outputs of a stack", where=str(file), why=repr(error), help=fix
         ) from error

@@ -28,15 +28,14 @@ def _parse_date(text: str) -> dt.date:
         raise ParseError(f"`{text}` is not a date") from error
 
 
-Name = Annotated[
-    str,
-    Pattern("[a-z]([-a-z0-9]{0,18}[a-z0-9])?", help="use up to 20 lower-case letters, digits and -, a letter first"),
-]
+NAME = Pattern("[a-z]([-a-z0-9]{0,18}[a-z0-9])?", help="use up to 20 lower-case letters, digits and -, a letter first")
+REGION = Pattern("(?!cn-)[a-z]{2}-[a-z]+-[0-9]", help="write a commercial region, such as eu-central-1")
+FOLDER = Pattern(r"\w[\w.-]*(/\w[\w.-]*)*", help="write a path from the root of the repository, without ./ or ../")
+
+Name = Annotated[str, NAME]
 Label = Annotated[str, Pattern(_LABEL, help="use up to 63 lower-case letters, digits and -")]
 Domain = Annotated[str, Pattern(rf"({_LABEL}\.)+[a-z]{{2,}}", help="write a DNS name in lower case, such as acme.com")]
-Folder = Annotated[
-    str, Pattern(r"\w[\w.-]*(/\w[\w.-]*)*", help="write a path from the root of the repository, without ./ or ../")
-]
+Folder = Annotated[str, FOLDER]
 Tag = Annotated[str, Pattern(r"\w[\w.-]{0,62}", help="write the tag of an image, such as 1.2.0")]
 Date = Annotated[dt.date, Parsed(_parse_date, help="write 2027-06-30", scalars=str)]
 Cidr = Annotated[IPv4Network, Parsed(_parse_network, help="write an address and a prefix: 10.1.0.0/16")]
@@ -226,9 +225,7 @@ class EnvironmentSpec:
 
     name: Name
     account: Annotated[str, Pattern("[0-9]{12}", help="write the 12 digits of the account, in quotes")]
-    region: Annotated[
-        str, Pattern("(?!cn-|us-gov-)[a-z]{2}-[a-z]+-[0-9]", help="write a commercial region: eu-central-1")
-    ]
+    region: Annotated[str, REGION]
     network: Network
     cluster: Cluster
     access: Access

@@ -76,6 +76,13 @@ class Versions:
     charts: Mapping[str, Chart] = field(default_factory=dict)
     images: Mapping[str, Image] = field(default_factory=dict)
 
+    @property
+    def default_minor(self) -> str:
+        """The minor of new clusters: the newest that all charts support."""
+        minors = sorted(self.kubernetes, key=_number)
+        limit = min((_number(chart.kubernetes[-1]) for chart in self.charts.values() if chart.kubernetes), default=None)
+        return [each for each in minors if limit is None or _number(each) <= limit][-1]
+
     def updated(self, other: Versions) -> Versions:
         """Return this table with the entries of another."""
         return Versions(
@@ -85,6 +92,10 @@ class Versions:
             {**self.charts, **other.charts},
             {**self.images, **other.images},
         )
+
+
+def _number(minor: str) -> int:
+    return int(minor.partition(".")[2])
 
 
 @cache

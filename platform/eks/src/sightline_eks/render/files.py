@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 from sightline_core import yaml_text
 from sightline_core.envelope import dumps
 from sightline_eks.assembly import components_of
+from sightline_eks.model.peers import HUB_PORTS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -70,8 +71,32 @@ def _summarise(env: Environment) -> Json:
         "repository": fleet.shared.repository,
         "revision": spec.revision,
         "budget_usd": spec.budget.monthly_usd,
+        "path": fleet.shared.path,
+        "expected_cpus": spec.karpenter.expected_cpus,
+        "administrators": list(spec.access.key_administrators),
+        "datadog_site": fleet.shared.datadog_site,
+        "hosts": {service: fleet.host(service) for service in HUB_PORTS},
+        "accounts": {each.name: each.spec.account for each in fleet.environments},
+        "regions": {each.name: each.spec.region for each in fleet.environments},
         "networks": {each.name: str(each.spec.network.cidr) for each in fleet.environments},
         "namespaces": {part.namespace.name: part.namespace.level for part in parts if part.namespace},
         "webhooks": [asdict(webhook) for part in parts for webhook in part.webhooks],
         "images": {image.name: image.digest or "unresolved" for part in parts for image in part.images},
+        "components": {part.name: _summarise_component(env, part) for part in parts},
+    }
+
+
+def _summarise_component(env: Environment, part: Component) -> Json:
+    release = part.release
+    chart = env.fleet.versions.charts[release.chart] if release and not release.local else None
+    return {
+        "namespace": part.namespace.name if part.namespace else "",
+        "chart": release.chart if release else "",
+        "local": bool(release and release.local),
+        "repository": chart.repository if chart else "",
+        "chart_version": chart.version if chart else "",
+        "manifests": list(part.manifests),
+        "files": list(part.files),
+        "own_policies": part.own_policies,
+        "source": part.source,
     }

@@ -1,0 +1,81 @@
+"""Write specs to start from: a hub, nonprod and prod."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._options import RENDERED, json_option
+from sightline_eks.model import spec
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from sightline_core.spec import Pattern
+
+
+def _matching(pattern: Pattern) -> Callable[[click.Context, click.Parameter, str], str]:
+    def check(_context: click.Context, _parameter: click.Parameter, value: str) -> str:
+        if not pattern.compiled.fullmatch(value):
+            raise click.BadParameter(pattern.help)
+        return value
+
+    return check
+
+
+@click.command("init", help=__doc__)
+@click.argument("folder", type=click.Path(file_okay=False, path_type=Path), default="platform/eks")
+@click.option("--company", required=True, callback=_matching(spec.NAME), help="The prefix of names in AWS.")
+@click.option(
+    "--region", default="eu-central-1", show_default=True, callback=_matching(spec.REGION), help="AWS region."
+)
+@json_option
+def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
+    """Write the files, unless one of them exists."""
+    from string import Template
+
+    from sightline_core import atomic, yaml_text
+    from sightline_core.envelope import dumps, envelope
+    from sightline_core.errors import SightlineError
+    from sightline_core.installation import version
+    from sightline_eks.model.versions import DATA, read_builtin_versions
+
+    values = {
+        "company": yaml_text.format_string(company),
+        "name": company,
+        "region": region,
+        "path": yaml_text.format_string(_find_path(folder)),
+        "release": version().replace("+", "-"),
+        "version": read_builtin_versions().default_minor,
+    }
+    files = {folder / each.name: Template(each.read_text("utf-8")) for each in sorted(DATA.glob("starter/*.yaml"))}
+    for file in files:
+        if file.exists() or file.is_symlink():
+            raise SightlineError(
+                "the file exists", where=str(file), why="nothing was written", help="name a new folder"
+            )
+    for file, template in files.items():
+        try:
+            atomic.write_text(file, template.substitute(values))
+        except OSError as error:
+            raise SightlineError("cannot write the file", where=str(file), why=str(error.strerror)) from error
+    console = Console.detect()
+    if as_json:
+        console.out(dumps(envelope({"files": [str(file) for file in files]})), end="")
+    else:
+        console.notes("\n".join(f"{file}: written" for file in files))
+        console.note("replace the values that the comments name, then run `sightline eks lock` and `render`")
+    return ExitCode.OK
+
+
+def _find_path(folder: Path) -> str:
+    """Return the rendered folder from the root of the Git repository; outside of one, from the current folder."""
+    whole = folder.resolve() / RENDERED
+    root = next((each for each in whole.parents if (each / ".git").exists()), Path.cwd())
+    path = whole.relative_to(root).as_posix() if whole.is_relative_to(root) else RENDERED
+    return path if re.fullmatch(spec.FOLDER.pattern, path) else RENDERED

@@ -1,0 +1,24 @@
+# The hub runs Argo CD's control plane and Vault for all environments.
+version: sightline/eks/v1
+name: hub
+account: "111111111111"  # replace it, here and in the roles below
+region: $region
+production: true
+hub:
+  company: $company
+  repository: https://git.example.com/$name/platform.git  # replace it
+  path: $path  # the rendered folder, from the root of that repository
+  registry: registry.example.com/$name  # replace it with the one of `make images`
+  release: "$release"  # the tag of these images
+  datadog_site: datadoghq.com
+network: {cidr: 10.0.0.0/16}
+cluster: {version: "$version"}
+karpenter: {cpu_limit: 32, expected_cpus: 6}
+access:
+  key_administrators:
+    - arn:aws:iam::111111111111:role/deploy
+    - arn:aws:iam::111111111111:role/break-glass
+  grants:
+    - {persona: break-glass, role: arn:aws:iam::111111111111:role/break-glass}
+    - {persona: sre, role: arn:aws:iam::111111111111:role/sre}
+budget: {monthly_usd: 2000, notify: []}

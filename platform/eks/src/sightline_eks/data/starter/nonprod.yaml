@@ -1,0 +1,19 @@
+# Nonprod follows the main branch.
+version: sightline/eks/v1
+name: nonprod
+account: "222222222222"  # replace it, here and in the roles below
+region: $region
+revision: main
+network: {cidr: 10.1.0.0/16, nat_gateways: 1, flow_log_days: 30}
+cluster: {version: "$version"}
+karpenter: {cpu_limit: 32, expected_cpus: 4, spot: true}
+access:
+  key_administrators:
+    - arn:aws:iam::222222222222:role/deploy
+    - arn:aws:iam::222222222222:role/break-glass
+  grants:
+    - {persona: break-glass, role: arn:aws:iam::222222222222:role/break-glass}
+    - {persona: sre, role: arn:aws:iam::222222222222:role/sre}
+    - {persona: developer, role: arn:aws:iam::222222222222:role/developer}
+shop: {replicas: 2}  # remove it if you do not want the sample shop
+budget: {monthly_usd: 1500, notify: []}

@@ -1,0 +1,20 @@
+# Prod follows `revision`. To promote what runs in nonprod, change it in a pull request.
+version: sightline/eks/v1
+name: prod
+account: "333333333333"  # replace it, here and in the roles below
+region: $region
+production: true
+revision: v1.0.0  # a tag or a commit of your repository
+network: {cidr: 10.2.0.0/16}
+cluster: {version: "$version"}
+karpenter: {cpu_limit: 128, expected_cpus: 12}
+access:
+  key_administrators:
+    - arn:aws:iam::333333333333:role/deploy
+    - arn:aws:iam::333333333333:role/break-glass
+  grants:
+    - {persona: break-glass, role: arn:aws:iam::333333333333:role/break-glass}
+    - {persona: sre, role: arn:aws:iam::333333333333:role/sre}
+    - {persona: developer, role: arn:aws:iam::333333333333:role/developer}
+shop: {replicas: 2}  # remove it if you do not want the sample shop
+budget: {monthly_usd: 2500, notify: []}

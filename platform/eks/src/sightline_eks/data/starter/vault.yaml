@@ -1,0 +1,2 @@
+version: sightline/vault-cluster/v1
+nodes: 3

@@ -1,0 +1,1 @@
+"""Namespaces and network policies, derived from what the components declare."""

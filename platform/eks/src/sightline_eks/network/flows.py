@@ -1,0 +1,76 @@
+"""Collects the flows of an environment: those that components declare, and those that follow from them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.model.component import Flow, Pods
+from sightline_eks.model.peers import DNS, HUB_PORTS, POD_IDENTITY, Peers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from sightline_eks.model.component import Addresses, Component
+    from sightline_eks.model.fleet import Environment
+
+
+def list_flows(env: Environment, parts: Sequence[Component]) -> list[Flow]:
+    """Return all flows. Pods that components describe alike have one name, the first."""
+    control_plane = Peers(env).control_plane
+    flows = [flow for part in parts for flow in part.flows]
+    for part in parts:
+        flows += (Flow(control_plane, each.pods, (each.port,), f"webhook {each.name}") for each in part.webhooks)
+    flows += _list_vault_flows(env, parts, flows)
+    known = _name_pods(end for flow in flows for end in (flow.source, flow.target))
+    flows = [Flow(_find(flow.source, known), _find(flow.target, known), flow.ports, flow.why) for flow in flows]
+    with_roles = _list_namespaces_with_roles(env, parts)
+    everyone = [Pods(part.name, part.namespace.name) for part in parts if part.source and part.namespace]
+    for pods in (*known.values(), *everyone):
+        if pods.namespace != DNS.namespace:
+            flows.append(Flow(pods, DNS, ("53/UDP", 53), "DNS"))
+        if pods.namespace in with_roles:
+            flows.append(Flow(pods, POD_IDENTITY, (80,), "credentials from EKS Pod Identity"))
+    return flows
+
+
+def _list_vault_flows(env: Environment, parts: Sequence[Component], declared: Sequence[Flow]) -> list[Flow]:
+    own = {part.namespace.name for part in parts if part.own_policies and part.namespace}
+    port = HUB_PORTS["vault"]
+    # The hub's pods use Vault's Service. Its servers are the pods that the load balancer reaches.
+    servers = [flow.target for flow in declared if flow.source == Peers(env).hub_service("vault")]
+    vault = next((each for each in servers if isinstance(each, Pods) and each.namespace in own), None)
+    clients = [pods for part in parts for role in part.vault_roles for pods in role.pods]
+    clients += [
+        Pods(part.name, part.namespace.name)
+        for part in parts
+        if part.source and part.namespace and part.namespace.injection
+    ]
+    return [Flow(pods, vault or Peers(env).hub_service("vault"), (port,), "secrets from Vault") for pods in clients]
+
+
+def _list_namespaces_with_roles(env: Environment, parts: Sequence[Component]) -> set[str]:
+    needs = (*env.needs, *(part.needs for part in parts if part.needs))
+    return {role.namespace for each in needs for role in each.roles} | {
+        role.namespace for part in parts for role in part.pod_roles
+    }
+
+
+def _identify(pods: Pods) -> tuple[str, frozenset[tuple[str, str]]]:
+    return pods.namespace, frozenset(pods.labels.items())
+
+
+def _name_pods(ends: Iterable[Pods | Addresses]) -> dict[object, Pods]:
+    """Return one peer for each namespace and set of labels, each with a name of its own."""
+    known: dict[object, Pods] = {_identify(DNS): DNS}
+    for pods in ends:
+        if isinstance(pods, Pods) and pods.labels and _identify(pods) not in known:
+            taken = {each.name for each in known.values()}
+            names = (pods.name, f"{pods.namespace}-{pods.name}", f"{pods.namespace}-{pods.name}-{len(known)}")
+            known[_identify(pods)] = Pods(
+                next(each for each in names if each not in taken), pods.namespace, pods.labels
+            )
+    return known
+
+
+def _find(end: Pods | Addresses, known: dict[object, Pods]) -> Pods | Addresses:
+    return known.get(_identify(end), end) if isinstance(end, Pods) else end

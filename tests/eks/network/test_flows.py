@@ -1,0 +1,50 @@
+"""The network policies allow exactly the declared flows."""
+
+from ipaddress import IPv4Network
+
+import pytest
+import yaml
+
+from sightline_eks.render.files import render_kubernetes
+from sightline_kube.flows.prove import prove
+from tests.eks.fleets import ENVIRONMENTS, copy_specs, environment, fleet_of
+
+
+def prove_environment(env, *, mutate=False):
+    files = render_kubernetes(env)
+    ours = {name: text for name, text in files.items() if "/namespaces/" in name or "/network-policies/man" in name}
+    manifests = {name: text for name, text in ours.items() if name.endswith(".yaml")}
+    return prove(manifests, files[f"{env.name}/flows.yaml"], "flows.yaml", mutate=mutate)
+
+
+@pytest.mark.parametrize("name", ENVIRONMENTS)
+def test_each_dropped_or_widened_rule_is_noticed(name):
+    """Declared and computed flows are equal, and no change to one part of one policy leaves them so."""
+    proof = prove_environment(environment(name), mutate=True)
+    assert [each.message for each in proof.findings] == []
+    assert proof.mutants > 300
+    assert proof.unnoticed == 0
+
+
+@pytest.mark.parametrize("name", ENVIRONMENTS)
+def test_no_pod_reaches_the_instance_metadata_or_another_environment(name):
+    """Only Vault's servers, whose policies are in their chart, talk to other clusters' API servers."""
+    env = environment(name)
+    others = [each.spec.network.cidr for each in env.fleet.spokes if each is not env]
+    peers = yaml.safe_load(render_kubernetes(env)[f"{name}/flows.yaml"])["peers"]
+    networks = [IPv4Network(cidr) for peer in peers.values() for cidr in peer.get("cidrs", ())]
+    metadata = IPv4Network("169.254.169.254/32")
+    assert len(networks) > 10
+    assert [each for each in networks if any(map(each.overlaps, (metadata, *others)))] == []
+
+
+def test_an_application_gets_dns_and_vault_only(tmp_path):
+    """Its own policies add the rest."""
+    applications = [{"name": "billing", "path": "apps/billing", "vault": True}]
+    (env,) = fleet_of(copy_specs(tmp_path, nonprod={"applications": applications})).select(["nonprod"])
+    text = render_kubernetes(env)["nonprod/kubernetes/network-policies/manifests/billing.yaml"]
+    deny, allow = (each["spec"] for each in yaml.safe_load_all(text))
+    assert deny == {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]}
+    assert allow["policyTypes"] == ["Egress"]
+    assert {port["port"] for rule in allow["egress"] for port in rule["ports"]} == {53, 8200}
+    assert prove_environment(env).findings == []
