@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from sightline_eks.model.fleet import Environment
     from sightline_eks.model.spec import Grant
 
@@ -34,17 +36,22 @@ class Entry:
 
 
 def list_entries(env: Environment) -> tuple[Entry, ...]:
-    """Return one entry for each IAM role of the grants, ordered by ARN."""
-    grants: dict[str, list[Grant]] = {}
-    for grant in env.spec.access.grants:
-        grants.setdefault(grant.role, []).append(grant)
+    """Return the entries of an environment's grants."""
+    return make_entries(env.spec.access.grants)
+
+
+def make_entries(grants: Iterable[Grant]) -> tuple[Entry, ...]:
+    """Return one entry for each IAM role, ordered by ARN."""
+    by_role: dict[str, list[Grant]] = {}
+    for grant in grants:
+        by_role.setdefault(grant.role, []).append(grant)
     return tuple(
         Entry(
             role,
             tuple(sorted({group for grant in own for group in name_groups(grant)})),
             (CLUSTER_ADMIN,) if any(grant.persona == BREAK_GLASS for grant in own) else (),
         )
-        for role, own in sorted(grants.items())
+        for role, own in sorted(by_role.items())
     )
 
 

@@ -1,0 +1,44 @@
+"""`ENV/access.yaml`: what the spec declares about access, so that rendered files can be judged without the spec."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import asdict, field
+from typing import TYPE_CHECKING
+
+from sightline_core import yaml_text
+from sightline_core.spec import spec_class
+from sightline_eks.model.spec import Grant, Label, Persona, Waiver
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from sightline_eks.model.component import Component
+    from sightline_eks.model.fleet import Environment
+
+DECLARATION, VERSION = "access.yaml", "sightline/eks-access/v1"
+
+
+@spec_class
+class Declaration:
+    """The section `access` of a spec. `applications` are the namespaces of a grant that names none."""
+
+    grants: tuple[Grant, ...]
+    applications: tuple[Label, ...] = ()
+    personas: Mapping[str, Persona] = field(default_factory=dict)
+    waivers: tuple[Waiver, ...] = ()
+
+
+def declare(env: Environment, parts: Iterable[Component]) -> Declaration:
+    """Return the declaration of an environment with these components."""
+    namespaces = {part.namespace.name for part in parts if part.namespace and part.namespace.application}
+    namespaces |= {each.name for each in env.spec.applications}
+    access = env.spec.access
+    return Declaration(access.grants, tuple(sorted(namespaces)), access.personas, access.waivers)
+
+
+def dump_declaration(declared: Declaration) -> str:
+    """Return the text of the file."""
+    fields = asdict(declared, dict_factory=lambda pairs: {key: value for key, value in pairs if value})
+    return yaml_text.dump({"version": VERSION, **json.loads(json.dumps(fields, default=str))})

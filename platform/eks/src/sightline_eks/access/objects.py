@@ -1,0 +1,84 @@
+"""The RBAC objects of the granted personas."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from sightline_core import yaml_text
+from sightline_eks.access.entries import BREAK_GLASS, PREFIX, name_groups
+from sightline_eks.access.evaluator import ADMIN_ROLE, RBAC
+from sightline_eks.access.personas import collect_rights, merge_personas
+from sightline_eks.access.resources import VERBS, split
+from sightline_kube import suppressing
+from sightline_kube.reading import read_bundle
+from sightline_kube.rules.access import check_wide_rights
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from sightline_eks.access.declaration import Declaration
+    from sightline_eks.access.personas import Right
+    from sightline_eks.model.component import Json
+
+
+def build_objects(declared: Declaration) -> Iterator[Json]:
+    """Yield a ClusterRole for each granted persona, a Role in each of its namespaces, and their bindings."""
+    personas = merge_personas(declared.personas)
+    for name in sorted({grant.persona for grant in declared.grants}):
+        groups = _place_groups(declared, name)
+        if name == BREAK_GLASS:
+            # A second way in, should the access policy be removed.
+            yield _bind(name, "", groups[""], role=ADMIN_ROLE)
+            continue
+        everywhere = collect_rights(name, personas, "cluster")
+        inside = collect_rights(name, personas, "namespaced") - everywhere
+        for namespace, bound in sorted(groups.items()):
+            if rights := inside if namespace else everywhere:
+                role = _describe("Role", name, namespace) | {"rules": _make_rules(rights)}
+                yield _note_waivers(role, declared, name)
+                yield _bind(name, namespace, bound, role=PREFIX + name)
+
+
+def _place_groups(declared: Declaration, persona: str) -> dict[str, set[str]]:
+    """Return the groups of a persona by the namespace in which they are bound; all are bound in the cluster, ""."""
+    groups: dict[str, set[str]] = defaultdict(set)
+    for grant in declared.grants:
+        if grant.persona == persona:
+            names = name_groups(grant)
+            groups[""].update(names)
+            for index, namespace in enumerate(grant.namespaces or declared.applications):
+                groups[namespace].add(names[index if grant.namespaces else 0])
+    return groups
+
+
+def _describe(kind: str, persona: str, namespace: str) -> Json:
+    metadata = {"name": PREFIX + persona} | ({"namespace": namespace} if namespace else {})
+    return {"apiVersion": f"{RBAC}/v1", "kind": kind if namespace else f"Cluster{kind}", "metadata": metadata}
+
+
+def _bind(persona: str, namespace: str, groups: Iterable[str], *, role: str) -> Json:
+    return _describe("RoleBinding", persona, namespace) | {
+        "roleRef": {"apiGroup": RBAC, "kind": "Role" if namespace else "ClusterRole", "name": role},
+        "subjects": [{"apiGroup": RBAC, "kind": "Group", "name": group} for group in sorted(groups)],
+    }
+
+
+def _make_rules(rights: set[Right]) -> list[Json]:
+    """Return one rule for the resources of an API group that have the same verbs."""
+    rules: dict[tuple[str, tuple[str, ...]], list[str]] = defaultdict(list)
+    for name in sorted({name for name, _ in rights}, key=split):
+        group, resource = split(name)
+        rules[group, tuple(verb for verb in VERBS if (name, verb) in rights)].append(resource)
+    return [{"apiGroups": [group], "resources": names, "verbs": list(verbs)} for (group, verbs), names in rules.items()]
+
+
+def _note_waivers(role: Json, declared: Declaration, persona: str) -> Json:
+    """Suppress the finding of `sightline kube check` about a right that has a waiver."""
+    waivers = [each for each in declared.waivers if each.persona == persona]
+    if not waivers or not any(check_wide_rights.check(read_bundle({"role": yaml_text.dump(role)})[0])):
+        return role
+    reason = f"waived by {', '.join(each.name for each in waivers)} (until {max(each.until for each in waivers)})"
+    return role | {
+        "metadata": role["metadata"] | {"annotations": {suppressing.PREFIX + check_wide_rights.code: reason}}
+    }

@@ -1,0 +1,59 @@
+"""The built-in personas, and what a persona may do with those that it includes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cache
+from typing import Literal
+
+from sightline_core.spec import Codes, read_spec_text, spec_class
+from sightline_eks.model.spec import Persona
+from sightline_eks.model.versions import DATA, INVALID
+
+Personas = Mapping[str, Persona]
+Right = tuple[str, str]
+"""A resource and a verb."""
+
+
+@spec_class
+class _File:
+    personas: Mapping[str, Persona]
+
+
+@cache
+def read_builtin_personas() -> Personas:
+    """Return the personas of this release."""
+    file = DATA / "personas.yaml"
+    text, version = file.read_text("utf-8"), "sightline/eks-personas/v1"
+    spec, findings = read_spec_text(_File, text, str(file), Codes(INVALID), version=version)
+    if spec is None:
+        raise ValueError(f"{findings[0].span}: {findings[0].message}")
+    return spec.value.personas
+
+
+def merge_personas(own: Personas) -> Personas:
+    """Return the personas of a spec and the built-in ones, which cannot be replaced."""
+    return {**own, **read_builtin_personas()}
+
+
+def list_included(name: str, personas: Personas) -> set[str]:
+    """Return the known personas that one includes, directly or not. It is among them only in a cycle."""
+    found: set[str] = set()
+    waiting = list(personas[name].includes) if name in personas else []
+    while waiting:
+        each = waiting.pop()
+        if each in personas and each not in found:
+            found.add(each)
+            waiting += personas[each].includes
+    return found
+
+
+def collect_rights(name: str, personas: Personas, scope: Literal["cluster", "namespaced"]) -> set[Right]:
+    """Return the rights of a persona and of those that it includes; none if it is unknown."""
+    return {
+        (resource, verb)
+        for each in ({name} & personas.keys()) | list_included(name, personas)
+        for permission in getattr(personas[each], scope)
+        for resource in permission.resources
+        for verb in permission.verbs
+    }

@@ -1,0 +1,52 @@
+"""Rules for the access entries and RBAC objects of a rendered environment.
+
+Wildcards are left to `sightline kube check`, unless a subject gains something by them.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
+from sightline_core.rules import rules_in
+from sightline_core.spec import Codes, read_spec
+from sightline_eks.access.declaration import DECLARATION, VERSION, Declaration
+from sightline_eks.access.rules.rendered import NO_DECLARATION, Rendered
+from sightline_eks.access.waivers import check_expired, check_unused
+
+if TYPE_CHECKING:
+    import datetime as dt
+
+    from sightline_core.located import Located
+    from sightline_kube.manifests import Bundle
+
+__all__ = ["DECLARATION", "check_access"]
+
+
+def check_access(
+    bundle: Bundle, template: Located | None, declaration: Located | None, today: dt.date
+) -> list[Diagnostic]:
+    """Return the findings of one environment.
+
+    Args:
+        bundle: its objects.
+        template: its CloudFormation template; without one, access entries are not checked.
+        declaration: its `access.yaml`; None if that is missing.
+        today: the date, for waivers.
+    """
+    if declaration is None:
+        message, fix = f"{DECLARATION} is missing, so access was not checked", "run `sightline eks render`"
+        span = template.span if template else None
+        return [Diagnostic(NO_DECLARATION, Severity.ERROR, message, span, help=fix, url=page(NO_DECLARATION))]
+    findings: list[Diagnostic] = []
+    spec = read_spec(Declaration, declaration, findings, Codes(NO_DECLARATION), version=VERSION)
+    if spec is None or has_errors(findings):
+        return findings
+    rendered, place = Rendered(bundle, template, spec.value, declaration), declaration.span_of
+    findings += [each.report(finding) for each in _RULES for finding in each.check(rendered)]
+    findings += map(check_unused.report, check_unused.check(spec.value, place))
+    findings += map(check_expired.report, check_expired.check(spec.value.waivers, place, today))
+    return list(dict.fromkeys(findings))
+
+
+_RULES = (*rules_in(f"{__name__}.template"), *rules_in(f"{__name__}.bindings"), *rules_in(f"{__name__}.rights"))

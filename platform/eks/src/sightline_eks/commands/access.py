@@ -1,0 +1,45 @@
+"""Print who may do what in each cluster, and who can gain further rights."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._options import env_option, folder_argument, json_option, load_fleet
+
+
+@click.command("access", help=f"{__doc__}\n\nExit code 1 if an escalation has no waiver, or a waiver has expired.")
+@folder_argument
+@env_option
+@json_option
+def command(folder: Path, names: tuple[str, ...], *, as_json: bool) -> int:
+    """Evaluate the access entries and RBAC objects that the specs render."""
+    import datetime as dt
+    from dataclasses import asdict
+
+    from sightline_core.envelope import dumps, envelope
+    from sightline_core.files import read_text
+    from sightline_eks.access.printing import format_text
+    from sightline_eks.access.stage import evaluate
+    from sightline_eks.access.validation import locate
+    from sightline_eks.access.waivers import check_expired
+    from sightline_eks.assembly import components_of
+
+    console, today = Console.detect(), dt.datetime.now(dt.UTC).date()
+    chosen = load_fleet(folder, console, as_json=as_json).select(names)
+    matrices = {env.name: evaluate(env, components_of(env)) for env in chosen}
+    expired = [
+        check_expired.report(finding)
+        for env in chosen
+        for finding in check_expired.check(env.spec.access.waivers, locate(env), today)
+    ]
+    if as_json:
+        data = {name: [asdict(column) for column in matrix] for name, matrix in matrices.items()}
+        console.out(dumps(envelope(data, expired)), end="")
+    else:
+        console.out_lines("\n".join(format_text(*each, console.width) for each in matrices.items()).rstrip())
+        console.findings(expired, {each.span.file: read_text(Path(each.span.file)) for each in expired if each.span})
+    return ExitCode.NO if expired else ExitCode.OK
