@@ -47,7 +47,7 @@ def build_annotations(env: Environment, role: VaultRole, templates: Mapping[str,
     Args:
         env: where the pod runs.
         role: its login.
-        templates: Consul templates by file name. A missing key fails the agent instead of writing `<no value>`.
+        templates: Consul templates by file name. If a key is missing, its file is not written.
     """
     settings = {
         "agent-inject": "true",

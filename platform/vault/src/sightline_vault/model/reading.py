@@ -17,6 +17,8 @@ from sightline_vault.model.validation import BAD_SPEC, problems
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from sightline_vault.model.names import Problem
+
 BAD_FORM = Code(
     "VLT001",
     "invalid cluster spec",
@@ -31,12 +33,7 @@ def read_spec(text: str, file: str) -> tuple[VaultClusterSpec | None, list[Diagn
     spec, findings = read_spec_text(VaultClusterSpec, text, file, CODES, version=VERSION)
     if spec is None:
         return None, findings
-    normalised, refused = normalise(spec.value)
-    value = with_defaults(normalised)
-    # A refused value is not reported a second time, and what is derived only once the rest is valid.
-    found = [*refused, *(each for each in problems(normalised) if all(each.path != one.path for one in refused))]
-    if all(problem.severity is not Severity.ERROR for problem in found):
-        found += find_gaps(value)
+    value, found = complete_spec(spec.value)
     findings += [
         Diagnostic(
             BAD_SPEC,
@@ -48,7 +45,18 @@ def read_spec(text: str, file: str) -> tuple[VaultClusterSpec | None, list[Diagn
         )
         for problem in found
     ]
-    return (None if has_errors(findings) else with_supported_tags(value)), findings
+    return (None if has_errors(findings) else value), findings
+
+
+def complete_spec(spec: VaultClusterSpec) -> tuple[VaultClusterSpec, list[Problem]]:
+    """Return the spec in its normal form with its defaults, and its problems. With an error, it must not be used."""
+    normalised, refused = normalise(spec)
+    value = with_defaults(normalised)
+    # A refused value is not reported a second time, and what is derived only once the rest is valid.
+    found = [*refused, *(each for each in problems(normalised) if all(each.path != one.path for one in refused))]
+    if all(problem.severity is not Severity.ERROR for problem in found):
+        found += find_gaps(value)
+    return with_supported_tags(value), found
 
 
 def read_spec_file(path: Path) -> tuple[VaultClusterSpec | None, list[Diagnostic]]:

@@ -51,12 +51,12 @@ def render_kubernetes(spec: VaultClusterSpec) -> dict[str, str]:
     The servers' configuration is in the values. It is also rendered as files, for review and `vault operator diagnose`.
     """
     names = Naming(spec)
-    reviewer = yaml_text(*_build_reviewer(names))
+    reviewer = yaml_text(*build_reviewer(names))
     return {
         # Not part of the chart, so that it is kept when the release is uninstalled.
         "namespace.yaml": yaml_text(_build_namespace(names)),
         "values.yaml": _HEAD + yaml_text(values(spec)),
-        **_read_chart(),
+        **read_chart(),
         **{f"clusters/{cluster.name}/reviewer.yaml": reviewer for cluster in spec.clusters if not cluster.local},
         **{f"servers/{pod}.json": server.text(spec, ordinal) for ordinal, pod in enumerate(names.pods)},
     }
@@ -108,7 +108,8 @@ def render_observability(spec: VaultClusterSpec) -> dict[str, str]:
     }
 
 
-def _read_chart() -> dict[str, str]:
+def read_chart() -> dict[str, str]:
+    """Return the files below `chart/`."""
     chart = next(folder for folder in _CHARTS if folder.is_dir())
     files = [chart / "Chart.yaml", *chart.glob("values*"), *chart.glob("templates/[!.]*")]
     return {f"chart/{file.relative_to(chart).as_posix()}": file.read_text(encoding="utf-8") for file in files}
@@ -119,7 +120,7 @@ def _build_namespace(names: Naming) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}
 
 
-def _build_reviewer(names: Naming) -> list[dict[str, Any]]:
+def build_reviewer(names: Naming) -> list[dict[str, Any]]:
     """Return the objects for another cluster: an account that may only review tokens, and its token.
 
     The token is in a Secret, as only such a token does not expire. Its namespace gets no labels, as it may exist.

@@ -1,0 +1,158 @@
+"""The Vault Agent Injector, which adds an agent of the central Vault to the pods that ask for one."""
+
+from __future__ import annotations
+
+import base64
+from typing import TYPE_CHECKING
+
+from sightline_eks.model.component import (
+    INJECTION,
+    SYSTEM_NODES,
+    SYSTEM_TOLERATION,
+    Component,
+    Flow,
+    Namespace,
+    Pods,
+    Release,
+    Webhook,
+)
+from sightline_eks.model.injection import auth_path, vault_address
+from sightline_eks.model.peers import HTTPS, Peers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment
+
+NAME = "vault-injector"
+PORT = 8080
+_OBJECTS = "vault-agent-injector"
+"""The chart's name for the Deployment, and the prefix of its other names."""
+_PODS = Pods(NAME, NAME, {"app.kubernetes.io/name": _OBJECTS})
+_CERTIFICATE = f"{NAME}-tls"
+
+
+def build(env: Environment) -> Iterator[Component]:
+    """Yield the injector, except in the hub, which runs no applications."""
+    if env.spec.is_hub:
+        return
+    yield Component(
+        NAME,
+        Namespace(NAME),
+        Release(NAME, _build_values(env)),
+        manifests={"certificates.yaml": _build_certificates()},
+        images=(env.fleet.image("vault-k8s"), env.fleet.image("vault")),
+        flows=(Flow(_PODS, Peers(env).api_server, (HTTPS,), "its Kubernetes client"),),
+        webhooks=(Webhook("vault.hashicorp.com", _PODS, PORT),),
+        kinds=(
+            "admissionregistration.k8s.io/MutatingWebhookConfiguration",
+            "rbac.authorization.k8s.io/ClusterRole",
+            "rbac.authorization.k8s.io/ClusterRoleBinding",
+        ),
+    )
+
+
+def _build_values(env: Environment) -> Json:
+    return {
+        "fullnameOverride": "vault",
+        "global": {"enabled": False, "tlsDisable": False, "externalVaultAddr": vault_address(env)},
+        "server": {"enabled": False},
+        "csi": {"enabled": False},
+        "injector": {"enabled": True, **_configure_pods(env), **_configure_webhook(), **_configure_agents(env)},
+    }
+
+
+def _configure_pods(env: Environment) -> Json:
+    image = env.fleet.image("vault-k8s")
+    spread = {
+        "maxSkew": 1,
+        "topologyKey": "topology.kubernetes.io/zone",
+        "whenUnsatisfiable": "ScheduleAnyway",
+        "labelSelector": {"matchLabels": dict(_PODS.labels)},
+    }
+    return {
+        "image": {"repository": image.repository, "tag": image.pinned_tag},
+        "replicas": 2,
+        "podDisruptionBudget": {"maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"},
+        # The chart puts each pod on a node of its own, and two system nodes have none for a third.
+        "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}},
+        "topologySpreadConstraints": [spread],
+        "nodeSelector": SYSTEM_NODES,
+        "tolerations": [SYSTEM_TOLERATION],
+        "priorityClassName": "system-cluster-critical",
+        "resources": {"requests": {"cpu": "25m", "memory": "64Mi"}, "limits": {"memory": "128Mi"}},
+        "securityContext": {
+            "pod": {
+                "runAsNonRoot": True,
+                "runAsUser": 100,
+                "runAsGroup": 1000,
+                "fsGroup": 1000,
+                "seccompProfile": {"type": "RuntimeDefault"},
+            },
+            "container": {
+                "allowPrivilegeEscalation": False,
+                "readOnlyRootFilesystem": True,
+                "capabilities": {"drop": ["ALL"]},
+            },
+        },
+    }
+
+
+def _configure_webhook() -> Json:
+    return {
+        "port": PORT,
+        # With a certificate of cert-manager the pods need no leader, and so no access to Secrets.
+        "certs": {"secretName": _CERTIFICATE},
+        "leaderElector": {"enabled": False},
+        "webhook": {
+            # `Ignore` would start pods without their secrets. `Fail` only affects the namespaces that opt in.
+            "failurePolicy": "Fail",
+            "namespaceSelector": {"matchLabels": INJECTION},
+            "timeoutSeconds": 5,
+            "annotations": {"cert-manager.io/inject-ca-from": f"{NAME}/{_CERTIFICATE}"},
+        },
+    }
+
+
+def _configure_agents(env: Environment) -> Json:
+    image, ca = env.fleet.image("vault"), env.fleet.ca
+    # Without the CA, agents refuse Vault's certificate.
+    trust = {"AGENT_INJECT_VAULT_CACERT_BYTES": base64.b64encode(ca.encode()).decode()} if ca else {}
+    return {
+        "agentImage": {"repository": image.repository, "tag": image.pinned_tag},
+        "authPath": auth_path(env),
+        "revokeOnShutdown": True,
+        "extraEnvironmentVars": trust,
+        "agentDefaults": {
+            "cpuRequest": "25m",
+            "cpuLimit": "250m",
+            "memRequest": "64Mi",
+            "memLimit": "128Mi",
+            # An agent that exits makes its pod unready: an outage of Vault would become one of all applications.
+            "templateConfig": {"exitOnRetryFailure": False, "staticSecretRenderInterval": "1m"},
+        },
+    }
+
+
+def _build_certificates() -> tuple[Json, ...]:
+    """Return a CA and the webhook's certificate. With a self-signed one, each renewal would interrupt the webhook."""
+
+    def build_object(kind: str, name: str, spec: Json) -> Json:
+        metadata = {"name": name, "namespace": NAME}
+        return {"apiVersion": "cert-manager.io/v1", "kind": kind, "metadata": metadata, "spec": spec}
+
+    def build_certificate(name: str, issuer: str, rotation: str, spec: Json) -> Json:
+        key = {"algorithm": "ECDSA", "size": 256, "rotationPolicy": rotation}
+        reference = {"group": "cert-manager.io", "kind": "Issuer", "name": issuer}
+        return build_object("Certificate", name, {"secretName": name, "privateKey": key, "issuerRef": reference} | spec)
+
+    root, ca = f"{NAME}-self-signed", f"{NAME}-ca"
+    leaf = {"dnsNames": [f"{_OBJECTS}-svc.{NAME}.svc"], "usages": ["digital signature", "server auth"]}
+    return (
+        build_object("Issuer", root, {"selfSigned": {}}),
+        # The CA keeps its key, so that certificates stay valid when it is renewed.
+        build_certificate(ca, root, "Never", {"isCA": True, "commonName": ca, "duration": "43800h"}),
+        build_object("Issuer", ca, {"ca": {"secretName": ca}}),
+        build_certificate(_CERTIFICATE, ca, "Always", {**leaf, "duration": "2160h"}),
+    )

@@ -1,0 +1,31 @@
+"""The codes of mistakes in the user's part of Vault's spec. Vault's own findings keep their codes."""
+
+from sightline_core.codes import Code
+
+DETERMINED = Code(
+    "EKS010",
+    "part of Vault's spec that the platform determines",
+    "The region, images, networks, clusters and administrators of Vault, the mount `secret`, and the roles and "
+    "policies of the components follow from the environments. A second value would contradict them.",
+    fix="Remove the field, or rename the entry. The rendered `HUB/vault/cluster.yaml` has the complete spec.",
+)
+UNSUPPORTED = Code(
+    "EKS011",
+    "value that Vault cannot run with",
+    "A value of the hub's spec or of the table of versions is part of Vault's spec, and is not supported there.",
+    fix="Change the value that the help names.",
+)
+CROSSING = Code(
+    "EKS012",
+    "role with access to the secrets of another environment",
+    "The secrets of an environment are below `secret/ENVIRONMENT/`. Whoever may create pods in one cluster can use "
+    "its roles, so those must not reach the secrets of another.",
+    fix="Give each environment its own policy, with paths below `secret/data/ENVIRONMENT/`.",
+)
+OPERATOR_KEY = Code(
+    "EKS013",
+    "missing or unfit key of an operator",
+    "Each operator needs an armoured OpenPGP public key, in `pgp_key` or in the file `pgp_key_file`. It is rendered "
+    "into the repository, so nothing else is accepted. A file that does not exist yet is a warning.",
+    fix="Export the key: `gpg --armor --export ADDRESS > FILE`.",
+)
