@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_eks.access.entries import CLUSTER_ADMIN, find_persona
@@ -29,19 +29,19 @@ class Column:
         group: the Kubernetes group.
         persona: its persona.
         roles: the IAM roles that have it.
-        administrator: whether it may do everything; then no rights are listed.
+        escalations: its ways to gain further rights, each with the names of its waivers.
         cluster: its rights in the cluster and in all namespaces.
         namespaces: its further rights by namespace.
-        escalations: its ways to gain further rights, each with the names of its waivers.
+        administrator: whether it may do everything; then no rights are listed.
     """
 
     group: str
     persona: str
     roles: tuple[str, ...]
-    administrator: bool
-    cluster: Verbs
-    namespaces: dict[str, Verbs]
     escalations: dict[str, tuple[str, ...]]
+    cluster: Verbs = field(default_factory=dict)
+    namespaces: dict[str, Verbs] = field(default_factory=dict)
+    administrator: bool = False
 
     def allows(self, verb: str, resource: str, namespace: str = "") -> bool:
         """Whether the group may use a verb on a resource, in a namespace or in all."""
@@ -67,7 +67,7 @@ def _compute_column(group: str, entries: Sequence[Entry], evaluator: Evaluator, 
     if all(CLUSTER_ADMIN in entry.policies for entry in entries) or any(
         each.role == ADMIN_ROLE and not each.namespace for each in bindings
     ):
-        return Column(group, persona, roles, True, {}, {}, dict.fromkeys(ESCALATIONS, ()))  # noqa: FBT003 - a field
+        return Column(group, persona, roles, dict.fromkeys(ESCALATIONS, ()), administrator=True)
     rights = evaluator.list_rights(group)
     everywhere = rights.get("", set())
     further = {name: _list_verbs(own - everywhere) for name, own in sorted(rights.items()) if own - everywhere}
@@ -76,7 +76,7 @@ def _compute_column(group: str, entries: Sequence[Entry], evaluator: Evaluator, 
         name: tuple(each.name for each in waivers if each.persona == persona and name in each.escalations)
         for name in found
     }
-    return Column(group, persona, roles, False, _list_verbs(everywhere), further, escalations)  # noqa: FBT003 - a field
+    return Column(group, persona, roles, escalations, _list_verbs(everywhere), further)
 
 
 def _list_verbs(rights: set[Right]) -> Verbs:

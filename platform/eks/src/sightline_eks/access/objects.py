@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core import yaml_text
 from sightline_eks.access.entries import BREAK_GLASS, PREFIX, name_groups
 from sightline_eks.access.evaluator import ADMIN_ROLE, RBAC
-from sightline_eks.access.personas import collect_rights, merge_personas
+from sightline_eks.access.personas import collect_further_rights, collect_rights, merge_personas
 from sightline_eks.access.resources import VERBS, split
 from sightline_kube import suppressing
 from sightline_kube.reading import read_bundle
@@ -31,8 +31,7 @@ def build_objects(declared: Declaration) -> Iterator[Json]:
             # A second way in, should the access policy be removed.
             yield _bind(name, "", groups[""], role=ADMIN_ROLE)
             continue
-        everywhere = collect_rights(name, personas, "cluster")
-        inside = collect_rights(name, personas, "namespaced") - everywhere
+        everywhere, inside = collect_rights(name, personas, "cluster"), collect_further_rights(name, personas)
         for namespace, bound in sorted(groups.items()):
             if rights := inside if namespace else everywhere:
                 role = _describe("Role", name, namespace) | {"rules": _make_rules(rights)}

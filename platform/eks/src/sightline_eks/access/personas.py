@@ -57,3 +57,8 @@ def collect_rights(name: str, personas: Personas, scope: Literal["cluster", "nam
         for resource in permission.resources
         for verb in permission.verbs
     }
+
+
+def collect_further_rights(name: str, personas: Personas) -> set[Right]:
+    """Return the rights that a persona has only in its namespaces."""
+    return collect_rights(name, personas, "namespaced") - collect_rights(name, personas, "cluster")

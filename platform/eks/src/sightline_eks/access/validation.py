@@ -6,19 +6,21 @@ import re
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic
 from sightline_core.rules import Finding, rule
 from sightline_core.suggest import suggestion
 from sightline_eks.access.entries import BREAK_GLASS
 from sightline_eks.access.escalations import ESCALATIONS
-from sightline_eks.access.personas import list_included, merge_personas, read_builtin_personas
+from sightline_eks.access.personas import collect_further_rights, list_included, merge_personas, read_builtin_personas
 from sightline_eks.access.resources import CLUSTER_SCOPED, KNOWN, VERBS, is_built_in, split
 from sightline_eks.access.waivers import check_unused, list_escalations, list_waived
-from sightline_eks.assembly import components_of
+from sightline_eks.assembly import declared_parts
+from sightline_eks.vault import stage as vault
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_eks.access.personas import Personas
     from sightline_eks.access.waivers import Place
     from sightline_eks.model.fleet import Environment, Fleet
     from sightline_eks.model.spec import Access, Permission
@@ -29,7 +31,7 @@ _CUSTOM_RESOURCE = re.compile(rf"{_LABEL}(\.{_LABEL}){{2,}}(/{_LABEL})?")
 
 
 def validate(fleet: Fleet) -> Iterator[Diagnostic]:
-    """Yield the findings of all environments. Waivers expire in `sightline eks check`, so that rendering has no clock."""
+    """Yield the findings of all environments. Expired waivers are not among them: rendering has no clock."""
     for env in fleet.environments:
         place = locate(env)
         yield from map(check_fields.report, check_fields.check(env, place))
@@ -101,8 +103,9 @@ def _check_grants(env: Environment) -> Iterator[Problem]:
         first = spellings.setdefault(grant.role.rpartition("/")[2].lower(), grant.role)
         if first != grant.role and first.split(":")[4] == grant.role.split(":")[4]:
             yield (*at, "role"), f"this is the same role as {first}", "write its ARN as `aws iam get-role` prints it"
-        if grant.persona == BREAK_GLASS and grant.namespaces:
-            yield (*at, "namespaces"), f"`{BREAK_GLASS}` cannot be limited to namespaces", "remove `namespaces`"
+        if grant.namespaces and grant.persona in personas and not collect_further_rights(grant.persona, personas):
+            message = f"`namespaces` would not limit `{grant.persona}`: all its rights are for the whole cluster"
+            yield (*at, "namespaces"), message, "remove `namespaces`, or grant a persona with `namespaced` rights"
         if grant.persona != BREAK_GLASS and grant.role in administrators:
             message = f"the role of `{grant.persona}` has `{BREAK_GLASS}`, too"
             yield (*at, "role"), message, f"give `{BREAK_GLASS}` a role of its own: it may do everything"
@@ -112,7 +115,10 @@ def _check_namespaces(env: Environment) -> Iterator[Problem]:
     grants = env.spec.access.grants
     if not any(grant.namespaces for grant in grants):
         return
-    known = {"kube-system", *(part.namespace.name for part in components_of(env) if part.namespace)}
+    # The stages after Vault's add no namespaces, and need specs that are not validated yet.
+    declared = declared_parts(env.fleet)
+    parts = (*declared[env.name], *vault.derive(env, declared))
+    known = {"kube-system", *(part.namespace.name for part in parts if part.namespace)}
     for index, grant in enumerate(grants):
         for position, name in enumerate(grant.namespaces):
             if name not in known:
@@ -128,18 +134,22 @@ def _check_personas(access: Access) -> Iterator[Problem]:
             continue
         if not re.fullmatch(_LABEL, name):
             yield at, f"invalid name of a persona: `{name}`", "use up to 63 lower-case letters, digits and -"
-        for index, other in enumerate(persona.includes):
-            where = (*at, "includes", index)
-            if other not in personas:
-                yield where, f"unknown persona `{other}`", _suggest(other, personas)
-            elif other == BREAK_GLASS:
-                yield where, f"`{BREAK_GLASS}` cannot be included", "grant it to a role of its own"
-            elif name in list_included(other, personas):
-                yield where, f"`{name}` includes itself by `{other}`", "remove one step of the cycle"
+        yield from _check_includes(name, personas)
         for scope in ("cluster", "namespaced"):
             for index, permission in enumerate(getattr(persona, scope)):
                 for path, message, fix in _check_permission(permission, namespaced=scope == "namespaced"):
                     yield (*at, scope, index, *path), message, fix
+
+
+def _check_includes(name: str, personas: Personas) -> Iterator[Problem]:
+    for index, other in enumerate(personas[name].includes):
+        at = ("personas", name, "includes", index)
+        if other not in personas:
+            yield at, f"unknown persona `{other}`", _suggest(other, personas)
+        elif other == BREAK_GLASS:
+            yield at, f"`{BREAK_GLASS}` cannot be included", "grant it to a role of its own"
+        elif name in list_included(other, personas):
+            yield at, f"`{name}` includes itself by `{other}`", "remove one step of the cycle"
 
 
 def _check_permission(permission: Permission, *, namespaced: bool) -> Iterator[Problem]:

@@ -49,7 +49,7 @@ def check_personas(rendered: Rendered) -> Iterator[Finding]:
     "EKS307",
     "rendered escalation without a waiver",
     "A rendered role lets a group other than break-glass gain further rights, and access.yaml has no waiver for that. "
-    "`sightline kube check` warns of a few such rights, but not of workloads, tokens, webhooks or the add-ons' objects.",
+    "`sightline kube check` warns of a few such rights, but not of workloads, tokens, webhooks or custom resources.",
     fix="Remove the right, or declare it in the spec with a waiver and render again.",
 )
 def check_escalations(rendered: Rendered) -> Iterator[Finding]:
@@ -105,6 +105,8 @@ def _list_denied(evaluator: Evaluator, group: str, rights: Collection[Right], na
 
 
 def _describe(rights: list[Right], namespace: str) -> str:
+    if ("*.*", "*") in rights:
+        return f"do everything in {namespace or 'the whole cluster'}"
     rest = f" and {len(rights) - _SHOWN} more" if len(rights) > _SHOWN else ""
     return (
         f"{', '.join(f'{verb} {name}' for name, verb in rights[:_SHOWN])}{rest} in {namespace or 'the whole cluster'}"
