@@ -1,0 +1,18 @@
+"""The user's applications: a namespace each, and a folder of the repository."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.model.component import Component, Namespace
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.model.fleet import Environment
+
+
+def build(env: Environment) -> Iterator[Component]:
+    """Yield a component for each entry of `applications`."""
+    for each in env.spec.applications:
+        yield Component(each.name, Namespace(each.name, injection=each.vault, application=True), source=each.path)

@@ -1,0 +1,26 @@
+"""Argo CD and argocd-agent.
+
+The hub has all of Argo CD, which also manages the hub, and the principal. A spoke has the application controller, the
+repository server and Redis, and an agent that gets its Applications from the principal. The hub has no credentials for
+a spoke's API server.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.components.argocd.agent import build_agent
+from sightline_eks.components.argocd.installation import build_argocd
+from sightline_eks.components.argocd.principal import build_principal
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.model.component import Component
+    from sightline_eks.model.fleet import Environment
+
+
+def build(env: Environment) -> Iterator[Component]:
+    """Yield the components `argocd` and `argocd-agent`."""
+    yield build_argocd(env)
+    yield build_principal(env) if env.spec.is_hub else build_agent(env)

@@ -1,0 +1,63 @@
+"""The component `argocd-agent` of a spoke: the agent, which connects to the principal."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.components.argocd.objects import REDIS_PORT, Workload, build_roles, build_workload, select
+from sightline_eks.components.argocd.values import SHOWN
+from sightline_eks.gitops.names import AGENT, ARGOCD_AGENT, CLIENT_TLS, FOR_AGENTS, NAMESPACE, REDIS
+from sightline_eks.model.component import Component, Flow, Namespace
+from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
+
+if TYPE_CHECKING:
+    from sightline_eks.model.fleet import Environment
+
+_PORTS = {"metrics": 8181, "healthz": 8002}
+
+
+def build_agent(spoke: Environment) -> Component:
+    """Return the agent."""
+    image, peers, pods = spoke.fleet.image("argocd-agent"), Peers(spoke), select(AGENT)
+    # It is ready while it is connected. As a liveness probe, this would restart it for as long as the hub is down.
+    ready = {"httpGet": {"path": "/healthz", "port": "healthz"}}
+    workload = Workload(AGENT, image, _build_command(spoke), _PORTS, ready, {"client": CLIENT_TLS}, "512Mi")
+    return Component(
+        ARGOCD_AGENT,
+        Namespace(NAMESPACE),
+        manifests={"agent.yaml": (*build_workload(workload), *build_roles(AGENT, SHOWN))},
+        images=(image,),
+        flows=(
+            Flow(pods, peers.hub_service("argocd-agent"), (HUB_PORTS["argocd-agent"],), "Applications from the hub"),
+            Flow(pods, select(REDIS), (REDIS_PORT,), "cache"),
+            Flow(pods, peers.api_server, (HTTPS,), "Kubernetes API"),
+        ),
+    )
+
+
+def _build_command(spoke: Environment) -> list[str]:
+    options = {
+        "namespace": NAMESPACE,
+        "agent-mode": "managed",
+        "destination-based-mapping": "true",
+        "label-selector": "=".join(FOR_AGENTS),
+        # A restored hub has the same Applications with new UIDs. By default the agent would delete its copies.
+        "source-uid-mismatch-policy": "upsert",
+        "server-address": spoke.fleet.host("argocd-agent"),
+        "server-port": HUB_PORTS["argocd-agent"],
+        "creds": "mtls:",
+        "tls-min-version": "tls1.3",
+        "tls-client-cert": "/tls/client/tls.crt",
+        "tls-client-key": "/tls/client/tls.key",
+        "root-ca-path": "/tls/client/ca.crt",
+        # The load balancer drops idle connections without notice.
+        "keep-alive-ping-interval": "50s",
+        "heartbeat-interval": "30s",
+        "redis-addr": f"{REDIS}:{REDIS_PORT}",
+        "redis-tls-enabled": "true",
+        "redis-tls-ca-path": "/tls/client/ca.crt",
+        "metrics-port": _PORTS["metrics"],
+        "healthz-port": _PORTS["healthz"],
+        "log-format": "json",
+    }
+    return ["argocd-agent", "agent", *(f"--{name}={value}" for name, value in options.items())]

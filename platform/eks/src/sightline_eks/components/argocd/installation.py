@@ -1,0 +1,136 @@
+"""The component `argocd`: the chart, Redis with TLS, and the limits of what Argo CD may do."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
+
+from sightline_eks.components.argocd.objects import (
+    REDIS_PORT,
+    Workload,
+    build_server_certificate,
+    build_service,
+    build_workload,
+    select,
+)
+from sightline_eks.components.argocd.values import build_values
+from sightline_eks.gitops.names import ARGOCD, NAMESPACE, REDIS, REDIS_TLS, build_object
+from sightline_eks.model.component import Component, Flow, Namespace, Release
+from sightline_eks.model.peers import HTTPS, Peers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment
+
+SERVER = select("argocd-server")
+_CONTROLLER, _REPOSITORIES = select("argocd-application-controller"), select("argocd-repo-server")
+_SETS = select("argocd-applicationset-controller")
+_REPOSITORY_PORT, _SSH = 8081, 22
+_KINDS = (
+    "apiextensions.k8s.io/CustomResourceDefinition",
+    "rbac.authorization.k8s.io/ClusterRole",
+    "rbac.authorization.k8s.io/ClusterRoleBinding",
+)
+
+
+def build_argocd(env: Environment) -> Component:
+    """Return Argo CD for the hub or for a spoke."""
+    return Component(
+        ARGOCD,
+        Namespace(NAMESPACE),
+        Release("argo-cd", build_values(env)),
+        manifests={
+            "default-project.yaml": (_build_default_project(),),
+            "protection.yaml": tuple(_build_protection()),
+            "redis.yaml": tuple(_build_redis(env)),
+        },
+        images=(env.fleet.image("argocd"), env.fleet.image("argocd-redis")),
+        flows=tuple(_list_flows(env)),
+        kinds=_KINDS,
+    )
+
+
+def find_git_port(repository: str) -> int:
+    """Return the port of a repository's URL.
+
+    Raises:
+        ValueError: The port is not a number up to 65535.
+    """
+    if "://" not in repository:
+        return _SSH
+    url = urlsplit(repository)
+    return url.port or (HTTPS if url.scheme == "https" else _SSH)
+
+
+def _list_flows(env: Environment) -> Iterator[Flow]:
+    peers = Peers(env)
+    for pods in (_CONTROLLER, *((SERVER, _SETS) if env.spec.is_hub else ())):
+        yield Flow(pods, peers.api_server, (HTTPS,), "Kubernetes API")
+        yield Flow(pods, _REPOSITORIES, (_REPOSITORY_PORT,), "manifests")
+    for pods in (_CONTROLLER, _REPOSITORIES):
+        yield Flow(pods, select(REDIS), (REDIS_PORT,), "cache")
+    ports = tuple(sorted({HTTPS, find_git_port(env.fleet.shared.repository)}))
+    yield Flow(_REPOSITORIES, peers.internet, ports, "the Git repository and Helm charts")
+
+
+def _build_redis(env: Environment) -> Iterator[Json]:
+    options = {
+        "port": "0",
+        "tls-port": str(REDIS_PORT),
+        "tls-cert-file": "/tls/redis/tls.crt",
+        "tls-key-file": "/tls/redis/tls.key",
+        "tls-auth-clients": "no",
+        "requirepass": "$(REDIS_PASSWORD)",
+        # It is a cache, which Argo CD fills again.
+        "save": "",
+        "appendonly": "no",
+        "maxmemory": "256mb",
+        "maxmemory-policy": "allkeys-lru",
+    }
+    command = ["redis-server", *(word for name, value in options.items() for word in (f"--{name}", value))]
+    ping = 'REDISCLI_AUTH="$REDIS_PASSWORD" redis-cli --tls --cacert /tls/redis/ca.crt ping | grep -qx PONG'
+    yield from build_workload(
+        Workload(
+            REDIS,
+            env.fleet.image("argocd-redis"),
+            command,
+            ports={"redis": REDIS_PORT},
+            ready={"exec": {"command": ["sh", "-c", ping]}},
+            certificates={"redis": REDIS_TLS},
+            memory="384Mi",
+            uses_api=False,
+        )
+    )
+    yield build_service(REDIS, REDIS, "redis", REDIS_PORT)
+    if env.spec.is_hub:
+        yield build_server_certificate(REDIS_TLS, REDIS)
+
+
+def _build_default_project() -> Json:
+    """Empty the project that Argo CD would create with all permissions."""
+    lists = ("sourceRepos", "sourceNamespaces", "destinations", "clusterResourceWhitelist")
+    spec = {"description": "Permits nothing.", **{name: [] for name in lists}}
+    return build_object("argoproj.io/v1alpha1", "AppProject", "default", spec=spec)
+
+
+def _build_protection() -> Iterator[Json]:
+    """Forbid Argo CD to delete data. An annotation would not reach the objects of charts and of users' folders."""
+    version, metadata = "admissionregistration.k8s.io/v1", {"name": "argocd-keeps-data"}
+    kept = {
+        "": ["namespaces", "persistentvolumeclaims", "persistentvolumes"],
+        "apiextensions.k8s.io": ["customresourcedefinitions"],
+    }
+    rules = [
+        {"apiGroups": [group], "apiVersions": ["v1"], "operations": ["DELETE"], "resources": resources}
+        for group, resources in kept.items()
+    ]
+    validation = {
+        "expression": f"!request.userInfo.username.startsWith('system:serviceaccount:{NAMESPACE}:')",
+        "message": "Argo CD deletes no namespace, volume or CRD. Restore it in Git, or delete it as break-glass.",
+    }
+    policy = {"failurePolicy": "Fail", "matchConstraints": {"resourceRules": rules}, "validations": [validation]}
+    binding = {"policyName": metadata["name"], "validationActions": ["Deny"]}
+    yield {"apiVersion": version, "kind": "ValidatingAdmissionPolicy", "metadata": metadata, "spec": policy}
+    yield {"apiVersion": version, "kind": "ValidatingAdmissionPolicyBinding", "metadata": metadata, "spec": binding}

@@ -1,0 +1,155 @@
+"""The component `argocd-agent` of the hub: the principal, and the identity of each spoke."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.components.argocd.installation import SERVER
+from sightline_eks.components.argocd.objects import (
+    AGENTS_UNIT,
+    REDIS_PORT,
+    Workload,
+    build_certificate,
+    build_roles,
+    build_server_certificate,
+    build_service,
+    build_workload,
+    select,
+)
+from sightline_eks.gitops import names
+from sightline_eks.gitops.names import NAMESPACE, PRINCIPAL, REDIS, REDIS_PROXY, RESOURCE_PROXY
+from sightline_eks.model.component import Component, Flow, Namespace
+from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment
+
+_PORTS = {
+    "grpc": HUB_PORTS["argocd-agent"],
+    "resource-proxy": 9090,
+    "redis-proxy": REDIS_PORT,
+    "metrics": 8000,
+    "healthz": 8003,
+}
+_SECRETS = {
+    "grpc": "argocd-agent-principal-tls",
+    "resource-proxy": "argocd-agent-resource-proxy-tls",
+    "redis-proxy": "argocd-redis-proxy-tls",
+    "jwt": "argocd-agent-jwt",
+}
+
+
+def build_principal(hub: Environment) -> Component:
+    """Return the principal."""
+    image, peers, pods = hub.fleet.image("argocd-agent"), Peers(hub), select(PRINCIPAL)
+    ready = {"httpGet": {"path": "/healthz", "port": "healthz"}}
+    workload = Workload(PRINCIPAL, image, _build_command(hub), _PORTS, ready, _SECRETS, "512Mi")
+    services = (
+        _build_load_balancer(hub),
+        build_service(RESOURCE_PROXY, PRINCIPAL, "resource-proxy", _PORTS["resource-proxy"]),
+        build_service(REDIS_PROXY, PRINCIPAL, "redis-proxy", REDIS_PORT),
+    )
+    certificates = (
+        build_server_certificate(_SECRETS["grpc"], hub.fleet.host("argocd-agent")),
+        build_server_certificate(_SECRETS["resource-proxy"], RESOURCE_PROXY),
+        build_server_certificate(_SECRETS["redis-proxy"], REDIS_PROXY),
+        # Only its key is used, to sign the agents' tokens.
+        build_server_certificate(_SECRETS["jwt"], "jwt.argocd-agent.invalid"),
+    )
+    return Component(
+        names.ARGOCD_AGENT,
+        Namespace(NAMESPACE),
+        manifests={
+            "certificates.yaml": certificates,
+            "principal.yaml": (*build_workload(workload), *build_roles(PRINCIPAL, ()), *services),
+            **{f"spoke-{spoke.name}.yaml": tuple(_build_identity(spoke)) for spoke in hub.fleet.spokes},
+        },
+        images=(image,),
+        flows=(
+            Flow(peers.hub_service("argocd-agent"), pods, (_PORTS["grpc"],), "the agents"),
+            Flow(SERVER, pods, (REDIS_PORT, _PORTS["resource-proxy"]), "the state and live objects of all clusters"),
+            Flow(pods, select(REDIS), (REDIS_PORT,), "cache"),
+            Flow(pods, peers.api_server, (HTTPS,), "Kubernetes API"),
+        ),
+    )
+
+
+def _build_command(hub: Environment) -> list[str]:
+    spokes = "|".join(spoke.name for spoke in hub.fleet.spokes)
+    options = {
+        "namespace": NAMESPACE,
+        "allowed-namespaces": NAMESPACE,
+        "destination-based-mapping": "true",
+        "label-selector": "=".join(names.FOR_AGENTS),
+        "listen-host": "0.0.0.0",  # noqa: S104 - the pod's address, behind a network policy
+        "listen-port": _PORTS["grpc"],
+        # The CA has no revocation list: an environment is locked out when its spec is removed.
+        "auth": f"mtls:subject:^CN=({spokes}),OU={AGENTS_UNIT}$",
+        "require-client-certs": "true",
+        "client-cert-subject-match": "true",
+        "tls-min-version": "tls1.3",
+        "tls-cert": "/tls/grpc/tls.crt",
+        "tls-key": "/tls/grpc/tls.key",
+        "root-ca-path": "/tls/grpc/ca.crt",
+        "jwt-key": "/tls/jwt/tls.key",
+        "keepalive-min-interval": "20s",
+        "resource-proxy-cert-path": "/tls/resource-proxy/tls.crt",
+        "resource-proxy-key-path": "/tls/resource-proxy/tls.key",
+        "resource-proxy-ca-path": "/tls/resource-proxy/ca.crt",
+        "redis-server-address": f"{REDIS}:{REDIS_PORT}",
+        "redis-tls-enabled": "true",
+        "redis-ca-path": "/tls/redis-proxy/ca.crt",
+        "redis-proxy-server-tls-cert": "/tls/redis-proxy/tls.crt",
+        "redis-proxy-server-tls-key": "/tls/redis-proxy/tls.key",
+        "metrics-port": _PORTS["metrics"],
+        "healthz-port": _PORTS["healthz"],
+        "log-format": "json",
+    }
+    return ["argocd-agent", "principal", *(f"--{name}={value}" for name, value in options.items())]
+
+
+def _build_load_balancer(hub: Environment) -> Json:
+    addresses = hub.addresses.addresses_of("argocd-agent")
+    settings = {
+        "scheme": "internal",
+        "nlb-target-type": "ip",
+        "subnets": ",".join(hub.subnet_name("hub_services", zone) for zone in hub.spec.zones),
+        "private-ipv4-addresses": ",".join(str(each.network_address) for each in addresses),
+        # The one pod is in one zone.
+        "attributes": "load_balancing.cross_zone.enabled=true",
+        "target-group-attributes": "preserve_client_ip.enabled=false",
+        "manage-backend-security-group-rules": "false",
+    }
+    # No range at all would admit every address.
+    clients = [each for env in hub.fleet.spokes or (hub,) for each in env.addresses.nodes]
+    service = build_service(PRINCIPAL, PRINCIPAL, "grpc", _PORTS["grpc"])
+    service["metadata"]["annotations"] = {
+        f"service.beta.kubernetes.io/aws-load-balancer-{name}": value for name, value in settings.items()
+    }
+    service["spec"] |= {
+        "type": "LoadBalancer",
+        "loadBalancerClass": "service.k8s.aws/nlb",
+        "allocateLoadBalancerNodePorts": False,
+        "loadBalancerSourceRanges": list(map(str, clients)),
+    }
+    return service
+
+
+def _build_identity(spoke: Environment) -> Iterator[Json]:
+    """Yield a spoke's certificates and cluster secret. `sightline eks bootstrap` adds the latter's key `config`."""
+    for secret, unit in ((names.CLIENT_TLS, AGENTS_UNIT), (names.PROXY_CLIENT_TLS, "argocd-server")):
+        subject = {"commonName": spoke.name, "subject": {"organizationalUnits": [unit]}}
+        yield build_certificate(names.name_issued(spoke, secret), subject, "client auth")
+    yield build_server_certificate(names.name_issued(spoke, names.REDIS_TLS), REDIS)
+    labels = {"argocd.argoproj.io/secret-type": "cluster", "argocd-agent.argoproj-labs.io/agent-name": spoke.name}
+    address = {
+        "name": spoke.name,
+        "server": f"https://{RESOURCE_PROXY}:{_PORTS['resource-proxy']}?agentName={spoke.name}",
+    }
+    cluster = names.build_object("v1", "Secret", names.name_cluster_secret(spoke), labels, stringData=address)
+    # The hub's application controller leaves this cluster to the spoke's.
+    cluster["metadata"]["annotations"] = {"argocd.argoproj.io/skip-reconcile": "true"}
+    yield cluster

@@ -1,0 +1,1 @@
+"""How Argo CD finds the components: projects, Applications and the revision of each environment."""

@@ -1,0 +1,51 @@
+"""The names that Argo CD's components, the Applications and `sightline eks bootstrap` share."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment
+
+NAMESPACE = "argocd"
+ARGOCD, ARGOCD_AGENT, CERT_MANAGER, PROJECTS, ROOT = "argocd", "argocd-agent", "cert-manager", "projects", "gitops"
+"""Components."""
+PRINCIPAL, AGENT, REDIS = "argocd-agent-principal", "argocd-agent-agent", "argocd-redis"
+"""Deployments. `REDIS` is also the Secret with its password, under `REDIS_KEY`."""
+REDIS_KEY = "redis-password"
+REDIS_PROXY, RESOURCE_PROXY = "argocd-agent-redis-proxy", "argocd-agent-resource-proxy"
+"""The principal's Services for Argo CD's server."""
+CLIENT_TLS, REDIS_TLS = "argocd-agent-client-tls", "argocd-redis-tls"
+"""Secrets that a spoke has as copies of the hub's `name_issued`."""
+PROXY_CLIENT_TLS = "argocd-server-client-tls"
+"""With the certificate `name_issued` of this, Argo CD's server reads a spoke's objects through the principal."""
+FOR_AGENTS = ("sightline.dev/argocd-agent", "true")
+"""The label of the Applications and AppProjects that the principal sends to agents."""
+IN_CLUSTER = "in-cluster"
+
+
+def name_issued(spoke: Environment, secret: str) -> str:
+    """Return the name of a Certificate, and of its Secret, that the hub issues for a spoke."""
+    return f"{spoke.name}.{secret}"
+
+
+def name_cluster_secret(spoke: Environment) -> str:
+    """Return the name of the hub's Secret that makes a spoke known to Argo CD."""
+    return f"cluster-{spoke.name}"
+
+
+def name_destination(env: Environment) -> str:
+    """Return what the hub's Argo CD calls a cluster."""
+    return IN_CLUSTER if env.spec.is_hub else env.name
+
+
+def label_for(env: Environment) -> dict[str, str]:
+    """Return the labels of an environment's Applications and AppProjects."""
+    return {"sightline.dev/environment": env.name} | ({} if env.spec.is_hub else dict([FOR_AGENTS]))
+
+
+def build_object(version: str, kind: str, name: str, labels: dict[str, str] | None = None, **fields: object) -> Json:
+    """Return an object in Argo CD's namespace."""
+    metadata = {"name": name, "namespace": NAMESPACE} | ({"labels": labels} if labels else {})
+    return {"apiVersion": version, "kind": kind, "metadata": metadata, **fields}

@@ -1,0 +1,77 @@
+"""Describes what an Application installs, in the file `application.json` of its component.
+
+The file names no revision. Argo CD reads it at the environment's revision and adds that, so a pinned environment also
+takes its list of components and the versions of their charts from there.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.model.component import Component, Json
+    from sightline_eks.model.fleet import Environment
+
+DESCRIPTION = "application.json"
+PLATFORM = "platform"
+"""The project of all components that are not applications."""
+_CA_BUNDLES = (
+    ("admissionregistration.k8s.io", "MutatingWebhookConfiguration", ".webhooks[]?.clientConfig.caBundle"),
+    ("admissionregistration.k8s.io", "ValidatingWebhookConfiguration", ".webhooks[]?.clientConfig.caBundle"),
+    ("apiextensions.k8s.io", "CustomResourceDefinition", ".spec.conversion.webhook.clientConfig.caBundle"),
+    ("apiregistration.k8s.io", "APIService", ".spec.caBundle"),
+    # A chart that generates the certificate of its webhook does so whenever it is rendered.
+    ("", "Secret", 'select(.type == "kubernetes.io/tls") | .data'),
+)
+
+
+def is_installed(part: Component) -> bool:
+    """Return whether a component has anything to apply."""
+    return bool(part.release or part.manifests or part.source)
+
+
+def name_project(part: Component) -> str:
+    """Return a component's project, without the environment: each namespace of an application has its own."""
+    return part.namespace.name if part.namespace and part.namespace.application else PLATFORM
+
+
+def find_folder(env: Environment, component: str) -> str:
+    """Return the path of a component's folder in the repository."""
+    return f"{env.fleet.shared.path}/{env.name}/kubernetes/{component}"
+
+
+def describe(env: Environment, part: Component) -> Json:
+    """Return the content of `application.json`."""
+    ignored = [{"group": group, "kind": kind, "jqPathExpressions": [path]} for group, kind, path in _CA_BUNDLES]
+    return {
+        "component": part.name,
+        "project": name_project(part),
+        # A project without wildcards refuses an Application that has no namespace.
+        "namespace": part.namespace.name if part.namespace else "default",
+        "sources": list(_list_sources(env, part)),
+        "ignoreDifferences": ignored if part.webhooks else [],
+    }
+
+
+def _list_sources(env: Environment, part: Component) -> Iterator[Json]:
+    shared, folder = env.fleet.shared, find_folder(env, part.name)
+    git = {"repoURL": shared.repository}
+    own = {"path": part.source or f"{folder}/manifests"} if part.source or part.manifests else {}
+    if part.release and not part.release.local:
+        chart = env.fleet.versions.charts[part.release.chart]
+        yield {
+            # Argo CD takes a Helm repository without a scheme for an OCI registry.
+            "repoURL": chart.repository.removeprefix("oci://"),
+            "chart": chart.chart,
+            "targetRevision": chart.version,
+            "helm": {"releaseName": part.name, "valueFiles": [f"$values/{folder}/values.yaml"]},
+        }
+        yield git | {"ref": "values"} | own
+        return
+    if part.release:
+        helm = {"releaseName": part.name, "valueFiles": [f"/{folder}/values.yaml"]}
+        yield {**git, "path": f"{shared.path}/{part.release.chart}", "helm": helm}
+    if own:
+        yield git | own

@@ -1,0 +1,146 @@
+"""Finds the mistakes in specs that only the list of components, or Argo CD, would show."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from typing import TYPE_CHECKING
+from zoneinfo import available_timezones
+
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.suggest import suggestion
+from sightline_eks.assembly import components_of
+from sightline_eks.gitops.sources import PLATFORM
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_core.diagnostics import Span
+    from sightline_eks.model.fleet import Environment, Fleet
+
+TAKEN_NAME = Code(
+    "EKS030",
+    "name that is taken",
+    "An application has the name of a component, of a namespace or of another application, or two environments would "
+    "have an Argo CD Application of the same name. One would overwrite the other, or get its permissions.",
+    fix="Rename the application or the environment.",
+)
+UNUSED_VALUES = Code(
+    "EKS031",
+    "values for no chart",
+    "`addons.values` names a component that the environment does not have, or that has no Helm chart. The values "
+    "would be ignored.",
+    fix="Use the name of a folder in `ENV/kubernetes` of the rendered files that has a `values.yaml`.",
+)
+INVALID_WINDOW = Code(
+    "EKS032",
+    "invalid sync window",
+    "Argo CD syncs nothing in a project with a schedule that it cannot read, and takes an unknown time zone for UTC.",
+    fix="Write minute, hour, day, month and weekday (0 to 6) as in cron, and a zone such as Europe/Berlin.",
+)
+INVALID_REPOSITORY = Code(
+    "EKS033",
+    "repository URL with credentials or an invalid port",
+    "The URL is written to the rendered files and to every Application, so it must hold no password or token.",
+    fix="Remove the credentials, and give them to `sightline eks bootstrap --repository-credentials`.",
+)
+_FIELDS = (
+    ("minute", range(60), ""),
+    ("hour", range(24), ""),
+    ("day", range(1, 32), ""),
+    ("month", range(1, 13), "jan feb mar apr may jun jul aug sep oct nov dec"),
+    ("weekday", range(7), "sun mon tue wed thu fri sat"),
+)
+
+
+def validate(fleet: Fleet) -> Iterator[Diagnostic]:
+    """Yield the mistakes of all environments."""
+    problems = list(_check_repository(fleet.hub))
+    yield from problems
+    if problems:
+        return
+    owners: dict[str, Environment] = {}
+    for env in fleet.environments:
+        yield from _check_applications(env)
+        yield from _check_values(env)
+        yield from _check_windows(env)
+        for name in sorted({PLATFORM, *(part.name for part in components_of(env))}):
+            owner = owners.setdefault(f"{env.name}-{name}", env)
+            if owner is not env:
+                message = f"`{owner.name}` and `{env.name}` would both have `{env.name}-{name}` in Argo CD"
+                fix = "rename an environment or an application"
+                yield _report(TAKEN_NAME, message, env.document.span_of(("name",)), fix)
+
+
+def _report(code: Code, message: str, span: Span, fix: str) -> Diagnostic:
+    return Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code))
+
+
+def _check_repository(hub: Environment) -> Iterator[Diagnostic]:
+    scheme, _, rest = hub.fleet.shared.repository.partition("://")
+    user, _, host = rest.partition("/")[0].rpartition("@")
+    port, span = host.partition(":")[2], hub.document.span_of(("hub", "repository"))
+    # Azure DevOps puts the organisation where HTTPS has the user.
+    if ":" in user or (user and scheme == "https" and host != "dev.azure.com"):
+        yield _report(INVALID_REPOSITORY, "the URL has credentials", span, INVALID_REPOSITORY.fix)
+    elif ":" in host and not (re.fullmatch("[0-9]{1,5}", port) and 0 < int(port) < 65536):
+        fix = "write ssh://git@HOST/PATH, or git@HOST:PATH without a scheme"
+        yield _report(INVALID_REPOSITORY, f"invalid port `{port}`", span, fix)
+
+
+def _check_applications(env: Environment) -> Iterator[Diagnostic]:
+    ours = [part for each in env.fleet.environments for part in components_of(each) if not part.source]
+    here = [part for part in components_of(env) if not part.source]
+    # The hub's names are taken everywhere, and the shop's only where it runs.
+    parts = here + [part for part in ours if not (part.namespace and part.namespace.application)]
+    taken = {"default": "a namespace", PLATFORM: "a project"}
+    taken |= {part.namespace.name: "a namespace" for part in parts if part.namespace}
+    taken |= {part.name: "a component" for part in parts}
+    seen: Counter[str] = Counter()
+    for index, application in enumerate(env.spec.applications):
+        name = application.name
+        seen[name] += 1
+        owner = "another application" if seen[name] > 1 else taken.get(name, "")
+        owner = owner or ("a namespace of Kubernetes" if name.startswith("kube-") else "")
+        if owner:
+            span = env.document.span_of(("applications", index, "name"))
+            yield _report(TAKEN_NAME, f"`{name}` is the name of {owner}", span, "choose another name")
+
+
+def _check_values(env: Environment) -> Iterator[Diagnostic]:
+    parts = {part.name: part for part in components_of(env)}
+    charts = [name for name, part in parts.items() if part.release]
+    for name in env.spec.addons.values:
+        if name not in charts:
+            listing = f"use one of {', '.join(charts)}"
+            message = f"`{name}` has no Helm chart" if name in parts else f"`{env.name}` has no component `{name}`"
+            fix = listing if name in parts else suggestion(name, charts, listing)
+            yield _report(UNUSED_VALUES, message, env.document.key_span(("addons", "values", name)), fix)
+
+
+def _check_windows(env: Environment) -> Iterator[Diagnostic]:
+    for index, window in enumerate(env.spec.sync_windows):
+        schedule, duration, zone = (
+            env.document.span_of(("sync_windows", index, key)) for key in ("schedule", "duration", "time_zone")
+        )
+        for text, (name, numbers, words) in zip(window.schedule.split(), _FIELDS, strict=True):
+            if not all(_is_range(each, numbers, words.split()) for each in text.lower().split(",")):
+                fix = f"use {numbers[0]} to {numbers[-1]}, a range, a list or *"
+                yield _report(INVALID_WINDOW, f"invalid {name} `{text}`", schedule, fix)
+        if not window.duration.strip("0hm"):
+            yield _report(INVALID_WINDOW, "the window has no length", duration, "write 8h or 30m")
+        # A system may have no table of zones.
+        if window.time_zone != "UTC" and (zones := available_timezones()) and window.time_zone not in zones:
+            fix = suggestion(window.time_zone, sorted(zones), "write a zone such as Europe/Berlin")
+            yield _report(INVALID_WINDOW, f"unknown time zone `{window.time_zone}`", zone, fix)
+
+
+def _is_range(text: str, numbers: range, words: list[str]) -> bool:
+    found = re.fullmatch(r"(?:\*|(\w+)(?:-(\w+))?)(?:/0*[1-9][0-9]{0,3})?", text)
+    if found is None:
+        return False
+    known = {form: number for number in numbers for form in (str(number), f"{number:02}")}
+    known |= zip(words, numbers, strict=False)
+    ends = [known.get(each, -1) for each in found.groups() if each]
+    return -1 not in ends and ends == sorted(ends)
