@@ -1,0 +1,78 @@
+"""What the values, flows and policies of the cluster's add-ons have in common."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION, Flow, Pods
+from sightline_eks.model.peers import HTTPS, Peers
+
+if TYPE_CHECKING:
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment
+
+CRD = "apiextensions.k8s.io/CustomResourceDefinition"
+CLUSTER_ROLE = "rbac.authorization.k8s.io/ClusterRole"
+CLUSTER_ROLE_BINDING = "rbac.authorization.k8s.io/ClusterRoleBinding"
+
+ON_SYSTEM_NODES: Json = {"nodeSelector": SYSTEM_NODES, "tolerations": [SYSTEM_TOLERATION]}
+RESTRICTED: Json = {
+    "allowPrivilegeEscalation": False,
+    "capabilities": {"drop": ["ALL"]},
+    "readOnlyRootFilesystem": True,
+    "runAsNonRoot": True,
+    "seccompProfile": {"type": "RuntimeDefault"},
+}
+"""The security context of a container that meets the Pod Security Standard `restricted`."""
+
+
+def select_pods(name: str) -> Pods:
+    """Return the pods of an add-on whose chart, release and namespace have one name."""
+    return Pods(name, name, {"app.kubernetes.io/name": name})
+
+
+def reach_api_server(env: Environment, pods: Pods, why: str) -> Flow:
+    """Return the flow to the API server."""
+    return Flow(pods, Peers(env).api_server, (HTTPS,), why)
+
+
+def reserve(*, cpu: str, memory: str, memory_limit: str) -> Json:
+    """Return a container's resources. A whole CPU as the limit keeps a controller from being throttled at its start."""
+    return {"requests": {"cpu": cpu, "memory": memory}, "limits": {"cpu": "1", "memory": memory_limit}}
+
+
+def spread(pods: Pods) -> list[Json]:
+    """Return constraints that keep replicas on different nodes, and in different zones while these have nodes."""
+    return [
+        {
+            "maxSkew": 1,
+            "topologyKey": key,
+            "whenUnsatisfiable": otherwise,
+            "labelSelector": {"matchLabels": dict(pods.labels)},
+        }
+        for key, otherwise in (
+            ("kubernetes.io/hostname", "DoNotSchedule"),
+            ("topology.kubernetes.io/zone", "ScheduleAnyway"),
+        )
+    ]
+
+
+def list_arns(env: Environment, service: str, *resources: str) -> list[str]:
+    """Return the ARNs of resources in the environment's region and account."""
+    return [f"arn:aws:{service}:{env.spec.region}:{env.spec.account}:{each}" for each in resources]
+
+
+def allow(sid: str, service: str, actions: str, on: str | list[str] | Json, **condition: Json) -> Json:
+    """Return a statement that allows a service's actions, which spaces separate. Keywords are condition operators."""
+    statement = {
+        "Sid": sid,
+        "Effect": "Allow",
+        "Action": [f"{service}:{each}" for each in sorted(actions.split())],
+        "Resource": on[0] if isinstance(on, list) and len(on) == 1 else on,
+    }
+    return statement | ({"Condition": condition} if condition else {})
+
+
+def allow_in_region(env: Environment, sid: str, service: str, actions: str) -> Json:
+    """Return a statement for actions that AWS cannot limit to resources."""
+    return allow(sid, service, actions, "*", StringEquals={"aws:RequestedRegion": env.spec.region})

@@ -1,0 +1,71 @@
+"""ExternalDNS, which publishes the names of Ingresses and Services in `network.dns_zone`.
+
+https://kubernetes-sigs.github.io/external-dns/latest/docs/tutorials/aws/
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.components import _addon
+from sightline_eks.model.component import Component, Flow, Namespace, PodRole, Release
+from sightline_eks.model.peers import HTTPS, Peers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment, ImageRef
+
+NAME = "external-dns"
+PODS = _addon.select_pods(NAME)
+_ZONE = {"Fn::Sub": "arn:aws:route53:::hostedzone/${DnsZone}"}
+# Without NS, MX and CAA, the role cannot delegate the zone, take its mail, or choose who issues its certificates.
+_TYPES = {"route53:ChangeResourceRecordSetsRecordTypes": ["A", "AAAA", "CNAME", "TXT"]}
+_STATEMENTS = (
+    _addon.allow("ListZones", "route53", "ListHostedZones", "*"),
+    _addon.allow("ReadZone", "route53", "ListResourceRecordSets ListTagsForResources", _ZONE),
+    _addon.allow(
+        "ChangeRecords", "route53", "ChangeResourceRecordSets", _ZONE, **{"ForAllValues:StringEquals": _TYPES}
+    ),
+)
+
+
+def build(env: Environment) -> Iterator[Component]:
+    """Yield ExternalDNS if the environment has a zone."""
+    zone = env.spec.network.dns_zone
+    if zone is None:
+        return
+    image = env.fleet.image(NAME)
+    yield Component(
+        NAME,
+        Namespace(NAME),
+        Release(NAME, _build_values(env, image, zone)),
+        images=(image,),
+        flows=(
+            _addon.reach_api_server(env, PODS, "ExternalDNS watches Ingresses and Services."),
+            Flow(PODS, Peers(env).internet, (HTTPS,), "ExternalDNS calls Route 53."),
+        ),
+        pod_roles=(PodRole(NAME, NAME, NAME, _STATEMENTS),),
+        kinds=(_addon.CRD, _addon.CLUSTER_ROLE, _addon.CLUSTER_ROLE_BINDING),
+    )
+
+
+def _build_values(env: Environment, image: ImageRef, zone: str) -> Json:
+    """Return the values. There is one replica, as ExternalDNS elects no leader; records stay while it is down."""
+    return {
+        "image": {"repository": image.repository, "tag": image.pinned_tag},
+        **_addon.ON_SYSTEM_NODES,
+        "resources": _addon.reserve(cpu="20m", memory="64Mi", memory_limit="256Mi"),
+        "serviceAccount": {"name": NAME},
+        "provider": {"name": "aws"},
+        "env": [{"name": "AWS_REGION", "value": env.spec.region}],
+        "sources": ["ingress", "service"],
+        "domainFilters": [zone],
+        "extraArgs": {"aws-zone-type": "public"},
+        "policy": "upsert-only" if env.spec.production else "sync",
+        "txtOwnerId": env.prefix,
+        # With the type in a label of its own, the owner record of the zone's apex is inside the zone.
+        "txtPrefix": "owner-%{record_type}.",
+        "logFormat": "json",
+    }

@@ -1,0 +1,41 @@
+"""The default StorageClass: encrypted gp3 volumes of the EBS CSI add-on.
+
+https://github.com/kubernetes-sigs/aws-ebs-csi-driver/blob/master/docs/parameters.md
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.model.component import STORAGE_CLASS, Component
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.model.fleet import Environment
+
+
+def build(env: Environment) -> Iterator[Component]:
+    """Yield the class."""
+    annotations = {
+        "storageclass.kubernetes.io/is-default-class": "true",
+        # Its parameters cannot be changed. Existing volumes do not depend on it.
+        "argocd.argoproj.io/sync-options": "Force=true,Replace=true",
+    }
+    storage_class = {
+        "apiVersion": "storage.k8s.io/v1",
+        "kind": "StorageClass",
+        "metadata": {"name": STORAGE_CLASS, "annotations": annotations},
+        "provisioner": "ebs.csi.aws.com",
+        "parameters": {
+            "type": "gp3",
+            "encrypted": "true",
+            "tagSpecification_1": f"env={env.name}",
+            "tagSpecification_2": f"team={env.fleet.shared.team}",
+        },
+        # A volume is created in the zone of its pod's node.
+        "volumeBindingMode": "WaitForFirstConsumer",
+        "allowVolumeExpansion": True,
+        "reclaimPolicy": "Retain" if env.spec.production or env.spec.is_hub else "Delete",
+    }
+    yield Component("storage", manifests={"storage-class.yaml": (storage_class,)})
