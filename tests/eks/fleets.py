@@ -36,13 +36,15 @@ def fleet_of(folder):
 
 
 def copy_specs(folder, **changes):
-    """Copy the sample specs; `prod={"revision": "v2.0.0"}` replaces top-level fields of prod.yaml."""
+    """Copy the sample specs; `prod={"revision": "v2.0.0"}` replaces a field of prod.yaml, and None removes it."""
     folder.mkdir(parents=True, exist_ok=True)
     for file in SPECS.glob("*.yaml"):
         shutil.copy(file, folder)
     for name, fields in changes.items():
         file = folder / f"{name}.yaml"
-        file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | fields, sort_keys=False))
+        merged = yaml.safe_load(file.read_text()) | fields
+        kept = {key: value for key, value in merged.items() if value is not None}
+        file.write_text(yaml.safe_dump(kept, sort_keys=False))
     return folder
 
 

@@ -36,7 +36,7 @@ MISTAKES = [
     ("prod", {"node_groups": [{"name": "batch"}]}, "no node group is called `system`"),
     ("prod", {"node_groups": [SYSTEM | {"min_size": 7}]}, "`min_size` is above `max_size`"),
     ("prod", {"karpenter": {"ami": "al2023@latest"}}, "invalid alias"),
-    ("hub", {"hub": None}, "no environment is the hub"),
+    ("hub", {"hub": None, "production": False}, "no environment is the hub"),
     ("hub", {"shop": {}}, "the hub runs no applications"),
 ]
 

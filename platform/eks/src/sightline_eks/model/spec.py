@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Mapping
 from dataclasses import field
 from ipaddress import IPv4Network
@@ -246,6 +247,11 @@ class EnvironmentSpec:
     def is_hub(self) -> bool:
         """Whether this environment is the hub."""
         return self.hub is not None
+
+    @property
+    def is_pinned(self) -> bool:
+        """Whether `revision` is a full commit hash, or a tag that ends with a version."""
+        return re.fullmatch(r"[0-9a-f]{40}|(.*[/-])?v?[0-9]+([.-][0-9]+)+([-.][\w.]+)?", self.revision) is not None
 
     @property
     def zones(self) -> tuple[str, ...]:

@@ -90,8 +90,7 @@ def _check_nodes(spec: EnvironmentSpec, versions: Versions) -> Iterator[Problem]
 def _check_workloads(spec: EnvironmentSpec) -> Iterator[Problem]:
     if spec.name in _FOLDERS:
         yield ("name",), f"the name `{spec.name}` is reserved", "choose another one"
-    pinned = re.fullmatch(r"[0-9a-f]{40}|(.*[/-])?v?[0-9]+([.-][0-9]+)+([-.][\w.]+)?", spec.revision)
-    if spec.production and not spec.is_hub and not pinned:
+    if spec.production and not spec.is_hub and not spec.is_pinned:
         fix = "set `revision` to a full commit hash, or to a tag that ends with a version, such as v1.2.0"
         yield ("revision",), f"a production environment must not follow `{spec.revision}`", fix
     if spec.is_hub and (spec.shop or spec.applications):

@@ -19,6 +19,8 @@ def build_policies(namespace: str, flows: Sequence[Flow]) -> tuple[Json, ...]:
     ends = (end for flow in flows for end in (flow.source, flow.target))
     own = {end.name: end for end in ends if isinstance(end, Pods) and end.namespace == namespace}
     deny = _build_policy("default-deny", namespace, {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]})
+    # Pods that a removed component leaves behind must not lose their last policy.
+    deny["metadata"]["annotations"] = {"argocd.argoproj.io/sync-options": "Prune=false"}
     return deny, *(_build_allowing(own[name], flows) for name in sorted(own))
 
 
