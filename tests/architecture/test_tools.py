@@ -186,6 +186,32 @@ def test_a_program_of_conda_forge_is_installed_once_or_named(checkout: Checkout)
     assert not list(checkout.cache.glob("sightline/tools/.*"))
 
 
+def test_a_python_program_gets_an_environment_once_or_is_named(checkout: Checkout) -> None:
+    """A failure to install it fails nothing. Its hashes are required, and another lock gives another environment."""
+    lock, uv = checkout.root / "platform/tools/linter.lock", checkout.root / ".venv/bin/uv"
+    lock.write_text("linter==1.0\n")
+    done = checkout.run("linter")
+    assert (done.returncode, "no linter, as uv could not install it" in done.stderr) == (0, True)
+    assert not list(checkout.bin.iterdir())
+    uv.parent.mkdir(parents=True)
+    script = '[ "$1" = venv ] && exec mkdir "$5/bin"; made=${6%python}linter; echo "$4" > "$made"; chmod +x "$made"'
+    uv.symlink_to(checkout.program("uv", script))
+    assert "installing linter" in checkout.run("linter").stderr
+    assert (checkout.bin / "linter").read_text() == "--require-hashes\n"
+    assert checkout.run("linter").stderr == ""
+    lock.write_text("linter==2.0\n")
+    assert "installing linter" in checkout.run("linter").stderr
+    assert not list(checkout.cache.glob("sightline/tools/.*"))
+
+
+@pytest.mark.parametrize("lock", sorted(ROOT.glob("platform/tools/*.lock")), ids=lambda path: path.name)
+def test_every_python_program_is_pinned(lock: Path) -> None:
+    """Its lock has the program, a version and a hash for each package, and no address."""
+    entries = lock.read_text().replace("\\\n", "").splitlines()
+    assert any(each.startswith(f"{lock.stem}==") for each in entries)
+    assert [each for each in entries if not re.match(r"[\w.-]+==\S+ .*--hash=sha256:", each) or "://" in each] == []
+
+
 def test_an_unknown_name_is_refused_with_those_there_are(checkout: Checkout) -> None:
     """A typing error builds nothing."""
     done = checkout.run("fisrt")
