@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
+    from sightline_kube.manifests import Bundle
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,9 +42,16 @@ class Proof:
 def prove(texts: Mapping[str, str], declaration: str, file: str, *, mutate: bool = False) -> Proof:
     """Compare the flows that manifests allow with a declaration; `file` is its name for findings."""
     bundle, findings = read_bundle(texts)
+    return prove_bundle(bundle, declaration, file, mutate=mutate, earlier=findings)
+
+
+def prove_bundle(
+    bundle: Bundle, declaration: str, file: str, *, mutate: bool = False, earlier: Sequence[Diagnostic] = ()
+) -> Proof:
+    """As `prove`, for parsed objects; `earlier` are the findings of parsing them."""
     declared, said = read_declared(declaration, file, bundle)
     world, wrong = read_world(bundle, declared)
-    findings += [*said, *wrong]
+    findings = [*earlier, *said, *wrong]
     if has_errors(findings):
         # Invalid parts were left out, so the comparison would report misleading differences.
         return Proof(findings, (), len(world.policies))
