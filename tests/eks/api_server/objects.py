@@ -1,0 +1,75 @@
+"""The objects that Argo CD would apply from our own files, and the definitions of their kinds."""
+
+import os
+from functools import cache
+from pathlib import Path
+
+import yaml
+
+from sightline_eks.assembly import components_of
+from sightline_eks.render.files import render_kubernetes
+from sightline_kube.pods import GROUPS, TEMPLATES
+from sightline_kube.shapes import dig
+
+_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+
+
+def load(text):
+    return [each for each in yaml.load_all(text, _LOADER) if each]
+
+
+def group_of(each):
+    return each["apiVersion"].rpartition("/")[0]
+
+
+def name_of(each):
+    return f"{each['kind']}/{each['metadata']['name']}"
+
+
+def render_objects(env, folder, helm, kubectl):
+    """Return each object with the namespace of its component. Other makers' charts are not ours."""
+    for name, text in render_kubernetes(env).items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    found = []
+    for part in components_of(env):
+        own, namespace = folder / env.name / "kubernetes" / part.name, part.namespace.name if part.namespace else ""
+        if "kustomization.yaml" in part.manifests:
+            texts = [_run(kubectl, "kustomize", own / "manifests")]
+        else:
+            texts = [(own / "manifests" / name).read_text() for name in part.manifests]
+        if part.release and part.release.local:
+            options = ("--namespace", namespace, "--kube-version", env.spec.cluster.version, "-f", own / "values.yaml")
+            texts.append(_run(helm, "template", part.name, folder / part.release.chart, *options))
+        found += [(each, namespace) for text in texts for each in load(text)]
+    return found
+
+
+def _run(command, *arguments):
+    done = command.run(*map(str, arguments))
+    assert (done.returncode, done.stderr) == (0, "")
+    return done.stdout
+
+
+@cache
+def read_definitions():
+    """Return the CustomResourceDefinitions below SIGHTLINE_CRDS by API group and kind."""
+    folder = os.environ.get("SIGHTLINE_CRDS")
+    found = [each for file in sorted(Path(folder).rglob("*.yaml")) for each in load(file.read_text())] if folder else []
+    return {
+        (each["spec"]["group"], each["spec"]["names"]["kind"]): each
+        for each in found
+        if each.get("kind") == "CustomResourceDefinition"
+    }
+
+
+def make_pod(workload, namespace):
+    """Return a Pod as a workload's controller would create it; None for other objects."""
+    if GROUPS.get(workload["kind"]) != group_of(workload):
+        return None
+    template, name = dig(workload, TEMPLATES[workload["kind"]]), workload["metadata"]["name"]
+    claims = [each["metadata"]["name"] for each in workload["spec"].get("volumeClaimTemplates", [])]
+    volumes = [{"name": each, "persistentVolumeClaim": {"claimName": f"{each}-{name}-0"}} for each in claims]
+    identity = {"name": f"{name}-0", "namespace": workload["metadata"].get("namespace", namespace)}
+    spec = template["spec"] | {"volumes": [*template["spec"].get("volumes", []), *volumes]}
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": template.get("metadata", {}) | identity, "spec": spec}
