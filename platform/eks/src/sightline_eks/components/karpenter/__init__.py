@@ -53,7 +53,7 @@ def _build_values(env: Environment, image: ImageRef) -> Json:
         "topologySpreadConstraints": _addon.spread(PODS),
         "serviceAccount": {"name": NAME},
         "controller": {
-            # The empty digest of an unresolved image replaces the chart's own, which belongs to another tag after an update.
+            # An empty digest replaces the chart's own, which belongs to another tag after an update.
             "image": {"repository": image.repository, "tag": image.tag, "digest": image.digest},
             "env": [{"name": "AWS_REGION", "value": env.spec.region}],
             "resources": _addon.reserve(cpu="200m", memory="512Mi", memory_limit="1Gi"),

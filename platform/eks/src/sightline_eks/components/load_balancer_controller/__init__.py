@@ -87,6 +87,6 @@ def _build_values(env: Environment, image: ImageRef) -> Json:
         "webhookBindPort": WEBHOOK_PORT,
         # The chart would generate another certificate at each render.
         "enableCertManager": True,
-        # While the controller is down, this webhook refuses every new Service. Services set `loadBalancerClass` instead.
+        # While the controller is down, it would refuse every new Service. Services set `loadBalancerClass` instead.
         "enableServiceMutatorWebhook": False,
     }

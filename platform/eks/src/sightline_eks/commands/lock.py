@@ -1,0 +1,80 @@
+"""Look up the digests of all images, and write them to images.lock.
+
+Known digests are kept, and unused ones removed. Exit code 1 if a look-up fails. Private registries need `docker login`.
+"""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._options import env_option, folder_argument, json_option, load_fleet
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from sightline_core.errors import SightlineError
+    from sightline_eks.images.locking import Entry
+
+
+@click.command("lock", help=__doc__)
+@folder_argument
+@env_option
+@click.option("--update", is_flag=True, help="Also look up known digests, as a tag can move.")
+@click.option("--offline", is_flag=True, help="Ask no registry: only add and remove names.")
+@json_option
+def command(folder: Path, names: tuple[str, ...], *, update: bool, offline: bool, as_json: bool) -> int:
+    """Write the images of all environments. `--env` only limits the look-ups."""
+    from sightline_core.envelope import dumps, envelope
+    from sightline_eks.images.locking import list_images, look_up, merge, write_lock
+    from sightline_eks.model.reading import LOCK
+
+    if update and offline:
+        raise click.UsageError("--update asks the registries, so it cannot be used with --offline")
+    console, file = Console.detect(), folder / LOCK
+    fleet = load_fleet(folder, console, as_json=as_json)
+    known = list_images(fleet.environments)
+    wanted = [name for name, digest in list_images(fleet.select(names)).items() if update or not digest]
+    entries = merge(known, {} if offline else look_up(wanted, os.environ))
+    changed, removed = write_lock(file, entries), sorted(fleet.digests.keys() - known.keys())
+    if as_json:
+        data = {"file": str(file), "changed": changed, "images": list(map(_as_json, entries)), "removed": removed}
+        console.out(dumps(envelope(data)), end="")
+    else:
+        _print(console, entries, removed)
+        locked = sum(bool(each.digest) for each in entries)
+        console.note(f"{locked} of {len(entries)} images have a digest in {file}{'' if changed else ', unchanged'}")
+        if removed or any(each.digest != each.before for each in entries):
+            console.note("next: sightline eks render")
+    return ExitCode.NO if any(each.failure for each in entries) else ExitCode.OK
+
+
+def _print(console: Console, entries: list[Entry], removed: list[str]) -> None:
+    for each in entries:
+        if each.failure:
+            console.out(f"{each.state:<10} {each.name}: {_describe(each.failure)}")
+        elif each.state != "kept":
+            console.out(f"{each.state:<10} {each.name} {each.digest}".rstrip())
+    for name in removed:
+        console.out(f"{'removed':<10} {name}")
+    for fix in dict.fromkeys(each.failure.help for each in entries if each.failure and each.failure.help):
+        console.note(f"help: {fix}")
+
+
+def _describe(failure: SightlineError) -> str:
+    return f"{failure.message} ({failure.why})" if failure.why else failure.message
+
+
+def _as_json(entry: Entry) -> dict[str, Any]:
+    return {
+        "name": entry.name,
+        "state": entry.state,
+        "digest": entry.digest or None,
+        "before": entry.before or None,
+        "error": _describe(entry.failure) if entry.failure else None,
+        "help": entry.failure.help if entry.failure else None,
+    }

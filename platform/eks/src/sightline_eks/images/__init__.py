@@ -1,0 +1,1 @@
+"""Looks up the digests of images, and keeps them in the lock file."""

@@ -1,0 +1,110 @@
+"""Finds the login that `docker login` stored for a registry.
+
+https://docs.docker.com/reference/cli/docker/login/#credential-stores
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+import subprocess
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.errors import SightlineError
+from sightline_core.files import read_text
+from sightline_eks.images.references import DOCKER_HUB, normalise_host
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+_DOCKER_HUB_KEY = "https://index.docker.io/v1/"
+_TOKEN_USER = "<token>"  # noqa: S105 - the user name that marks an identity token
+_HELPER_TIMEOUT_S = 30
+
+
+@dataclass(frozen=True, slots=True)
+class Login:
+    """A user with a password, or an identity token."""
+
+    user: str
+    secret: str = field(repr=False)
+
+    @property
+    def is_token(self) -> bool:
+        """Whether the secret is a refresh token of OAuth 2."""
+        return self.user == _TOKEN_USER
+
+    @property
+    def basic(self) -> str:
+        """The header `Authorization`."""
+        return "Basic " + base64.b64encode(f"{self.user}:{self.secret}".encode(errors="replace")).decode()
+
+
+def find_login(host: str, environ: Mapping[str, str]) -> Login | None:
+    """Return the login from the registry's credential helper, the credential store, or Docker's `config.json`.
+
+    Raises:
+        SightlineError: The file is invalid, or the helper fails. The error has no secret.
+    """
+    file = Path(environ.get("DOCKER_CONFIG") or Path.home() / ".docker") / "config.json"
+    if not file.exists():
+        return None
+    try:
+        config = json.loads(read_text(file))
+        helper = _find_entry(config.get("credHelpers"), host) or config.get("credsStore")
+        login = _ask_helper(helper, host, environ) if helper else None
+        return login or _decode(_find_entry(config.get("auths"), host) or {})
+    except (ValueError, TypeError, AttributeError, RecursionError):
+        raise SightlineError(f"{file} is invalid", help=f"repair it, or run `docker login {host}`") from None
+
+
+def _find_entry(entries: Mapping[str, Any] | None, host: str) -> Any:
+    """Return the entry of a host. Keys may be URLs."""
+    by_host = {normalise_host(key.split("://")[-1].split("/")[0]): value for key, value in (entries or {}).items()}
+    return (entries or {}).get(_name_server(host)) or by_host.get(host)
+
+
+def _name_server(host: str) -> str:
+    return _DOCKER_HUB_KEY if host == DOCKER_HUB else host
+
+
+def _decode(entry: Mapping[str, str]) -> Login | None:
+    if entry.get("identitytoken"):
+        return Login(_TOKEN_USER, entry["identitytoken"])
+    if entry.get("auth"):
+        user, secret = base64.b64decode(entry["auth"]).decode().split(":", 1)
+        return Login(user, secret)
+    return Login(entry["username"], entry.get("password", "")) if entry.get("username") else None
+
+
+def _ask_helper(name: str, host: str, environ: Mapping[str, str]) -> Login | None:
+    if not re.fullmatch(r"[\w.-]+", name):
+        raise ValueError(name)
+    program = f"docker-credential-{name}"
+    fix = f"try it: echo {_name_server(host)} | {program} get"
+    try:
+        done = subprocess.run(  # noqa: S603 - the helper that the user configured, found in PATH as by Docker
+            [program, "get"],
+            input=_name_server(host).encode(),
+            capture_output=True,
+            env=environ,
+            timeout=_HELPER_TIMEOUT_S,
+            check=False,
+        )
+    except subprocess.TimeoutExpired:
+        raise SightlineError(f"{program} did not answer in {_HELPER_TIMEOUT_S} s", help=fix) from None
+    except OSError as error:
+        fix = "install it, or remove it from Docker's config.json"
+        raise SightlineError(f"cannot run {program}", why=error.strerror or "", help=fix) from error
+    if done.returncode and b"credentials not found" in done.stdout + done.stderr:
+        return None
+    if done.returncode:
+        raise SightlineError(f"{program} failed with exit code {done.returncode}", help=fix)
+    try:
+        answer = json.loads(done.stdout)
+        return Login(str(answer["Username"]), str(answer["Secret"])) if answer["Secret"] else None
+    except (ValueError, TypeError, KeyError):
+        raise SightlineError(f"{program} printed no login", help=fix) from None
