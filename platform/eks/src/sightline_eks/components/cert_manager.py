@@ -1,4 +1,4 @@
-"""cert-manager in the hub, with the CA of Vault and of Argo CD's principal and agents.
+"""cert-manager, and in the hub the CA of Vault and of Argo CD's principal and agents.
 
 The CA is not in Vault, because Vault needs a certificate to start, and Argo CD needs one to install Vault.
 """
@@ -43,16 +43,14 @@ _KINDS = (
 
 
 def build(env: Environment) -> Iterator[Component]:
-    """Yield cert-manager, in the hub only."""
-    if not env.spec.is_hub:
-        return
+    """Yield cert-manager. A spoke has it for the certificates of webhooks."""
     images = tuple(env.fleet.image(f"cert-manager-{part}") for part in ("controller", "webhook", "cainjector"))
     api_server = Peers(env).api_server
     yield Component(
         CERT_MANAGER,
         Namespace(CERT_MANAGER),
         Release("cert-manager", _build_values(*images)),
-        manifests={"ca.yaml": tuple(_build_authority(env))},
+        manifests={"ca.yaml": tuple(_build_authority(env))} if env.spec.is_hub else {},
         images=images,
         flows=tuple(Flow(pods, api_server, (HTTPS,), "Kubernetes API") for pods in (_CONTROLLER, _WEBHOOK, _INJECTOR)),
         webhooks=(Webhook("cert-manager-webhook", _WEBHOOK, _WEBHOOK_PORT),),

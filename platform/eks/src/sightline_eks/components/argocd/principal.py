@@ -84,7 +84,7 @@ def _build_command(hub: Environment) -> list[str]:
         "allowed-namespaces": NAMESPACE,
         "destination-based-mapping": "true",
         "label-selector": "=".join(names.FOR_AGENTS),
-        "listen-host": "0.0.0.0",  # noqa: S104 - the pod's address, behind a network policy
+        "listen-host": "0.0.0.0",
         "listen-port": _PORTS["grpc"],
         # The CA has no revocation list: an environment is locked out when its spec is removed.
         "auth": f"mtls:subject:^CN=({spokes}),OU={AGENTS_UNIT}$",
