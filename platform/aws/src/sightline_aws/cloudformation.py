@@ -11,13 +11,14 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_aws.names import identifier
-from sightline_aws.resources import Json, Stack, arn_of
+from sightline_aws.resources import PARAMETERS, Json, Stack, arn_of
 
 if TYPE_CHECKING:
     from sightline_aws.needs import AwsNeeds
 
 _WIDTH = 200
 _NO_KEY = "none"
+_RECOVERING = {"Fn::Equals": [{"Ref": "Recovery"}, "true"]}
 _WITH_ARN = {"AWS::KMS::Key", "AWS::KMS::ReplicaKey", "AWS::S3::Bucket", "AWS::IAM::Role"}
 _PARAMETERS = {
     "ClusterName": {
@@ -39,16 +40,7 @@ _PARAMETERS = {
 def template(needs: AwsNeeds, region: str) -> Json:
     """Return the template for a component in a region. The needs must have no findings of `reading.read_needs`."""
     regions = [each for each in (region, needs.replica_region) if each]
-    assertion = {
-        "Assert": {"Fn::Contains": [regions, {"Ref": "AWS::Region"}]},
-        "AssertDescription": f"Deploy this template with --region {' or '.join(regions)}",
-    }
-    made: Json = {
-        "AWSTemplateFormatVersion": "2010-09-09",
-        "Description": f"Keys, buckets and roles of {needs.component}, written by Sightline",
-        "Parameters": dict(_PARAMETERS),
-        "Rules": {"Region": {"Assertions": [assertion]}},
-    }
+    made = _begin(f"Keys, buckets and roles of {needs.component}", regions)
     resources = Stack(needs, region).resources()
     outputs: Json = {}
     if needs.replica_region:
@@ -57,24 +49,67 @@ def template(needs: AwsNeeds, region: str) -> Json:
         made["Conditions"] = _conditions(needs.replica_region, keys)
         resources = _merge(resources, Stack(_replicated(needs), needs.replica_region, region).resources())
         if keys:
-            outputs["ReplicaParameters"] = {
-                "Condition": "InPrimaryRegion",
-                "Description": f"Deploy to {needs.replica_region} again with these parameters, to replicate the keys.",
-                "Value": {"Fn::Sub": " ".join(f"{each}KeyId=${{{each}Key}}" for each in keys)},
-            }
-    for name, resource in resources.items():
-        if resource["Type"] in _WITH_ARN:
-            when = {"Condition": resource["Condition"]} if "Condition" in resource else {}
-            outputs[f"{name}Arn"] = {**when, "Value": arn_of(name)}
-    return made | {"Resources": resources, "Outputs": outputs}
+            outputs["ReplicaParameters"] = {"Condition": "InPrimaryRegion", **make_replica_output(needs)}
+    return made | {"Resources": resources, "Outputs": outputs | _list_arns(resources)}
+
+
+def replica_template(needs: AwsNeeds, region: str, administration: tuple[str, ...]) -> Json:
+    """Return a template for only the region of the replicas, if the resources in `region` have a `Host`."""
+    keys = [identifier(each.name) for each in needs.keys if each.multi_region]
+    host = replace(PARAMETERS, administration=administration)
+    resources = Stack(_replicated(needs), needs.replica_region, region, host).resources()
+    conditions = {f"{each}Replicated": _is_known(each) for each in keys}
+    parameters = _replica_parameters(needs)
+    if any(each.get("Condition") == "HasCluster" for each in resources.values()):
+        conditions["HasCluster"] = _RECOVERING
+    else:
+        del parameters["Recovery"]
+    made = _begin(f"Replicas of the keys and buckets of {needs.component}", [needs.replica_region])
+    made["Parameters"] |= parameters
+    return made | {"Conditions": conditions, "Resources": resources, "Outputs": _list_arns(resources)}
+
+
+def make_replica_output(needs: AwsNeeds) -> Json:
+    """Return the output with the IDs of the multi-Region keys, as parameters for the region of the replicas."""
+    keys = [identifier(each.name) for each in needs.keys if each.multi_region]
+    return {
+        "Description": f"Deploy to {needs.replica_region} again with these parameters, to replicate the keys.",
+        "Value": {"Fn::Sub": " ".join(f"{each}KeyId=${{{each}Key}}" for each in keys)},
+    }
 
 
 def render(needs: AwsNeeds, region: str) -> str:
-    """Return the template as JSON, with short values on one line.
+    """Return the template as JSON."""
+    return format_template(template(needs, region))
+
+
+def format_template(made: Json) -> str:
+    """Return a template as JSON, with short values on one line.
 
     `aws cloudformation deploy` needs a bucket for more than 51,200 bytes, which the usual indentation would exceed.
     """
-    return _format(template(needs, region), "") + "\n"
+    return _format(made, "") + "\n"
+
+
+def _begin(what: str, regions: list[str]) -> Json:
+    assertion = {
+        "Assert": {"Fn::Contains": [regions, {"Ref": "AWS::Region"}]},
+        "AssertDescription": f"Deploy this template with --region {' or '.join(regions)}",
+    }
+    return {
+        "AWSTemplateFormatVersion": "2010-09-09",
+        "Description": f"{what}, written by Sightline",
+        "Parameters": dict(_PARAMETERS),
+        "Rules": {"Region": {"Assertions": [assertion]}},
+    }
+
+
+def _list_arns(resources: Json) -> Json:
+    return {
+        f"{name}Arn": ({"Condition": each["Condition"]} if "Condition" in each else {}) | {"Value": arn_of(name)}
+        for name, each in resources.items()
+        if each["Type"] in _WITH_ARN
+    }
 
 
 def _replicated(needs: AwsNeeds) -> AwsNeeds:
@@ -110,15 +145,15 @@ def _replica_parameters(needs: AwsNeeds) -> Json:
 
 def _conditions(replica_region: str, keys: list[str]) -> Json:
     there = {"Fn::Equals": [{"Ref": "AWS::Region"}, replica_region]}
-    recovering = {"Fn::Equals": [{"Ref": "Recovery"}, "true"]}
     return {
         "InPrimaryRegion": {"Fn::Not": [there]},
-        "HasCluster": {"Fn::Or": [{"Condition": "InPrimaryRegion"}, recovering]},
-        **{
-            f"{each}Replicated": {"Fn::And": [there, {"Fn::Not": [{"Fn::Equals": [{"Ref": f"{each}KeyId"}, _NO_KEY]}]}]}
-            for each in keys
-        },
+        "HasCluster": {"Fn::Or": [{"Condition": "InPrimaryRegion"}, _RECOVERING]},
+        **{f"{each}Replicated": {"Fn::And": [there, _is_known(each)]} for each in keys},
     }
+
+
+def _is_known(key: str) -> Json:
+    return {"Fn::Not": [{"Fn::Equals": [{"Ref": f"{key}KeyId"}, _NO_KEY]}]}
 
 
 def _merge(primary: Json, replica: Json) -> Json:

@@ -7,7 +7,7 @@ https://docs.aws.amazon.com/kms/latest/developerguide/key-policy-default.html
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_aws.names import identifier
 
@@ -27,6 +27,29 @@ ADMINISTRATION = (
     *("kms:ScheduleKeyDeletion", "kms:CancelKeyDeletion", "kms:RotateKeyOnDemand"),
 )
 """The administrators' actions of AWS's default policy, except kms:CreateGrant, which would let them use the key."""
+NAMED_ADMINISTRATION = (
+    *(action for action in ADMINISTRATION if not action.endswith("*")),
+    *("kms:DescribeKey", "kms:EnableKey", "kms:EnableKeyRotation", "kms:DisableKey", "kms:DisableKeyRotation"),
+    *("kms:GetKeyPolicy", "kms:GetKeyRotationStatus", "kms:PutKeyPolicy", "kms:RevokeGrant"),
+    *("kms:ListGrants", "kms:ListKeyPolicies", "kms:ListKeyRotations", "kms:ListResourceTags"),
+)
+"""The same for a symmetric key, without wildcards."""
+
+
+class Pods(Protocol):
+    """The pods that have a role."""
+
+    @property
+    def name(self) -> str:
+        """The name of the role."""
+
+    @property
+    def namespace(self) -> str:
+        """Their namespace."""
+
+    @property
+    def service_account(self) -> str:
+        """Their service account."""
 
 
 def document(statements: list[Statement]) -> dict[str, Any]:
@@ -66,7 +89,7 @@ def role_policy(role: Role, arns: Mapping[str, Text]) -> dict[str, Any]:
     return document(statements)
 
 
-def trust_policy(role: Role, account: Text, cluster_arn: Text) -> dict[str, Any]:
+def trust_policy(role: Pods, account: Text, cluster_arn: Text) -> dict[str, Any]:
     """Return the trust policy of a role: only EKS Pod Identity can assume it, for its service account and cluster."""
     statement = {
         "Sid": "PodIdentity",
@@ -86,7 +109,11 @@ def trust_policy(role: Role, account: Text, cluster_arn: Text) -> dict[str, Any]
 
 
 def key_policy(
-    needs: AwsNeeds, key: str, role_arns: Mapping[str, Text], administrators: Iterable[str] | dict[str, Any]
+    needs: AwsNeeds,
+    key: str,
+    role_arns: Mapping[str, Text],
+    administrators: Iterable[str] | dict[str, Any],
+    administration: Iterable[str] = ADMINISTRATION,
 ) -> dict[str, Any]:
     """Return the key policy: administrators manage the key but cannot use it, and roles have their grants.
 
@@ -96,7 +123,7 @@ def key_policy(
         KeyError: a role's ARN is missing.
     """
     managers = administrators if isinstance(administrators, dict) else sorted(administrators)
-    statements = [allow("Administration", ADMINISTRATION, "*", managers)]
+    statements = [allow("Administration", administration, "*", managers)]
     for role in needs.roles:
         actions = {action for each in role.grants if each.on == f"key/{key}" for action in each.actions}
         if actions:

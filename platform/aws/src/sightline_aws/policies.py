@@ -38,6 +38,7 @@ class Arns:
 
     `replication` has the role that S3 copies a bucket with, by the name of the bucket. In the region of the replicas,
     which is set up before these roles exist, `replication` has patterns, and `account` is the ARN of their account.
+    `administration` has the actions of the administrators on a key.
     """
 
     region: str
@@ -46,6 +47,7 @@ class Arns:
     administrators: list[str] | dict[str, Any]
     replication: Mapping[str, Text] = field(default_factory=dict)
     account: Text | None = None
+    administration: tuple[str, ...] = iam.ADMINISTRATION
 
     @classmethod
     def unknown(cls, needs: AwsNeeds, region: str) -> Arns:
@@ -62,7 +64,7 @@ class Arns:
 
 def key_policy(needs: AwsNeeds, key: Key, arns: Arns) -> dict[str, Any]:
     """Return the policy of a key. The key of a bucket only works through S3."""
-    statements = iam.key_policy(needs, key.name, arns.roles, arns.administrators)["Statement"]
+    statements = iam.key_policy(needs, key.name, arns.roles, arns.administrators, arns.administration)["Statement"]
     buckets = [each.name for each in needs.buckets if each.key == key.name]
     copiers = [arns.replication[each] for each in buckets if each in arns.replication]
     via = _through_s3(arns.region)

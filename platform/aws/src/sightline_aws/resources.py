@@ -41,6 +41,34 @@ _UPLOADS = {
 }
 
 
+@dataclass(frozen=True, slots=True)
+class Host:
+    """What the resources take from the template that contains them.
+
+    Args:
+        cluster: the name of the cluster.
+        cluster_arn: its ARN.
+        administrators: the ARNs of those who manage the keys and buckets.
+        administration: their actions on a key.
+        has_cluster: the condition under which the cluster exists, for needs with replicas; empty = always.
+    """
+
+    cluster: iam.Text
+    cluster_arn: iam.Text
+    administrators: list[str] | Json
+    administration: tuple[str, ...] = iam.ADMINISTRATION
+    has_cluster: str = ""
+
+
+PARAMETERS = Host(
+    {"Ref": "ClusterName"},
+    {"Fn::Sub": "arn:${AWS::Partition}:eks:${AWS::Region}:${AWS::AccountId}:cluster/${ClusterName}"},
+    {"Ref": "KeyAdministrators"},
+    has_cluster="HasCluster",
+)
+"""The templates of `cloudformation`."""
+
+
 @dataclass(frozen=True)
 class Stack:
     """The resources in `region`; if that is the region of the replicas, `primary_region` is the other one."""
@@ -48,6 +76,7 @@ class Stack:
     needs: AwsNeeds
     region: str
     primary_region: str = ""
+    host: Host = PARAMETERS
 
     def resources(self) -> Json:
         """Return the resources by their logical IDs."""
@@ -61,7 +90,7 @@ class Stack:
 
     @cached_property
     def _arns(self) -> policies.Arns:
-        needs = self.needs
+        needs, host = self.needs, self.host
         resources = {f"key/{each.name}": self._key_arn(each) for each in needs.keys}
         resources |= {f"bucket/{each.name}": arn_of(f"{identifier(each.name)}Bucket") for each in needs.buckets}
         replication = {
@@ -73,7 +102,9 @@ class Stack:
         }
         roles = {each.name: arn_of(f"{identifier(each.name)}Role") for each in needs.roles}
         account = _arn("iam", "", "root") if self.primary_region else None
-        return policies.Arns(self.region, resources, roles, {"Ref": "KeyAdministrators"}, replication, account)
+        return policies.Arns(
+            self.region, resources, roles, host.administrators, replication, account, host.administration
+        )
 
     def _is_replica(self, key: Key) -> bool:
         return bool(self.primary_region) and key.multi_region
@@ -154,19 +185,24 @@ class Stack:
         yield f"{name}Policy", _permissions(name, document)
 
     def _role(self, role: Role) -> Resources:
-        name = f"{identifier(role.name)}Role"
-        cluster = _arn("eks", "${AWS::Region}", "cluster/${ClusterName}")
-        trust = iam.trust_policy(role, {"Ref": "AWS::AccountId"}, cluster)
-        yield name, _resource("IAM::Role", {"Description": role.why, "AssumeRolePolicyDocument": trust})
-        yield f"{name}Policy", _permissions(name, iam.role_policy(role, self._arns.resources))
-        association = {
-            "ClusterName": {"Ref": "ClusterName"},
-            "Namespace": role.namespace,
-            "ServiceAccount": role.service_account,
-            "RoleArn": arn_of(name),
-        }
-        when = {"Condition": "HasCluster"} if self.needs.replica_region else {}
-        yield f"{name}Association", _resource("EKS::PodIdentityAssociation", association, **when)
+        when = {"Condition": self.host.has_cluster} if self.needs.replica_region and self.host.has_cluster else {}
+        return make_pod_role(role, role.why, iam.role_policy(role, self._arns.resources), self.host, **when)
+
+
+def make_pod_role(role: iam.Pods, why: str, policy: Json | None, host: Host, **when: str) -> Resources:
+    """Yield a role, its policy, and its association with a service account, which has the attributes `when`."""
+    name = f"{identifier(role.name)}Role"
+    trust = iam.trust_policy(role, {"Ref": "AWS::AccountId"}, host.cluster_arn)
+    yield name, _resource("IAM::Role", {"Description": why, "AssumeRolePolicyDocument": trust})
+    if policy:
+        yield f"{name}Policy", _permissions(name, policy)
+    association = {
+        "ClusterName": host.cluster,
+        "Namespace": role.namespace,
+        "ServiceAccount": role.service_account,
+        "RoleArn": arn_of(name),
+    }
+    yield f"{name}Association", _resource("EKS::PodIdentityAssociation", association, **when)
 
 
 def arn_of(logical_id: str) -> Json:

@@ -1,0 +1,1 @@
+"""The CloudFormation stack of an environment. Only `stack` imports the CDK, and only `synthesis` imports `stack`."""

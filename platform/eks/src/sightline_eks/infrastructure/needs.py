@@ -1,0 +1,76 @@
+"""The keys, buckets and roles that components and `addons.needs` ask for, as resources of the stack.
+
+They are CloudFormation already, and have texts of the user, in which the CDK would look for its tokens. So they are
+added to the synthesized template.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_aws import iam
+from sightline_aws.cloudformation import make_replica_output
+from sightline_aws.names import identifier
+from sightline_aws.resources import Host, Stack, make_pod_role
+from sightline_eks.assembly import components_of
+from sightline_eks.infrastructure.names import CLUSTER, format_arn, list_tags
+
+if TYPE_CHECKING:
+    from sightline_aws.needs import AwsNeeds
+    from sightline_eks.model.component import Json, PodRole
+    from sightline_eks.model.fleet import Environment
+
+_TAGGED = {
+    "AWS::KMS::Key",
+    "AWS::KMS::ReplicaKey",
+    "AWS::S3::Bucket",
+    "AWS::IAM::Role",
+    "AWS::EKS::PodIdentityAssociation",
+}
+
+
+def list_needs(env: Environment) -> tuple[AwsNeeds, ...]:
+    """Return the needs of the components, then those of the spec."""
+    return (*(part.needs for part in components_of(env) if part.needs), *env.needs)
+
+
+def list_pod_roles(env: Environment) -> tuple[PodRole, ...]:
+    """Return the components' further roles, except for service accounts that have a role in `addons.needs`."""
+    replaced = {(role.namespace, role.service_account) for needs in env.needs for role in needs.roles}
+    roles = (role for part in components_of(env) for role in part.pod_roles)
+    return tuple(role for role in roles if (role.namespace, role.service_account) not in replaced)
+
+
+def describe_host(env: Environment) -> Host:
+    """Return what the resources know about the stack that they are part of."""
+    cluster = format_arn(env, "eks", f"cluster/{env.name}")
+    return Host({"Ref": CLUSTER}, cluster, sorted(set(env.spec.access.key_administrators)), iam.NAMED_ADMINISTRATION)
+
+
+def make_resources(env: Environment) -> Json:
+    """Return the resources by their logical IDs."""
+    host, resources = describe_host(env), {}
+    for needs in list_needs(env):
+        resources |= Stack(needs, env.spec.region, host=host).resources()
+    for role in list_pod_roles(env):
+        policy = iam.document(list(role.statements)) if role.statements else None
+        resources |= dict(make_pod_role(role, f"Pods of {role.namespace}/{role.service_account}", policy, host))
+    tag_resources(env, resources)
+    return resources
+
+
+def tag_resources(env: Environment, resources: Json) -> None:
+    """Add the environment's tags."""
+    tags = [{"Key": key, "Value": value} for key, value in list_tags(env).items()]
+    for resource in resources.values():
+        if resource["Type"] in _TAGGED:
+            resource["Properties"]["Tags"] = tags
+
+
+def make_outputs(env: Environment) -> Json:
+    """Return the parameters of each stack that replicates keys: `VaultReplicaParameters`."""
+    return {
+        f"{identifier(needs.component)}ReplicaParameters": make_replica_output(needs)
+        for needs in list_needs(env)
+        if needs.replica_region and any(key.multi_region for key in needs.keys)
+    }

@@ -1,0 +1,194 @@
+"""The registry of ports: all connections that the security groups of an environment allow.
+
+Pods share the group of their node, so network policies tell them apart. An Ingress or a Service names the group of its
+load balancer, `PREFIX-GROUP`, in the annotation `security-groups`. Security groups do not filter the resolver, the time
+service and the Pod Identity agent.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from ipaddress import IPv4Network, collapse_addresses
+from typing import TYPE_CHECKING, Literal
+
+from sightline_eks.assembly import components_of
+from sightline_eks.infrastructure.links import list_links, list_spokes
+from sightline_eks.model.addresses import SERVICE_CIDR
+from sightline_eks.model.component import Addresses
+from sightline_eks.model.peers import HTTPS, HUB_PORTS, KUBELET, Peers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from sightline_eks.model.addresses import Subnets
+    from sightline_eks.model.component import Pods
+    from sightline_eks.model.fleet import Environment
+
+Group = Literal[
+    "control-plane", "nodes", "endpoints", "access-host", "ingress", "ingress-public", "vault", "argocd-agent"
+]
+Peer = Group | IPv4Network
+Direction = Literal["ingress", "egress"]
+
+GROUPS: dict[Group, str] = {
+    "control-plane": "The network interfaces of the API server",
+    "nodes": "All nodes and their pods",
+    "endpoints": "The interface endpoints",
+    "access-host": "The host for Session Manager",
+    "ingress": "The internal load balancers of Ingresses",
+    "ingress-public": "The load balancers of Ingresses that face the internet",
+    "vault": "The load balancer of Vault",
+    "argocd-agent": "The load balancer of the Argo CD principal",
+}
+"""The security groups; a stack has those with a rule. AWS replaces a group whose description changes."""
+APPLICATION_PORT = 8080
+"""Where the load balancer of an Ingress reaches the pods of the spec's `applications`."""
+_HTTP = 80
+ANYWHERE = IPv4Network("0.0.0.0/0")
+_UNFILTERED = (SERVICE_CIDR, IPv4Network("169.254.0.0/16"))
+_NOT_IN_DESCRIPTIONS = re.compile(r"[^A-Za-z0-9. _:/()#,@\[\]+=&;!*-]")
+_LONGEST_DESCRIPTION = 255
+
+
+@dataclass(frozen=True, slots=True)
+class Port:
+    """A port of `tcp` or `udp`, or `ALL`."""
+
+    protocol: str
+    number: int | None
+
+    @classmethod
+    def parse(cls, port: int | str) -> Port:
+        """Return a port of a flow: `8200`, `"53/UDP"`."""
+        number, _, protocol = str(port).partition("/")
+        return cls(protocol.lower() or "tcp", int(number))
+
+
+ALL = Port("-1", None)
+
+
+@dataclass(frozen=True, slots=True)
+class Connection:
+    """What a source may open. Security groups let the responses through."""
+
+    source: Peer
+    target: Peer
+    port: Port
+    why: str
+
+
+@dataclass(frozen=True, slots=True)
+class Rule:
+    """A rule of a security group."""
+
+    group: Group
+    direction: Direction
+    peer: Peer
+    port: Port
+    description: str
+
+
+_FIXED = (
+    Connection("nodes", "nodes", ALL, "pods and nodes of the cluster"),
+    Connection("nodes", "control-plane", Port.parse(HTTPS), "the Kubernetes API"),
+    Connection("control-plane", "nodes", Port.parse(KUBELET), "the kubelet: logs, exec and port-forward"),
+    Connection("nodes", "endpoints", Port.parse(HTTPS), "services of AWS"),
+    Connection("nodes", ANYWHERE, Port.parse(HTTPS), "registries, Git, Datadog and services of AWS, through NAT"),
+    Connection("access-host", "control-plane", Port.parse(HTTPS), "the Kubernetes API through Session Manager"),
+    Connection("access-host", "endpoints", Port.parse(HTTPS), "Session Manager"),
+)
+
+
+def list_connections(env: Environment) -> tuple[Connection, ...]:
+    """Return the fixed connections, those of the links with the hub, and those that components declare."""
+    own = [*_FIXED, *_connect_hub(env), *_connect_components(env)]
+    return (*own, *_connect_clients(env, {each.source for each in own}))
+
+
+def _connect_hub(env: Environment) -> Iterator[Connection]:
+    for link in (link for spoke in list_spokes(env) for link in list_links(spoke)):
+        sources, targets = _find_owners(env, link.source.cidrs), _find_owners(env, link.target.cidrs)
+        yield from _connect(sources, targets, (link.port,), link.why)
+    if env.spec.is_hub:
+        for service, port in HUB_PORTS.items():
+            yield Connection(service, "nodes", Port.parse(port), f"the load balancer of {service} calls its pods")
+
+
+def _connect_components(env: Environment) -> Iterator[Connection]:
+    for part in components_of(env):
+        for webhook in part.webhooks:
+            yield Connection("control-plane", "nodes", Port.parse(webhook.port), f"webhook {webhook.name}")
+        for flow in part.flows:
+            if isinstance(flow.source, Addresses) or isinstance(flow.target, Addresses):
+                sources, targets = _find_peers(env, flow.source), _find_peers(env, flow.target)
+                yield from _connect(sources, targets, flow.ports, f"{part.name}: {flow.why}")
+    if env.spec.applications:
+        yield from _connect(["ingress", "ingress-public"], ["nodes"], (APPLICATION_PORT,), "Ingresses of applications")
+
+
+def _connect_clients(env: Environment, used: set[Peer]) -> Iterator[Connection]:
+    """Open the load balancers of Ingresses, if they have targets."""
+    why = "HTTPS, and the redirection to it"
+    if "ingress-public" in used:
+        yield from _connect([ANYWHERE], ["ingress-public"], (_HTTP, HTTPS), why)
+    if "ingress" in used:
+        yield from _connect(["nodes", "access-host"], ["ingress"], (_HTTP, HTTPS), why)
+
+
+def list_rules(env: Environment) -> tuple[Rule, ...]:
+    """Return an egress rule at the source and an ingress rule at the target of each connection, if they are groups.
+
+    Equal rules are merged, and have the reason of the first.
+    """
+    reasons: dict[tuple[Group, Direction, Peer, Port], str] = {}
+    for each in list_connections(env):
+        if each.source == each.target and each.port != ALL:
+            continue
+        if isinstance(each.source, str):
+            reasons.setdefault((each.source, "egress", each.target, each.port), each.why)
+        if isinstance(each.target, str):
+            reasons.setdefault((each.target, "ingress", each.source, each.port), each.why)
+    return tuple(Rule(*key, _describe(why)) for key, why in reasons.items())
+
+
+def _connect(sources: list[Peer], targets: list[Peer], ports: Iterable[int | str], why: str) -> list[Connection]:
+    return [
+        Connection(source, target, Port.parse(port), why) for port in ports for source in sources for target in targets
+    ]
+
+
+def _find_peers(env: Environment, peer: Pods | Addresses) -> list[Peer]:
+    if not isinstance(peer, Addresses):
+        return ["nodes"]
+    if peer == Peers(env).internet:
+        # Its exact networks would fill most of a group's quota. No route leads to private ones but those of the links.
+        return [ANYWHERE]
+    return _find_owners(env, peer.cidrs)
+
+
+def _find_owners(env: Environment, cidrs: Subnets) -> list[Peer]:
+    """Return the groups that have some of the addresses, and the networks that no group has."""
+    plan = env.addresses
+    places: dict[Group, Subnets] = {
+        "control-plane": plan.control_plane,
+        "nodes": plan.nodes,
+        "endpoints": plan.endpoints,
+        "ingress": plan.load_balancers,
+        "ingress-public": plan.public,
+        **{service: plan.addresses_of(service) for service in HUB_PORTS},
+    }
+    owners = {subnet: group for group, subnets in places.items() for subnet in subnets}
+    groups: dict[Peer, None] = {}
+    networks = []
+    for cidr in cidrs:
+        if group := next((group for subnet, group in owners.items() if cidr.subnet_of(subnet)), None):
+            groups[group] = None
+        elif not any(cidr.subnet_of(each) for each in _UNFILTERED):
+            networks.append(cidr)
+    return [*groups, *collapse_addresses(networks)]
+
+
+def _describe(why: str) -> str:
+    """Return a text with only the characters that EC2 accepts."""
+    return _NOT_IN_DESCRIPTIONS.sub("", why)[:_LONGEST_DESCRIPTION]

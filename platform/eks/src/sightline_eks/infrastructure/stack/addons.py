@@ -1,0 +1,78 @@
+"""The EKS add-ons: what a cluster needs before Argo CD can run."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+from aws_cdk import aws_eks_v2 as eks
+
+from sightline_aws import iam
+from sightline_eks.infrastructure.names import list_tags, name_resource
+from sightline_eks.infrastructure.needs import describe_host
+from sightline_eks.infrastructure.stack.base import name_role, wait_for
+from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION, PodRole
+
+if TYPE_CHECKING:
+    from aws_cdk import CfnResource
+
+    from sightline_eks.infrastructure.stack.base import Stack
+    from sightline_eks.model.component import Json
+
+_ON_SYSTEM_NODES = {"nodeSelector": SYSTEM_NODES, "tolerations": [SYSTEM_TOLERATION]}
+_CNI = {
+    # In the standard mode, because kube-system has no policies: the strict one would cut CoreDNS off.
+    "enableNetworkPolicy": "true",
+    "env": {"ENABLE_PREFIX_DELEGATION": "true", "WARM_PREFIX_TARGET": "1"},
+}
+_SPREAD = {
+    "maxSkew": 1,
+    "topologyKey": "topology.kubernetes.io/zone",
+    "whenUnsatisfiable": "ScheduleAnyway",
+    "labelSelector": {"matchLabels": {"k8s-app": "kube-dns"}},
+}
+_DNS = {"replicaCount": 3, "topologySpreadConstraints": [_SPREAD], **_ON_SYSTEM_NODES}
+
+
+def add_node_addons(stack: Stack, cluster: eks.CfnCluster) -> list[eks.CfnAddon]:
+    """Add the DaemonSets that a node needs to become ready. They use the host's network and tolerate all taints."""
+    proxy = _add_addon(stack, cluster, "kube-proxy")
+    agent = _add_addon(stack, cluster, "eks-pod-identity-agent")
+    cni = _add_addon(stack, cluster, "vpc-cni", _CNI)
+    _give_role(stack, cni, PodRole("vpc-cni", "kube-system", "aws-node"), "AmazonEKS_CNI_Policy")
+    wait_for(cni, [agent])
+    return [proxy, agent, cni]
+
+
+def add_cluster_addons(stack: Stack, cluster: eks.CfnCluster, *, after: CfnResource) -> None:
+    """Add CoreDNS and the EBS CSI driver, whose Deployments run on the system nodes."""
+    dns = _add_addon(stack, cluster, "coredns", _DNS)
+    wait_for(dns, [after])
+    controller = {**_ON_SYSTEM_NODES, "extraVolumeTags": list_tags(stack.source)}
+    volumes = _add_addon(stack, cluster, "aws-ebs-csi-driver", {"controller": controller})
+    role = PodRole("ebs-csi", "kube-system", "ebs-csi-controller-sa")
+    _give_role(stack, volumes, role, "service-role/AmazonEBSCSIDriverPolicy")
+    # Its controller is only healthy when it resolves the name of EC2.
+    wait_for(volumes, [dns])
+
+
+def _add_addon(stack: Stack, cluster: eks.CfnCluster, name: str, values: Json | None = None) -> eks.CfnAddon:
+    env = stack.source
+    return eks.CfnAddon(
+        stack,
+        name_resource(name, "addon"),
+        cluster_name=cluster.ref,
+        addon_name=name,
+        addon_version=env.fleet.versions.addons[name].versions.get(env.spec.cluster.version),
+        configuration_values=json.dumps(values, sort_keys=True) if values else None,
+        resolve_conflicts="OVERWRITE",
+    )
+
+
+def _give_role(stack: Stack, addon: eks.CfnAddon, pods: PodRole, policy: str) -> None:
+    trust = iam.trust_policy(pods, stack.source.spec.account, describe_host(stack.source).cluster_arn)
+    description = f"Pods of {pods.namespace}/{pods.service_account}"
+    role = stack.add_role(name_role(pods.name), description, trust, managed=[policy])
+    addon.pod_identity_associations = [
+        eks.CfnAddon.PodIdentityAssociationProperty(role_arn=role.attr_arn, service_account=pods.service_account)
+    ]

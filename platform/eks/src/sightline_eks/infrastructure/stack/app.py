@@ -1,0 +1,81 @@
+"""Puts the parts of a stack together."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import aws_cdk as cdk
+
+from sightline_eks.infrastructure.names import list_tags
+from sightline_eks.infrastructure.stack import addons
+from sightline_eks.infrastructure.stack.access_host import add_access_host
+from sightline_eks.infrastructure.stack.base import Stack
+from sightline_eks.infrastructure.stack.budget import add_budget
+from sightline_eks.infrastructure.stack.cluster import add_access_entries, add_cluster
+from sightline_eks.infrastructure.stack.dns import add_zones
+from sightline_eks.infrastructure.stack.karpenter import add_interruption_queue, add_karpenter_role
+from sightline_eks.infrastructure.stack.keys import add_logs_key
+from sightline_eks.infrastructure.stack.network import add_endpoints, add_flow_logs, add_network
+from sightline_eks.infrastructure.stack.nodes import add_node_groups
+from sightline_eks.infrastructure.stack.peering import add_peerings
+from sightline_eks.infrastructure.stack.security_groups import add_security_groups
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from sightline_eks.model.fleet import Environment
+
+
+def synthesize(env: Environment, folder: Path) -> Path:
+    """Write the cloud assembly of an environment to a folder, and return the path of its template."""
+    app = cdk.App(
+        outdir=str(folder),
+        analytics_reporting=False,
+        auto_synth=False,
+        stack_traces=False,
+        tree_metadata=False,
+        post_cli_context={"aws:cdk:enable-path-metadata": False, "@aws-cdk/core:stackResourceLimit": 0},
+    )
+    stack = Stack(app, env)
+    _add_resources(stack)
+    _restrict_target(stack)
+    for key, value in list_tags(env).items():
+        cdk.Tags.of(stack).add(key, value)
+    app.synth()
+    return folder / stack.template_file
+
+
+def _add_resources(stack: Stack) -> None:
+    logs_key = add_logs_key(stack)
+    network = add_network(stack)
+    groups = add_security_groups(stack, network)
+    endpoints = add_endpoints(stack, network, groups.ids["endpoints"])
+    add_flow_logs(stack, network, logs_key)
+    add_peerings(stack, network)
+    add_zones(stack, network)
+
+    cluster = add_cluster(stack, network, groups.ids["control-plane"], logs_key)
+    add_access_entries(stack, cluster)
+    # A node group is only complete when its nodes are ready, for which they need the network and the CNI. An add-on
+    # with a Deployment is only complete when its pods run, for which they need nodes.
+    paths = [*network.paths, *groups.rules, *endpoints]
+    daemons = addons.add_node_addons(stack, cluster)
+    system = add_node_groups(stack, cluster, network, groups.ids["nodes"], after=[*paths, *daemons])
+    addons.add_cluster_addons(stack, cluster, after=system)
+    add_karpenter_role(stack, cluster)
+    add_interruption_queue(stack)
+
+    add_access_host(stack, network, groups.ids["access-host"], after=[*groups.rules, *endpoints])
+    add_budget(stack)
+
+
+def _restrict_target(stack: Stack) -> None:
+    """Refuse another account or region before anything is created."""
+    spec = stack.source.spec
+    rule = cdk.CfnRule(stack, "Target")
+    rule.add_assertion(
+        cdk.Fn.condition_equals(cdk.Aws.ACCOUNT_ID, spec.account), f"Deploy this template to the account {spec.account}"
+    )
+    rule.add_assertion(
+        cdk.Fn.condition_equals(cdk.Aws.REGION, spec.region), f"Deploy this template with --region {spec.region}"
+    )

@@ -1,0 +1,84 @@
+"""The control plane, and who may call it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from aws_cdk import aws_eks_v2 as eks
+
+from sightline_aws.names import identifier
+from sightline_eks.access.entries import POLICY_ARN, list_entries
+from sightline_eks.infrastructure.names import CLUSTER
+from sightline_eks.infrastructure.stack.base import name_role, trust_service, wait_for
+from sightline_eks.infrastructure.stack.keys import add_log_group, add_secrets_key
+from sightline_eks.model.addresses import SERVICE_CIDR
+
+if TYPE_CHECKING:
+    from aws_cdk.aws_kms import CfnKey
+
+    from sightline_eks.infrastructure.stack.base import Stack
+    from sightline_eks.infrastructure.stack.network import Network
+
+_LOGS = ("api", "audit", "authenticator", "controllerManager", "scheduler")
+
+
+def add_cluster(stack: Stack, network: Network, group: str, logs_key: CfnKey) -> eks.CfnCluster:
+    """Add the cluster, without any add-on, and its outputs."""
+    env, kind = stack.source, eks.CfnCluster
+    description = f"The control plane of {env.name}"
+    role = stack.add_role(name_role("cluster"), description, trust_service("eks"), managed=["AmazonEKSClusterPolicy"])
+    key = kind.ProviderProperty(key_arn=add_secrets_key(stack, role.attr_arn).attr_arn)
+    logs = kind.ClusterLoggingProperty(enabled_types=[kind.LoggingTypeConfigProperty(type=each) for each in _LOGS])
+    cluster = kind(
+        stack,
+        CLUSTER,
+        name=env.name,
+        version=env.spec.cluster.version,
+        role_arn=role.attr_arn,
+        resources_vpc_config=kind.ResourcesVpcConfigProperty(
+            subnet_ids=network.subnets["control_plane"],
+            security_group_ids=[group],
+            endpoint_private_access=True,
+            endpoint_public_access=False,
+        ),
+        kubernetes_network_config=kind.KubernetesNetworkConfigProperty(
+            ip_family="ipv4", service_ipv4_cidr=str(SERVICE_CIDR)
+        ),
+        access_config=kind.AccessConfigProperty(
+            authentication_mode="API", bootstrap_cluster_creator_admin_permissions=False
+        ),
+        bootstrap_self_managed_addons=False,
+        encryption_config=[kind.EncryptionConfigProperty(provider=key, resources=["secrets"])],
+        logging=kind.LoggingProperty(cluster_logging=logs),
+        deletion_protection=True,
+        # With STANDARD, EKS upgrades the cluster by itself at the end of the support, and the stack no longer fits it.
+        upgrade_policy=kind.UpgradePolicyProperty(support_type="EXTENDED"),
+        zonal_shift_config=kind.ZonalShiftConfigProperty(enabled=True),
+    )
+    # Otherwise EKS creates the group, without a key and a retention.
+    path = f"/aws/eks/{env.name}/cluster"
+    wait_for(cluster, [add_log_group(stack, "ClusterLogGroup", path, env.spec.cluster.log_days, logs_key)])
+    stack.add_output("ClusterEndpoint", cluster.attr_endpoint, "The private endpoint of the API server")
+    stack.add_output("OidcIssuer", cluster.attr_open_id_connect_issuer_url, "The issuer of service accounts' tokens")
+    stack.add_output("CertificateAuthorityData", cluster.attr_certificate_authority_data, "The cluster's CA in base64")
+    return cluster
+
+
+def add_access_entries(stack: Stack, cluster: eks.CfnCluster) -> None:
+    """Add an entry for each IAM role of the grants."""
+    kind = eks.CfnAccessEntry
+    everywhere = kind.AccessScopeProperty(type="cluster")
+    for entry in list_entries(stack.source):
+        account, _, role = entry.principal.removeprefix("arn:aws:iam::").partition(":role/")
+        policies = [
+            kind.AccessPolicyProperty(policy_arn=POLICY_ARN + p, access_scope=everywhere) for p in entry.policies
+        ]
+        kind(
+            stack,
+            identifier(role if account == stack.source.spec.account else f"{role}:{account}") + "AccessEntry",
+            cluster_name=cluster.ref,
+            principal_arn=entry.principal,
+            type="STANDARD",
+            kubernetes_groups=list(entry.groups) or None,
+            access_policies=policies or None,
+        )

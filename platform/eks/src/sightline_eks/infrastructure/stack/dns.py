@@ -1,0 +1,59 @@
+"""The private zone with the hub's services, and the public zone of an environment with the shop's certificate."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import aws_cdk as cdk
+from aws_cdk import aws_certificatemanager as acm
+from aws_cdk import aws_route53 as route53
+
+from sightline_eks.infrastructure.names import name_resource
+from sightline_eks.infrastructure.parameters import DELEGATED, NAME_SERVERS
+from sightline_eks.infrastructure.stack.base import retain
+from sightline_eks.model.peers import HUB_PORTS
+
+if TYPE_CHECKING:
+    from sightline_eks.infrastructure.stack.base import Stack
+    from sightline_eks.infrastructure.stack.network import Network
+
+
+def add_zones(stack: Stack, network: Network) -> None:
+    """Add the zones. Each VPC has its own private one, because the addresses are fixed: no account shares a zone."""
+    env, fleet = stack.source, stack.source.fleet
+    vpc = route53.CfnHostedZone.VPCProperty(vpc_id=network.vpc, vpc_region=env.spec.region)
+    private = route53.CfnHostedZone(stack, "InternalZone", name=fleet.shared.internal_domain, vpcs=[vpc])
+    for service in HUB_PORTS:
+        route53.CfnRecordSet(
+            stack,
+            name_resource(service, "record"),
+            hosted_zone_id=private.ref,
+            name=fleet.host(service),
+            type="A",
+            ttl="60",
+            resource_records=[str(each.network_address) for each in fleet.hub.addresses.addresses_of(service)],
+        )
+    if env.spec.network.dns_zone:
+        public = route53.CfnHostedZone(stack, "DnsZone", name=env.spec.network.dns_zone)
+        # A delegation to a deleted zone lets others take the name over.
+        retain(public)
+        servers = cdk.Fn.join(" ", public.attr_name_servers)
+        stack.add_output(NAME_SERVERS, servers, "Delegate the zone to these servers in its parent zone")
+        if env.spec.shop and env.spec.shop.host:
+            _add_certificate(stack, env.spec.shop.host, public.ref)
+
+
+def _add_certificate(stack: Stack, host: str, zone: str) -> None:
+    delegated = cdk.CfnParameter(
+        stack,
+        DELEGATED,
+        description=f"true creates the certificate of {host}. The deployment waits until the zone is delegated.",
+        allowed_values=["true", "false", ""],
+        default="",
+    )
+    proof = acm.CfnCertificate.DomainValidationOptionProperty(domain_name=host, hosted_zone_id=zone)
+    certificate = acm.CfnCertificate(
+        stack, "ShopCertificate", domain_name=host, validation_method="DNS", domain_validation_options=[proof]
+    )
+    is_delegated = cdk.Fn.condition_equals(delegated.value_as_string, "true")
+    certificate.cfn_options.condition = cdk.CfnCondition(stack, "IsDelegated", expression=is_delegated)

@@ -1,0 +1,99 @@
+"""The managed node groups."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import TYPE_CHECKING
+
+from aws_cdk import aws_ec2 as ec2
+from aws_cdk import aws_eks_v2 as eks
+
+from sightline_eks.infrastructure.instances import find_ami_type
+from sightline_eks.infrastructure.names import list_tags, name_resource
+from sightline_eks.infrastructure.stack.base import make_tags, name_role, trust_service, wait_for
+from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from aws_cdk import CfnResource
+    from aws_cdk.aws_iam import CfnRole
+
+    from sightline_eks.infrastructure.stack.base import Stack
+    from sightline_eks.infrastructure.stack.network import Network
+    from sightline_eks.model.spec import NodeGroup
+
+((_LABEL, _SYSTEM),) = SYSTEM_NODES.items()
+
+
+def add_node_role(stack: Stack, name: str, description: str) -> CfnRole:
+    """Add a role that lets nodes join and pull images. The CNI has a role of its own."""
+    policies = ["AmazonEKSWorkerNodePolicy", "AmazonEC2ContainerRegistryPullOnly"]
+    return stack.add_role(name_role(name), description, trust_service("ec2"), managed=policies)
+
+
+def add_node_groups(
+    stack: Stack, cluster: eks.CfnCluster, network: Network, security_group: str, *, after: Sequence[CfnResource]
+) -> eks.CfnNodegroup:
+    """Add all groups, and return that of the system."""
+    env, kind, made = stack.source, eks.CfnNodegroup, {}
+    # EKS creates and deletes the access entry of this role, so Karpenter's nodes have another one.
+    role = add_node_role(stack, "node-group", "The nodes of the managed groups")
+    taint = kind.TaintProperty(key=SYSTEM_TOLERATION["key"], value="true", effect="NO_SCHEDULE")
+    for group in env.spec.node_groups:
+        template = _add_launch_template(stack, group, security_group)
+        version = group.version or env.spec.cluster.version
+        release = env.fleet.versions.amis.get(f"node-groups-{version}")
+        name = name_resource(group.name, "node-group")
+        made[group.name] = kind(
+            stack,
+            name,
+            cluster_name=cluster.ref,
+            nodegroup_name=_name_group(group),
+            node_role=role.attr_arn,
+            subnets=network.subnets["nodes"],
+            instance_types=list(group.instance_types),
+            ami_type=find_ami_type(group.instance_types[0]),
+            capacity_type="ON_DEMAND",
+            version=version,
+            release_version=release.version if release else None,
+            launch_template=kind.LaunchTemplateSpecificationProperty(
+                id=template.ref, version=template.attr_latest_version_number
+            ),
+            # No autoscaler changes these groups. Without a desired size, EKS refuses to raise the minimum.
+            scaling_config=kind.ScalingConfigProperty(
+                min_size=group.min_size, desired_size=group.min_size, max_size=group.max_size
+            ),
+            update_config=kind.UpdateConfigProperty(max_unavailable=1),
+            force_update_enabled=False,
+            node_repair_config=kind.NodeRepairConfigProperty(enabled=True),
+            labels={_LABEL: group.name},
+            taints=[taint] if group.name == _SYSTEM else None,
+        )
+        wait_for(made[group.name], after)
+        stack.add_output(f"{name}Name", _name_group(group), f"The name of the node group {group.name} in EKS")
+    return made[_SYSTEM]
+
+
+def _name_group(group: NodeGroup) -> str:
+    """Return `NAME-HASH`. Other instance types replace a group, and CloudFormation needs another name for that."""
+    return f"{group.name}-{hashlib.sha256(' '.join(group.instance_types).encode()).hexdigest()[:6]}"
+
+
+def _add_launch_template(stack: Stack, group: NodeGroup, security_group: str) -> ec2.CfnLaunchTemplate:
+    kind = ec2.CfnLaunchTemplate
+    disk = kind.EbsProperty(volume_size=group.disk_gib, volume_type="gp3", encrypted=True, delete_on_termination=True)
+    tags = [*stack.tag_name(group.name), *make_tags(list_tags(stack.source))]
+    data = kind.LaunchTemplateDataProperty(
+        security_group_ids=[security_group],
+        block_device_mappings=[kind.BlockDeviceMappingProperty(device_name="/dev/xvda", ebs=disk)],
+        # With one hop, only pods in the host's network get the node's credentials.
+        metadata_options=kind.MetadataOptionsProperty(
+            http_endpoint="enabled", http_tokens="required", http_put_response_hop_limit=1
+        ),
+        tag_specifications=[
+            kind.TagSpecificationProperty(resource_type=each, tags=tags)
+            for each in ("instance", "volume", "network-interface")
+        ],
+    )
+    return kind(stack, name_resource(group.name, "launch-template"), launch_template_data=data)
