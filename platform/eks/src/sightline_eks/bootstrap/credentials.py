@@ -1,0 +1,151 @@
+"""The Secrets that are not in Git. Their values are never in an argument or a message.
+
+`Data` is in base64, as the API server has it.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import secrets
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.files import read_text
+from sightline_core.located import load_all
+from sightline_eks.bootstrap.programs import OWN_MANAGER
+from sightline_eks.gitops import names
+from sightline_eks.gitops.names import CERT_MANAGER, NAMESPACE
+from sightline_eks.model.component import CA_ISSUER
+from sightline_eks.model.reading import CA
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from sightline_eks.bootstrap.programs import Cluster
+    from sightline_eks.model.fleet import Environment
+
+Data = dict[str, str]
+REPOSITORY = "repository"
+"""The Secret with the credentials for Git. It has no project, so the principal does not send it to agents."""
+_TLS_KEYS = ("ca.crt", "tls.crt", "tls.key")
+_SSH = ({"sshPrivateKey"},)
+_HTTPS = (
+    {"username", "password"},
+    {"githubAppID", "githubAppInstallationID", "githubAppPrivateKey"},
+    {"githubAppID", "githubAppInstallationID", "githubAppPrivateKey", "githubAppEnterpriseBaseUrl"},
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Issued:
+    """What the hub has for a spoke: its certificates by the name of the Secret, and the end of the agent's."""
+
+    certificates: Mapping[str, Data] = field(repr=False)
+    expires: str
+
+
+def read_repository_credentials(file: Path, url: str) -> Data:
+    """Return the Secret's data for a file with the keys of an Argo CD repository.
+
+    Raises:
+        SightlineError: The keys do not suit the URL. The error quotes nothing from the file.
+    """
+    forms = _HTTPS if url.startswith("https://") else _SSH
+    documents, findings = load_all(read_text(file), str(file))
+    found = documents[0].value if len(documents) == 1 and not findings else None
+    if (
+        not isinstance(found, dict)
+        or set(found) not in forms
+        or not all(isinstance(v, str) and v for v in found.values())
+    ):
+        keys = "; or ".join(", ".join(sorted(form)) for form in forms[:2])
+        fix = f"for {url}, write YAML with these keys, each a string (numbers in quotes): {keys}"
+        raise SightlineError("invalid credentials for the repository", where=str(file), help=fix)
+    return _encode(found | {"type": "git", "url": url})
+
+
+def write_repository(cluster: Cluster, given: Data | None, hub: Cluster | None) -> None:
+    """Write the given credentials. Without any, a spoke that has none gets the hub's."""
+    if given is None and hub and not read_secret(cluster, REPOSITORY):
+        given = read_secret(hub, REPOSITORY)
+    if given:
+        _write_secret(cluster, REPOSITORY, given, {"argocd.argoproj.io/secret-type": "repository"})
+
+
+def generate_password(cluster: Cluster, name: str, key: str) -> None:
+    """Give a Secret a random value, unless it has one."""
+    if key not in read_secret(cluster, name):
+        # Argo CD finds its own Secret by this label.
+        _write_secret(cluster, name, _encode({key: secrets.token_hex(32)}), {"app.kubernetes.io/part-of": "argocd"})
+
+
+def read_issued(spoke: Environment, hub: Cluster) -> Issued:
+    """Return a spoke's certificates.
+
+    Raises:
+        SightlineError: The hub has not issued them, or its CA is not the rendered one.
+    """
+    wanted = (names.CLIENT_TLS, names.REDIS_TLS, names.PROXY_CLIENT_TLS)
+    found = {name: read_secret(hub, names.name_issued(spoke, name)) for name in wanted}
+    missing = [names.name_issued(spoke, name) for name, data in found.items() if not all(map(data.get, _TLS_KEYS))]
+    missing += [] if read_secret(hub, names.name_cluster_secret(spoke)) else [names.name_cluster_secret(spoke)]
+    if missing:
+        raise SightlineError(
+            f"the hub does not know `{spoke.name}` yet",
+            why=f"its namespace {NAMESPACE} lacks the Secrets {', '.join(missing)}",
+            help=f"push the rendered files, and wait until `{spoke.fleet.hub.name}-{names.ARGOCD_AGENT}` is synced",
+        )
+    if _decode(found[names.CLIENT_TLS]["ca.crt"]).strip() not in spoke.fleet.ca:
+        fix = "bootstrap the hub again, render and push; if the CA is new, see the runbook certificate-rotation"
+        raise SightlineError(f"the agent's certificate is not from the CA in {CA}", help=fix)
+    certificate = hub.get("certificates.cert-manager.io", NAMESPACE, names.name_issued(spoke, names.CLIENT_TLS)) or {}
+    certificates = {name: {key: data[key] for key in _TLS_KEYS} for name, data in found.items()}
+    return Issued(certificates, certificate.get("status", {}).get("notAfter", ""))
+
+
+def copy_certificates(issued: Issued, spoke: Cluster) -> None:
+    """Write the certificates of the agent and of Redis. Their containers restart if they changed."""
+    for name in (names.CLIENT_TLS, names.REDIS_TLS):
+        _write_secret(spoke, name, issued.certificates[name], kind="kubernetes.io/tls")
+
+
+def register(spoke: Environment, issued: Issued, hub: Cluster) -> None:
+    """Add to a spoke's cluster secret the certificate with which Argo CD's server calls the principal."""
+    data = issued.certificates[names.PROXY_CLIENT_TLS]
+    config = {"tlsClientConfig": {"caData": data["ca.crt"], "certData": data["tls.crt"], "keyData": data["tls.key"]}}
+    _write_secret(hub, names.name_cluster_secret(spoke), _encode({"config": json.dumps(config)}))
+
+
+def read_authority(hub: Cluster) -> str:
+    """Return the certificate of the hub's CA. Its key is not printed by kubectl.
+
+    Raises:
+        SightlineError: There is none.
+    """
+    only = r"--output=jsonpath={.data.tls\.crt}"
+    text = _decode(hub.run("get", "secret", CA_ISSUER, f"--namespace={CERT_MANAGER}", only))
+    if not text.startswith("-----BEGIN CERTIFICATE-----") or "PRIVATE KEY" in text:
+        raise SightlineError("the CA's Secret has no certificate", where=f"{CERT_MANAGER}/{CA_ISSUER}")
+    return text
+
+
+def read_secret(cluster: Cluster, name: str) -> Data:
+    """Return the data of a Secret in Argo CD's namespace; empty if there is none."""
+    return dict((cluster.get("secret", NAMESPACE, name) or {}).get("data", {}))
+
+
+def _write_secret(
+    cluster: Cluster, name: str, data: Data, labels: dict[str, str] | None = None, kind: str = "Opaque"
+) -> None:
+    cluster.apply(json.dumps(names.build_object("v1", "Secret", name, labels, type=kind, data=data)), OWN_MANAGER)
+
+
+def _encode(values: Mapping[str, str]) -> Data:
+    return {key: base64.b64encode(value.encode()).decode() for key, value in values.items()}
+
+
+def _decode(value: str) -> str:
+    return base64.b64decode(value).decode(errors="replace")

@@ -1,0 +1,110 @@
+"""What must hold before anything is changed. Nothing here writes."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.outputs import shell
+from sightline_core.rendered import compare
+from sightline_eks.assembly import components_of
+from sightline_eks.bootstrap.endpoints import read_endpoint
+from sightline_eks.gitops.names import NAMESPACE
+from sightline_eks.model.reading import CA
+from sightline_eks.render.files import MANIFEST, render_kubernetes
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+    from sightline_eks.bootstrap.programs import Cluster
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment
+
+_MARK = {"name": "sightline-environment", "namespace": "kube-system"}
+_SHOWN = 10
+_EVERYTHING = {
+    "apiVersion": "authorization.k8s.io/v1",
+    "kind": "SelfSubjectAccessReview",
+    "spec": {"resourceAttributes": {"group": "*", "resource": "*", "verb": "*"}},
+}
+
+
+def find_obstacles(env: Environment, folder: Path, rendered: Path) -> Iterator[SightlineError]:
+    """Yield the reasons against a bootstrap that the files show."""
+    differs = compare(rendered, render_kubernetes(env), MANIFEST, only=[env.name])
+    # The stack's files are not among those compared.
+    stale = [name for name in differs.stale if not name.startswith(f"{env.name}/aws/")]
+    if names := [*differs.changed, *differs.missing, *stale]:
+        yield SightlineError(
+            "the rendered files are not up to date",
+            where=str(rendered),
+            why="\n".join(names[:_SHOWN] + [f"and {len(names) - _SHOWN} more"] * (len(names) > _SHOWN)),
+            help=f"run `{shell.command('sightline', 'eks', 'render', folder)}`, then commit and push",
+        )
+    unresolved = sorted({image.name for part in components_of(env) for image in part.images if not image.digest})
+    if unresolved and env.spec.production:
+        yield SightlineError(
+            f"`{env.name}` is a production environment, and has images without a digest",
+            why="\n".join(unresolved),
+            help="run `sightline eks lock` where the registries can be reached, then render",
+        )
+    for each in dict.fromkeys((env, env.fleet.hub)):
+        try:
+            read_endpoint(each, folder)
+        except SightlineError as error:
+            yield error
+    if not env.spec.is_hub and not env.fleet.ca:
+        fix = f"first run `sightline eks bootstrap --env {env.fleet.hub.name}`, which writes it; then render"
+        yield SightlineError("the certificate of the hub's CA is missing", where=str(folder / CA), help=fix)
+
+
+def verify_cluster(env: Environment, cluster: Cluster, folder: Path) -> bool:
+    """Check that a context is an administrator's in an environment's cluster. Return whether that has its mark.
+
+    No request is sent before the context is known to be the right one.
+
+    Raises:
+        SightlineError: It is not.
+    """
+    endpoint, where = read_endpoint(env, folder), f"context {cluster.context}"
+    connect = f"`sightline eks connect --env {env.name}` writes the context and keeps its tunnel open"
+    view = ("config", "view", "--minify", "--flatten", "--output=jsonpath={.clusters[0].cluster}")
+    found = json.loads(cluster.run(*view, fix=connect) or "{}")
+    server, name = found.get("server", "").rstrip("/").lower(), found.get("tls-server-name", "").lower()
+    if found.get("insecure-skip-tls-verify") or not server.startswith("https://"):
+        raise SightlineError("the context does not verify its server", where=where, help=connect)
+    if (name != endpoint.host) if name else (server != endpoint.url.lower()):
+        why = f"it is for {name or server}, and the stack's endpoint is {endpoint.url}"
+        raise SightlineError(f"the context is not the cluster of `{env.name}`", where=where, why=why, help=connect)
+    if not endpoint.has_authority(found.get("certificate-authority-data", "")):
+        why = "its CA is not the one in the stack's outputs"
+        raise SightlineError(f"the context is not the cluster of `{env.name}`", where=where, why=why, help=connect)
+
+    review = ("create", "--validate=false", "--filename=-", "--output=jsonpath={.status.allowed}")
+    if cluster.run("--request-timeout=20s", *review, stdin=json.dumps(_EVERYTHING), fix=connect) != "true":
+        fix = "connect with the role of the persona `break-glass`"
+        raise SightlineError(f"you are not an administrator of `{env.name}`", where=where, help=fix)
+
+    mark = cluster.get("configmap", _MARK["namespace"], _MARK["name"])
+    if mark and (stack := mark.get("data", {}).get("stack")) != env.prefix:
+        raise SightlineError(
+            f"the cluster was bootstrapped as `{stack}`, not as `{env.prefix}`",
+            where=where,
+            why=f"the ConfigMap {_MARK['namespace']}/{_MARK['name']} says so",
+            help=f"check that outputs/{env.name}.json has the outputs of the stack {env.prefix}",
+        )
+    return mark is not None
+
+
+def build_mark(env: Environment) -> Json:
+    """Return the object that says which environment a cluster is."""
+    data = {"environment": env.name, "stack": env.prefix}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": _MARK, "data": data}
+
+
+def is_managed(cluster: Cluster) -> bool:
+    """Return whether Argo CD has taken over its own installation."""
+    found = cluster.get("deployment", NAMESPACE, "argocd-repo-server")
+    return found is not None and "argocd.argoproj.io/tracking-id" in found["metadata"].get("annotations", {})

@@ -1,0 +1,136 @@
+"""The steps of a bootstrap. Each can be repeated, so an interrupted run is completed by the next."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from sightline_core import atomic
+from sightline_core.errors import SightlineError
+from sightline_core.plan.changes import Action, Change, Plan
+from sightline_eks.assembly import components_of
+from sightline_eks.bootstrap import credentials
+from sightline_eks.bootstrap.guards import build_mark
+from sightline_eks.bootstrap.programs import OWN_MANAGER
+from sightline_eks.gitops import names
+from sightline_eks.model.reading import CA
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+    from pathlib import Path
+
+    from sightline_eks.bootstrap.installer import Installer
+    from sightline_eks.bootstrap.programs import Cluster
+    from sightline_eks.model.component import Component
+    from sightline_eks.model.fleet import Environment
+
+LABELS = {Action.CREATE: "steps"}
+
+
+@dataclass(frozen=True, slots=True)
+class Hub:
+    """The hub's part in the bootstrap of a spoke."""
+
+    cluster: Cluster
+    issued: credentials.Issued
+
+
+@dataclass(frozen=True, slots=True)
+class Inputs:
+    """All that the steps need. It is collected before the first of them.
+
+    Args:
+        installer: installs into the environment's cluster.
+        folder: the folder of the specs.
+        charts: the objects of each chart, by component.
+        repository: the credentials for Git, if they were given.
+        hub: None for the hub itself.
+    """
+
+    installer: Installer
+    folder: Path
+    charts: Mapping[str, str] = field(repr=False)
+    repository: credentials.Data | None = field(repr=False)
+    hub: Hub | None
+
+    @property
+    def cluster(self) -> Cluster:
+        """The environment's cluster."""
+        return self.installer.cluster
+
+
+@dataclass(frozen=True, slots=True)
+class Step(Change):
+    """A step: `kind` is its verb. `component` is what it installs, which Argo CD later takes over."""
+
+    perform: Callable[[Inputs], object] = field(compare=False)
+    component: Component | None = None
+
+
+def plan_steps(env: Environment, *, managed: bool = False) -> Plan[Step]:
+    """Return the steps.
+
+    A `managed` cluster gets only what is not in Git. Its components are Argo CD's by then, and installing them from the
+    working tree would bypass the environment's `revision`.
+    """
+    return Plan(tuple(step for step in _list_steps(env) if not (managed and step.component)))
+
+
+def _list_steps(env: Environment) -> Iterator[Step]:
+    parts = {part.name: part for part in components_of(env)}
+
+    def install(name: str, why: str, *, wait: bool = False) -> Step:
+        part = parts[name]
+
+        def perform(inputs: Inputs) -> None:
+            inputs.installer.install(part, inputs.charts.get(name, ""), wait=wait)
+
+        return Step(Action.CREATE, "install", name, perform, part, reason=why)
+
+    mark = json.dumps(build_mark(env))
+    yield _write("the cluster's mark", f"it is {env.prefix}", lambda inputs: inputs.cluster.apply(mark, OWN_MANAGER))
+    yield install("namespaces", "with their Pod Security Standards")
+    yield install("network-policies", "before any pod")
+    yield install(names.CERT_MANAGER, "with the CA" if env.spec.is_hub else "for webhooks' certificates", wait=True)
+    yield _write("Argo CD's passwords", "only those that are missing", lambda inputs: _generate_passwords(env, inputs))
+    yield _write("the credentials for Git", "if there are any", _write_repository)
+    if not env.spec.is_hub:
+        yield _write("the certificates", "from the hub", lambda inputs: _copy_certificates(env, inputs))
+        # A pod that is created before the webhook exists never gets its secrets.
+        yield install("vault-injector", "before any application's pod", wait=True)
+    yield install(names.ARGOCD, "with its CRDs and Redis", wait=True)
+    yield install(names.ARGOCD_AGENT, "the principal" if env.spec.is_hub else "until it is connected", wait=True)
+    if env.spec.is_hub:
+        yield install(names.ROOT, "from here on Argo CD installs the rest")
+        # It is last, because it makes the rendered files outdated.
+        yield _write(CA, "the certificate of the CA", _save_authority)
+
+
+def _write(what: str, why: str, perform: Callable[[Inputs], object]) -> Step:
+    return Step(Action.CREATE, "write", what, perform, reason=why)
+
+
+def _generate_passwords(env: Environment, inputs: Inputs) -> None:
+    credentials.generate_password(inputs.cluster, names.REDIS, names.REDIS_KEY)
+    if not env.spec.is_hub:
+        # The application controller refuses to work without it, and only Argo CD's server generates it.
+        credentials.generate_password(inputs.cluster, "argocd-secret", "server.secretkey")
+
+
+def _write_repository(inputs: Inputs) -> None:
+    credentials.write_repository(inputs.cluster, inputs.repository, inputs.hub.cluster if inputs.hub else None)
+
+
+def _copy_certificates(spoke: Environment, inputs: Inputs) -> None:
+    if inputs.hub:
+        credentials.copy_certificates(inputs.hub.issued, inputs.cluster)
+        credentials.register(spoke, inputs.hub.issued, inputs.hub.cluster)
+
+
+def _save_authority(inputs: Inputs) -> None:
+    file, text = inputs.folder / CA, credentials.read_authority(inputs.cluster)
+    try:
+        atomic.write_text(file, text)
+    except OSError as error:
+        raise SightlineError("cannot write the file", where=str(file), why=str(error.strerror)) from error

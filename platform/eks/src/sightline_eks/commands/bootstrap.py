@@ -1,0 +1,112 @@
+"""Install Argo CD into a new cluster, which then installs the rest.
+
+Bootstrap the hub first. A spoke needs a connection to the hub, too. If a run fails, run it again. Once Argo CD manages
+the cluster, a run only writes what is not in Git, such as renewed certificates.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.duration_option import DurationOption
+from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._environment import context_option, one_env_option
+from sightline_eks.commands._options import RENDERED, folder_argument, json_option, load_fleet
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_core.plan.changes import Plan
+    from sightline_eks.bootstrap.steps import Inputs, Step
+    from sightline_eks.model.fleet import Environment
+
+_FOLDER = click.Path(file_okay=False, path_type=Path)
+
+
+@click.command("bootstrap", help=__doc__)
+@folder_argument
+@one_env_option
+@context_option
+@click.option("--hub-context", default="", metavar="NAME", help="The hub's context; default: the hub's name.")
+@click.option("--rendered", type=_FOLDER, help="The rendered files; default: FOLDER/rendered.")
+@click.option("--charts", type=_FOLDER, help="Take the charts from this directory, as `helm pull` saves them.")
+@click.option(
+    "--repository-credentials",
+    type=click.Path(dir_okay=False, path_type=Path),
+    help="YAML with `username` and `password`, or `sshPrivateKey`, for Git. Default for a spoke: the hub's.",
+)
+@click.option(
+    "--timeout", "timeout_s", type=DurationOption(1, "day"), default="10m", help="For each wait; default: 10m."
+)
+@click.option("--reinstall", is_flag=True, help="Install from the working tree even if Argo CD manages the cluster.")
+@click.option("--dry-run", is_flag=True, help="Print the steps. Needs no cluster and no tools.")
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
+@json_option
+def command(name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_json: bool, **options: Any) -> int:
+    """Check the guards, ask, and perform the steps."""
+    from sightline_core.plan.confirm import confirm
+    from sightline_eks.bootstrap.guards import find_obstacles
+    from sightline_eks.bootstrap.preparation import Settings, prepare
+    from sightline_eks.bootstrap.steps import LABELS, plan_steps
+
+    console, settings = Console.detect(), Settings(**options)
+    (env,) = load_fleet(settings.folder, console, as_json=as_json).select([name])
+    obstacles = list(find_obstacles(env, settings.folder, rendered or settings.folder / RENDERED))
+    if dry_run:
+        _print_steps(env, plan_steps(env), obstacles, console, as_json=as_json)
+        return ExitCode.OK
+    if len(obstacles) > 1:
+        raise SightlineError(f"cannot bootstrap `{env.name}`", why="\n".join(map(_describe, obstacles)))
+    if obstacles:
+        raise obstacles[0]
+
+    plan, inputs = prepare(env, settings)
+    if not yes:
+        confirm(plan, f"{env.name} (account {env.spec.account}, context {inputs.cluster.context})", console, LABELS)
+    for number, step in enumerate(plan.changes, 1):
+        console.step(f"[{number}/{len(plan.changes)}] {step.name}")
+        step.perform(inputs)
+    notes = list(_list_next_steps(env, inputs))
+    if as_json:
+        console.out(dumps(envelope(_summarise(env, plan) | {"done": True, "next": notes})), end="")
+    else:
+        console.notes("\n".join([f"bootstrapped {env.name}", *notes]))
+    return ExitCode.OK
+
+
+def _describe(obstacle: SightlineError) -> str:
+    return obstacle.frame().removeprefix("error: ")
+
+
+def _summarise(env: Environment, plan: Plan[Step]) -> dict[str, object]:
+    return {"environment": env.name, "steps": [{"step": step.name, "note": step.reason} for step in plan.changes]}
+
+
+def _print_steps(
+    env: Environment, plan: Plan[Step], obstacles: Sequence[SightlineError], console: Console, *, as_json: bool
+) -> None:
+    if as_json:
+        found = [{"message": each.message, "why": each.why, "help": each.help} for each in obstacles]
+        console.out(dumps(envelope(_summarise(env, plan) | {"done": False, "obstacles": found})), end="")
+        return
+    for number, step in enumerate(plan.changes, 1):
+        console.out(f"{number:2}. {step.name} ({step.reason})")
+    for obstacle in obstacles:
+        console.notes(f"would be refused: {_describe(obstacle)}")
+
+
+def _list_next_steps(env: Environment, inputs: Inputs) -> Iterator[str]:
+    if env.spec.is_hub:
+        yield "if outputs/ca.crt has changed: run `sightline eks render`, then commit and push"
+    if inputs.hub and inputs.hub.issued.expires:
+        yield f"its certificates expire at {inputs.hub.issued.expires}: run this again in the 120 days before"
+    yield f"Argo CD deploys `{env.spec.revision}`, which must have the rendered files of {env.name}"
+    if env.spec.sync_windows:
+        yield "it installs nothing while `sync_windows` forbids a sync"
+    yield f"watch it with `kubectl --context {inputs.cluster.context} --namespace argocd get applications`"

@@ -1,0 +1,57 @@
+"""Open a tunnel to a cluster's private endpoint, and write a kubectl context for it.
+
+It runs until you press Ctrl-C. It needs kubectl, the AWS CLI and its Session Manager plugin.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path  # noqa: TC003 - click reads the annotations
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._environment import context_option, one_env_option
+from sightline_eks.commands._options import folder_argument, json_option, load_fleet
+
+
+@click.command("connect", help=__doc__)
+@folder_argument
+@one_env_option
+@context_option
+@click.option(
+    "--profile", default="", envvar="AWS_PROFILE", metavar="NAME", help="The AWS profile; default: AWS_PROFILE."
+)
+@click.option("--port", type=click.IntRange(1024, 65535), help="The local port; default: one for each environment.")
+@click.option("--dry-run", is_flag=True, help="Print the commands instead.")
+@json_option
+def command(
+    folder: Path, name: str, *, context: str, profile: str, port: int | None, dry_run: bool, as_json: bool
+) -> int:
+    """Write the context, and run the session."""
+    import subprocess
+    import sys
+
+    from sightline_core.envelope import dumps, envelope
+    from sightline_core.errors import SightlineError
+    from sightline_core.outputs import shell
+    from sightline_eks.bootstrap.programs import require
+    from sightline_eks.bootstrap.tunnel import plan_tunnel, write_context
+
+    console = Console.detect()
+    (env,) = load_fleet(folder, console, as_json=as_json).select([name])
+    tunnel = plan_tunnel(env, folder, context or env.name, port, profile)
+    commands = [*tunnel.configuration, tunnel.session]
+    if not dry_run:
+        require("kubectl", "aws", "session-manager-plugin")
+        write_context(env, tunnel)
+        console.note(f"in another terminal: {shell.command('kubectl', '--context', tunnel.context, 'get', 'nodes')}")
+        # The plugin's messages are not the result.
+        if subprocess.run(tunnel.session, stdout=sys.stderr, check=False).returncode:  # noqa: S603 - validated outputs
+            fix = f"use a profile of the account {env.spec.account} that may start sessions, and a free --port"
+            raise SightlineError("the session failed", where=shell.command(*tunnel.session), help=fix)
+    if as_json:
+        console.out(dumps(envelope({"context": tunnel.context, "port": tunnel.port, "commands": commands})), end="")
+    elif dry_run:
+        console.out_lines("\n".join(shell.command(*each) for each in commands))
+    return ExitCode.OK
