@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import re
 import shlex
-import socket
 import subprocess
-import threading
 import time
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -24,12 +22,12 @@ from tests.support.servers.kube_apiserver import ISSUER
 from tests.support.servers.moto import CREDENTIALS, REGION
 from tests.support.servers.program import need
 from tests.support.servers.vault_cluster import servers
+from tests.vault.audit_socket import audit_socket
 from tests.vault.observability.backend import call, pushed, serving, started, states, within
 from tests.vault.observability.events import HUB, hub, minimal, spec_of
 from tests.vault.snapshots.estates import s3_client
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
     from pathlib import Path
 
     from sightline_vault.model import VaultClusterSpec
@@ -66,25 +64,6 @@ RARE = {
     "vault_token_create_root",
 }
 """The metrics that a new leader does not have yet."""
-
-
-@contextmanager
-def audit_socket() -> Iterator[str]:
-    """Receive the events of a socket audit device."""
-
-    def drain(listening: socket.socket) -> None:
-        try:
-            with listening.accept()[0] as connection:
-                threading.Thread(target=drain, args=(listening,), daemon=True).start()
-                while connection.recv(1 << 16):
-                    pass
-        except OSError:
-            return
-
-    with socket.create_server(("127.0.0.1", 0)) as listening:
-        threading.Thread(target=drain, args=(listening,), daemon=True).start()
-        yield f"127.0.0.1:{listening.getsockname()[1]}"
-        listening.shutdown(socket.SHUT_RDWR)
 
 
 def write_spec(path: Path, kube: KubeApiServer, audit: str) -> VaultClusterSpec:

@@ -130,6 +130,9 @@ def _derive_load_balancer(fleet: Fleet) -> Json:
         "subnets": ",".join(hub.subnet_name("hub_services", zone) for zone in hub.spec.zones),
         "private-ipv4-addresses": ",".join(str(each.network_address) for each in addresses),
         "target-group-attributes": "preserve_client_ip.enabled=false",
+        # The stack's group. For one of its own, the controller would edit the nodes' group, which its role denies.
+        "security-groups": f"{hub.prefix}-{VAULT}",
+        "manage-backend-security-group-rules": "false",
     }
     return {
         "names": [fleet.host("vault")],

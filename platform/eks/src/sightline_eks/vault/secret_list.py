@@ -16,15 +16,18 @@ if TYPE_CHECKING:
     from sightline_eks.model.component import Component, Secret, VaultRole
     from sightline_eks.model.fleet import Environment
 
+_INTRODUCTION = """\
+Rendered by `sightline eks render`. Pods wait until their secrets exist. Log in to Vault as an administrator, and write
+each secret. Each `@FILE` holds one value, without a line break at its end (`printf %s "$VALUE" > FILE`); delete the
+files afterwards. A later `put` replaces all keys, and reaches injected pods within about a minute."""
+
 
 def format_secrets(env: Environment, parts: Sequence[Component]) -> str:
     """Return the page, with one command for each secret."""
     reads = [(secret, role) for role in list_roles(parts) for secret in role.secrets]
     paragraphs = [
         f"# The secrets of {env.name}",
-        "Rendered by `sightline eks render`. Pods wait until their secrets exist. Log in to Vault as an administrator, "
-        "and write each secret once. Each `@FILE` holds one value, without a line break at its end "
-        '(`printf %s "$VALUE" > FILE`); delete the files afterwards.',
+        _INTRODUCTION,
         *_list_pending(env),
     ]
     for path, readers in sorted(group_by(reads, lambda read: read[0].path).items()):

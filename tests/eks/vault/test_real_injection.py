@@ -1,0 +1,164 @@
+"""From a service account of a real API server to the files that the real `vault agent` renders for its pod."""
+
+import re
+import time
+
+import pytest
+
+from sightline_eks.assembly import components_of
+from tests.eks.fleets import environment
+from tests.eks.vault import injector
+from tests.support.servers.fixtures import require
+
+pytestmark = pytest.mark.real_servers
+ENV, OTHER, SAMPLE = "nonprod", "prod", "secret-sample"
+
+
+@pytest.fixture(scope="module")
+def deployment(tmp_path_factory, moto):
+    require("vault", "etcd", "kube-apiserver", "kube-controller-manager", "kubectl")
+    from tests.eks.vault.deployment import deploy
+
+    with deploy(tmp_path_factory.mktemp("deployment"), moto) as made:
+        yield made
+
+
+@pytest.fixture(scope="module")
+def pods(deployment):
+    """The pods that ask for an agent, by the name of their workload. Their service accounts exist."""
+    served = [part.name for part in components_of(environment(ENV)) if part.namespace and part.namespace.injection]
+    objects = [each for name in served for each in deployment.read_objects(name)]
+    deployment.create([each for each in objects if each["kind"] == "ServiceAccount"])
+    found = {}
+    for each in objects:
+        template = each.get("spec", {}).get("template")
+        if template and injector.read_settings(template).get("agent-inject") == "true":
+            metadata = template["metadata"] | {key: each["metadata"][key] for key in ("name", "namespace")}
+            found[metadata["name"]] = {"apiVersion": "v1", "kind": "Pod", **template, "metadata": metadata}
+    return found
+
+
+@pytest.fixture
+def sample(deployment, pods, tmp_path):
+    """The sample's running sidecar, whose token lasts 4 s, and its file."""
+    role = f"auth/kubernetes/{ENV}/role/{SAMPLE}"
+    deployment.vault.ask("POST", role, {"token_ttl": 4}).expect()
+    agent, file = deployment.make_agent(pods[SAMPLE], tmp_path), tmp_path / "vault/secrets/greeting"
+    try:
+        agent.start()
+        agent.until(file.exists, 30, "render the secret")
+        yield agent, file
+    finally:
+        agent.close()
+        deployment.vault.ask("POST", role, {"token_ttl": "15m"}).expect()
+
+
+def test_vault_has_all_of_the_rendered_spec(deployment):
+    """After `apply`, the plan is empty."""
+    done = deployment.run("sightline", "vault", "plan", str(deployment.folder / "cluster.yaml"))
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_each_role_of_an_injected_namespace_has_a_workload(pods):
+    """So the tests below miss none."""
+    parts = [part for part in components_of(environment(ENV)) if part.namespace and part.namespace.injection]
+    roles = {role.name for part in parts for role in part.vault_roles}
+    assert {injector.read_settings(pod)["role"] for pod in pods.values()} == roles > {SAMPLE}
+
+
+def test_the_init_container_of_each_workload_renders_all_its_secrets(deployment, pods, tmp_path):
+    """With only the secrets of secrets.md, it ends with 0, and its files have the value of each key of its role."""
+    roles = {role.name: role for part in components_of(environment(ENV)) for role in part.vault_roles}
+    for name, pod in pods.items():
+        agent = deployment.make_agent(pod, tmp_path / name, init=True)
+        try:
+            agent.start()
+            assert agent.ended(30) == 0, name
+        finally:
+            agent.close()
+        text = "".join(file.read_text() for file in (tmp_path / name / "vault/secrets").iterdir())
+        secrets = roles[injector.read_settings(pod)["role"]].secrets
+        wanted = {f"{ENV}/{secret.path}:{key}" for secret in secrets for key in secret.keys}
+        assert set(re.findall(rf"{ENV}/[\w/-]+:[\w-]+", text)) == wanted, name
+
+
+def test_injected_pods_are_admitted_to_their_namespaces(deployment, pods):
+    """The restricted profile and the quota accept the agents, but not in a pod without a seccomp profile."""
+
+    def create(pod):
+        return deployment.kube.ask("POST", f"/api/v1/namespaces/{pod['metadata']['namespace']}/pods?dryRun=All", pod)
+
+    for pod in pods.values():
+        create(injector.inject(pod, deployment.values)).expect()
+    unconfined = injector.inject(pods[SAMPLE], deployment.values)
+    del unconfined["spec"]["securityContext"]["seccompProfile"]
+    assert "vault-agent" in create(unconfined).json["message"]
+
+
+def test_the_sidecar_renews_its_token_and_renders_a_new_version(deployment, sample, tmp_path):
+    """The same token works after its first TTL. A version without the key leaves the file, and the agent, alone."""
+    agent, file = sample
+    token = (tmp_path / "home/vault/.vault-token").read_text()
+    first_expiry = time.monotonic() + 4
+    path = f"secret/data/{ENV}/{SAMPLE}"
+
+    before = file.read_text()
+    deployment.vault.ask("POST", path, {"data": {"other": "x"}}).expect()
+    agent.until(lambda: "map has no entry for key" in agent.tail(), 30, "miss the key")
+    assert file.read_text() == before
+
+    value = f"{ENV}/{SAMPLE}:greeting"
+    version = deployment.vault.ask("POST", path, {"data": {"greeting": value}}).expect()["data"]["version"]
+    agent.until(lambda: file.read_text() == f"version {version}\n{value}\n", 30, "render the new version")
+
+    agent.until(lambda: time.monotonic() > first_expiry + 1, 10, "outlive its token")
+    assert deployment.vault.ask("GET", path, token=token).ok
+    # As the injector's preStop hook does.
+    assert deployment.run("vault", "token", "revoke", "-self", token=token).returncode == 0
+    assert deployment.vault.ask("GET", path, token=token).status == 403
+
+
+def test_an_agent_without_the_hubs_ca_sends_no_token(deployment, pods, tmp_path):
+    """So it is harmless while `outputs/ca.crt` is pending."""
+    agent = deployment.make_agent(pods[SAMPLE], tmp_path, init=True, variables={})
+    try:
+        agent.start()
+        agent.until(lambda: "certificate signed by unknown authority" in agent.tail(), 30, "refuse Vault")
+    finally:
+        agent.close()
+
+
+@pytest.mark.usefixtures("pods")
+def test_other_accounts_audiences_and_clusters_cannot_log_in(deployment):
+    """Each differs from a good login in one thing, and Vault names that one."""
+    kube = deployment.kube
+    kube.service_account(SAMPLE, "other")
+    kube.service_account("vault-injector", SAMPLE)
+    good = kube.token_of(SAMPLE, SAMPLE, ["vault"])
+    assert deployment.log_in(ENV, SAMPLE, good).ok
+    attempts = {
+        "service account name not authorized": (ENV, kube.token_of(SAMPLE, "other", ["vault"])),
+        "namespace not authorized": (ENV, kube.token_of("vault-injector", SAMPLE, ["vault"])),
+        "invalid audience": (ENV, kube.token_of(SAMPLE, SAMPLE)),
+        "invalid issuer": (OTHER, good),
+    }
+    for reason, (env, jwt) in attempts.items():
+        answer = deployment.log_in(env, SAMPLE, jwt)
+        assert not answer.ok
+        assert reason in answer.json["errors"][0]
+
+
+def test_each_role_reads_its_own_secrets_and_no_others(deployment, pods):
+    """Neither those of its neighbours nor its own in prod, and it writes none."""
+    paths = {}
+    for part in components_of(environment(ENV)):
+        paths |= {role.name: {secret.path for secret in role.secrets} for role in part.vault_roles}
+    everything = {(env, path) for env in (ENV, OTHER) for own in paths.values() for path in own}
+    for pod in pods.values():
+        role = injector.read_settings(pod)["role"]
+        jwt = deployment.kube.token_of(pod["metadata"]["namespace"], pod["spec"]["serviceAccountName"], ["vault"])
+        token = deployment.log_in(ENV, role, jwt).expect()["auth"]["client_token"]
+        for env, path in everything:
+            read = deployment.vault.ask("GET", f"secret/data/{env}/{path}", token=token)
+            assert read.status == (200 if env == ENV and path in paths[role] else 403), (role, env, path)
+            assert deployment.vault.ask("POST", f"secret/data/{env}/{path}", {"data": {}}, token=token).status == 403
