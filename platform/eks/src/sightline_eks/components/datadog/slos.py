@@ -1,0 +1,110 @@
+"""The SLOs of an environment: those of its API server, and the shop's from `slo/specs/shop`.
+
+The specs know no environment. They are compiled once, and each environment gets a copy that counts only its events.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from functools import cache
+from typing import TYPE_CHECKING
+
+from sightline_core import yaml_text
+from sightline_core.files import read_texts
+from sightline_core.shop import shop_path
+from sightline_eks.components.datadog.runbooks import link_runbook
+from sightline_slo.backends.datadog.documents import documents
+from sightline_slo.compile import compile_specs
+from sightline_slo.model import Backend, Events
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_datadog.documents import Document
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment
+    from sightline_slo.model import Query, Slo
+
+_REQUESTS = "kube_apiserver.apiserver_request_total.count"
+_DURATIONS = "kube_apiserver.request_duration_seconds.count"
+_FILTER = re.compile(r"(?<!by )\{(\*)?")
+
+
+def list_slos(env: Environment) -> list[Document]:
+    """Return the SLOs with their burn-rate monitors."""
+    team = {"team": env.fleet.shared.team}
+    slos = [
+        _adapt(env, each, f"kube_cluster_name:{env.name}", "webhook-blocks-pods", team) for each in _compile_cluster()
+    ]
+    if env.spec.shop:
+        slos += (_adapt(env, each, f"env:{env.name}", "pods-crashing", {}) for each in _compile_shop())
+    return documents(slos)
+
+
+def _describe_cluster() -> Json:
+    # Kubernetes promises one second for requests on one object; a list may take longer, and a watch has no end.
+    single = "!verb:list,!verb:watch,!verb:connect"
+    errors = {"error_query": _count(_REQUESTS, "code:5*"), "total_query": _count(_REQUESTS, "*")}
+    latency = {
+        "good_query": _count(_DURATIONS, f"{single},upper_bound:1.0"),
+        "total_query": _count(_DURATIONS, f"{single},upper_bound:none"),
+    }
+    slos = [
+        {
+            "name": "availability",
+            "description": "Requests to the API server without a server error.",
+            "objective": 99.9,
+            "sli": {"events": {"datadog": errors}},
+            "alerting": {"name": "ApiServerErrors"},
+        },
+        {
+            "name": "latency",
+            "description": "Requests for one object that the API server answered within a second.",
+            "objective": 99,
+            "sli": {"events": {"datadog": latency}},
+            "alerting": {"name": "ApiServerSlow"},
+        },
+    ]
+    return {"version": "sightline/v1", "service": "kube-apiserver", "slos": slos}
+
+
+def _count(metric: str, where: str) -> str:
+    return f"sum:{metric}{{{where}}}.as_count()"
+
+
+@cache
+def _compile_cluster() -> tuple[Slo, ...]:
+    return _compile({"api-server.yaml": yaml_text.dump(_describe_cluster())})
+
+
+@cache
+def _compile_shop() -> tuple[Slo, ...]:
+    # No journeys run in the cluster.
+    slos = _compile(read_texts([str(shop_path("slo/specs/shop"))]))
+    return tuple(each for each in slos if each.kind != "journey")
+
+
+def _compile(sources: Mapping[str, str]) -> tuple[Slo, ...]:
+    compiled = compile_specs(sources)
+    if compiled.broken:
+        raise ValueError("; ".join(f"{each.span}: {each.message}" for each in compiled.findings))
+    return compiled.slos
+
+
+def _adapt(env: Environment, slo: Slo, scope: str, runbook: str, labels: Mapping[str, str]) -> Slo:
+    shared, sli = env.fleet.shared, slo.sli[Backend.DATADOG]
+    if not isinstance(sli, Events):
+        raise TypeError(f"the SLO {slo.key} does not count events")
+
+    def limit(query: Query) -> Query:
+        return replace(query, text=_FILTER.sub(lambda found: f"{{{scope}{'' if found[1] else ','}", query.text))
+
+    return replace(
+        slo,
+        name=f"{slo.name}-{env.name}",
+        labels={**slo.labels, **labels, "env": env.name},
+        sli={Backend.DATADOG: Events(sli.bad and limit(sli.bad), sli.good and limit(sli.good), limit(sli.total))},
+        alerts={severity: replace(alert, notify=shared.notify) for severity, alert in slo.alerts.items()},
+        runbook=link_runbook(shared.repository, runbook),
+    )

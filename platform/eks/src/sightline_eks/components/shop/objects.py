@@ -1,0 +1,79 @@
+"""What the objects of the shop's services and stores have in common."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.components.shop.topology import NAMESPACE, find_port, select_pods
+from sightline_eks.model.injection import build_token_volume
+
+if TYPE_CHECKING:
+    from sightline_eks.model.component import Json
+
+HARDENED = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}, "readOnlyRootFilesystem": True}
+"""The security context of each container."""
+
+
+def build_metadata(name: str) -> Json:
+    """Return the metadata of an object that belongs to a service or a store."""
+    return {"name": name, "namespace": NAMESPACE, "labels": _list_labels(name)}
+
+
+def build_selector(name: str) -> Json:
+    """Return the selector of a service's or a store's pods."""
+    return {"matchLabels": dict(select_pods(name).labels)}
+
+
+def build_service_account(name: str) -> Json:
+    """Return an account without a token for the API server."""
+    metadata = build_metadata(name)
+    return {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata, "automountServiceAccountToken": False}
+
+
+def build_service(name: str, port_name: str) -> Json:
+    """Return the Service in front of the pods."""
+    port = {"name": port_name, "port": find_port(name), "targetPort": port_name}
+    spec = {"selector": dict(select_pods(name).labels), "ports": [port]}
+    return {"apiVersion": "v1", "kind": "Service", "metadata": build_metadata(name), "spec": spec}
+
+
+def build_pod_template(name: str, user: int, spec: Json) -> Json:
+    """Return a template for the restricted profile and for the injector, with the further fields of `spec`."""
+    security = {
+        "runAsNonRoot": True,
+        "runAsUser": user,
+        "runAsGroup": user,
+        "fsGroup": user,
+        "fsGroupChangePolicy": "OnRootMismatch",
+        "seccompProfile": {"type": "RuntimeDefault"},
+    }
+    # The sockets and tags are in the manifests: Datadog's webhook is skipped whenever it is down.
+    labels = _list_labels(name) | {"tags.datadoghq.com/service": name, "admission.datadoghq.com/enabled": "false"}
+    common = {
+        "serviceAccountName": name,
+        "automountServiceAccountToken": False,
+        "enableServiceLinks": False,
+        "securityContext": security,
+    }
+    return {
+        "metadata": {"labels": labels},
+        "spec": common | spec | {"volumes": [*spec.get("volumes", ()), build_token_volume()]},
+    }
+
+
+def build_resources(cpu: str, memory: str) -> Json:
+    """Return requests and limits. Memory is not overcommitted; the limit of the CPU leaves room for a quick start."""
+    return {"requests": {"cpu": cpu, "memory": memory}, "limits": {"cpu": "1", "memory": memory}}
+
+
+def build_probes(*, alive: Json, ready: Json) -> Json:
+    """Return the three probes. A container has five minutes to start, and is restarted after a minute of silence."""
+    return {
+        "startupProbe": {**alive, "periodSeconds": 2, "timeoutSeconds": 2, "failureThreshold": 150},
+        "readinessProbe": {**ready, "periodSeconds": 5, "timeoutSeconds": 3, "failureThreshold": 3},
+        "livenessProbe": {**alive, "periodSeconds": 10, "timeoutSeconds": 5, "failureThreshold": 6},
+    }
+
+
+def _list_labels(name: str) -> dict[str, str]:
+    return {**select_pods(name).labels, "app.kubernetes.io/part-of": NAMESPACE}

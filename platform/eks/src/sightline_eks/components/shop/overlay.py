@@ -1,0 +1,93 @@
+"""The Kustomize overlay of an environment: images, replicas, tags, Vault's annotations and the Ingress."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+from sightline_eks.components.shop import objects
+from sightline_eks.components.shop.secrets import annotate
+from sightline_eks.components.shop.services import AFTER_STORES, DEREGISTRATION_S
+from sightline_eks.components.shop.stores import CONNECTIONS, count_connections
+from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, POSTGRES, SERVICES, STORE_PORTS, WORKLOADS
+
+if TYPE_CHECKING:
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment, ImageRef
+    from sightline_eks.model.spec import Shop
+
+BASE = "bases/shop"
+KUSTOMIZATION = {"apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization"}
+_LOG_SOURCES = {POSTGRES: "postgresql", "redis": "redis"}
+
+
+def find_image(env: Environment, name: str) -> ImageRef:
+    """Return the image of a service or a store."""
+    return env.fleet.image(name) if name in STORE_PORTS else env.fleet.own_image(name)
+
+
+def build_overlay(env: Environment, shop: Shop) -> dict[str, tuple[Json, ...]]:
+    """Return the files of the overlay."""
+    own = {"ingress.yaml": (_build_ingress(env, shop.host, public=shop.public),)} if shop.host else {}
+    kustomization = {
+        **KUSTOMIZATION,
+        "resources": [f"../../../../{BASE}", *own],
+        "images": [_replace_image(env, name) for name in WORKLOADS],
+        "replicas": [{"name": each.name, "count": shop.replicas} for each in SERVICES],
+        "patches": [{"path": "patches.yaml"}],
+    }
+    patches = tuple(_build_patch(env, shop, name) for name in WORKLOADS)
+    return {"kustomization.yaml": (kustomization,), "patches.yaml": patches, **own}
+
+
+def _replace_image(env: Environment, name: str) -> Json:
+    image = find_image(env, name)
+    placeholder = name if name in STORE_PORTS else f"sightline-{name}"
+    digest = {"digest": image.digest} if image.digest else {}
+    return {"name": placeholder, "newName": image.repository, "newTag": image.tag, **digest}
+
+
+def _build_patch(env: Environment, shop: Shop, name: str) -> Json:
+    # A tag may begin or end with characters that a label's value may not.
+    version = find_image(env, name).tag[:63].strip("_.-")
+    tags = {
+        "tags.datadoghq.com/env": env.name,
+        "tags.datadoghq.com/service": name,
+        "tags.datadoghq.com/version": version,
+    }
+    logs = {f"ad.datadoghq.com/{name}.logs": json.dumps([{"source": _LOG_SOURCES.get(name, "python")}])}
+    template: Json = {"metadata": {"labels": tags, "annotations": annotate(env, name) | logs}}
+    if name == POSTGRES:
+        connections = {"name": CONNECTIONS, "value": str(count_connections(shop.replicas))}
+        template["spec"] = {"containers": [{"name": name, "env": [connections]}]}
+    return {
+        "apiVersion": "apps/v1",
+        "kind": "StatefulSet" if name in STORE_PORTS else "Deployment",
+        "metadata": {"name": name, "namespace": NAMESPACE, "labels": tags},
+        "spec": {"template": template},
+    }
+
+
+def _build_ingress(env: Environment, host: str, *, public: bool) -> Json:
+    """Return the Ingress. The controller finds the certificate in ACM by the host, and ExternalDNS publishes it."""
+    settings = {
+        "scheme": "internet-facing" if public else "internal",
+        "target-type": "ip",
+        "security-groups": f"{env.prefix}-ingress{'-public' if public else ''}",
+        "listen-ports": json.dumps([{"HTTP": 80}, {"HTTPS": 443}]),
+        "ssl-redirect": "443",
+        "ssl-policy": "ELBSecurityPolicy-TLS13-1-2-Res-2021-06",
+        "healthcheck-path": "/readyz",
+        "healthcheck-interval-seconds": "10",
+        "load-balancer-attributes": "routing.http.drop_invalid_header_fields.enabled=true",
+        "target-group-attributes": f"deregistration_delay.timeout_seconds={DEREGISTRATION_S}",
+    }
+    annotations = {f"alb.ingress.kubernetes.io/{name}": value for name, value in settings.items()}
+    backend = {"service": {"name": ENTRANCE.name, "port": {"name": "http"}}}
+    rule = {"host": host, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
+    return {
+        "apiVersion": "networking.k8s.io/v1",
+        "kind": "Ingress",
+        "metadata": objects.build_metadata(ENTRANCE.name) | {"annotations": annotations | AFTER_STORES},
+        "spec": {"ingressClassName": "alb", "tls": [{"hosts": [host]}], "rules": [rule]},
+    }

@@ -1,0 +1,116 @@
+"""The objects of a service in the Kustomize base."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_eks.components.datadog.sockets import SOCKET_MOUNT, SOCKET_VARIABLES, SOCKET_VOLUME
+from sightline_eks.components.shop import objects
+from sightline_eks.components.shop.secrets import list_files
+from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, STORE_PORTS, find_port
+from sightline_eks.model.injection import SECRETS_FOLDER
+
+if TYPE_CHECKING:
+    from sightline_eks.components.shop.topology import Service
+    from sightline_eks.model.component import Json
+
+AFTER_STORES = {"argocd.argoproj.io/sync-wave": "1"}
+"""A service creates its tables at its start, and ends if the database is not there."""
+DEREGISTRATION_S = 15
+"""How long the load balancer waits for the requests of a pod that is removed."""
+_USER = 10001  # of services/Dockerfile
+_PROPAGATION_S = 5
+_SHUTDOWN_S = 20  # gunicorn waits 5 s for requests; then threads end, and the telemetry is sent
+
+
+def build_objects(service: Service) -> tuple[Json, ...]:
+    """Return the account, Service, Deployment and disruption budget of a service."""
+    name = service.name
+    budget = {
+        "apiVersion": "policy/v1",
+        "kind": "PodDisruptionBudget",
+        "metadata": objects.build_metadata(name),
+        "spec": {
+            "selector": objects.build_selector(name),
+            "maxUnavailable": 1,
+            "unhealthyPodEvictionPolicy": "AlwaysAllow",
+        },
+    }
+    return objects.build_service_account(name), objects.build_service(name, "http"), _build_deployment(service), budget
+
+
+def _build_deployment(service: Service) -> Json:
+    name = service.name
+    # gunicorn stops listening at SIGTERM, so the signal has to wait until nobody sends new requests.
+    drain_s = _PROPAGATION_S + (DEREGISTRATION_S if service == ENTRANCE else 0)
+    pod = {
+        "terminationGracePeriodSeconds": drain_s + _SHUTDOWN_S,
+        "topologySpreadConstraints": [
+            _spread(name, "topology.kubernetes.io/zone"),
+            _spread(name, "kubernetes.io/hostname"),
+        ],
+        "containers": [_build_container(service) | {"lifecycle": {"preStop": {"sleep": {"seconds": drain_s}}}}],
+        "volumes": [{"name": "tmp", "emptyDir": {"sizeLimit": "64Mi"}}, SOCKET_VOLUME],
+    }
+    return {
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "metadata": objects.build_metadata(name) | {"annotations": AFTER_STORES},
+        "spec": {
+            "replicas": 2,
+            "revisionHistoryLimit": 3,
+            "selector": objects.build_selector(name),
+            "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}},
+            "template": objects.build_pod_template(name, _USER, pod),
+        },
+    }
+
+
+def _spread(name: str, key: str) -> Json:
+    # A preference: Karpenter starts nodes to meet it, and pods still move when a zone is lost.
+    return {
+        "topologyKey": key,
+        "maxSkew": 1,
+        "whenUnsatisfiable": "ScheduleAnyway",
+        "labelSelector": objects.build_selector(name),
+        "matchLabelKeys": ["pod-template-hash"],
+    }
+
+
+def _build_container(service: Service) -> Json:
+    alive, ready = ({"httpGet": {"path": path, "port": "http"}} for path in ("/healthz", "/readyz"))
+    return {
+        "name": service.name,
+        "image": f"sightline-{service.name}",
+        "ports": [{"name": "http", "containerPort": service.port}],
+        "env": _list_variables(service),
+        **objects.build_probes(alive=alive, ready=ready),
+        "resources": objects.build_resources("100m", "256Mi"),
+        "securityContext": objects.HARDENED,
+        "volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}, SOCKET_MOUNT],  # noqa: S108 - the pod's own volume
+    }
+
+
+def _list_variables(service: Service) -> list[Json]:
+    peers = (name for name in service.calls if name not in STORE_PORTS)
+    values = {
+        "SIGHTLINE_HOST": "0.0.0.0",  # noqa: S104 - the pod's address
+        "SIGHTLINE_PORT": str(service.port),
+        "SIGHTLINE_DATA": "/tmp",  # noqa: S108 - the pod's own volume
+        **{f"SIGHTLINE_{name.upper()}_URL": f"http://{name}:{find_port(name)}" for name in peers},
+        **{
+            f"SIGHTLINE_{file.upper().replace('-', '_')}_FILE": f"{SECRETS_FOLDER}/{file}"
+            for file in list_files(service.name)
+        },
+        "SIGHTLINE_TELEMETRY": "ddtrace",
+        "SIGHTLINE_KPI_HOST": NAMESPACE,
+        **SOCKET_VARIABLES,
+    }
+    labels = {f"DD_{tag.upper()}": f"tags.datadoghq.com/{tag}" for tag in ("env", "service", "version")}
+    return [
+        *({"name": name, "value": value} for name, value in values.items()),
+        *(
+            {"name": name, "valueFrom": {"fieldRef": {"fieldPath": f"metadata.labels['{label}']"}}}
+            for name, label in labels.items()
+        ),
+    ]
