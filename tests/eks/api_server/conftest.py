@@ -7,8 +7,9 @@ import pytest
 
 from sightline_eks.access.resources import is_built_in
 from sightline_eks.model.fleet import Environment
+from sightline_eks.render.files import render_kubernetes
 from tests.eks.api_server.client import Client, wait_until
-from tests.eks.api_server.objects import group_of, name_of, read_definitions, render_objects
+from tests.eks.api_server.objects import group_of, name_of, read_definitions, read_objects, write_files
 from tests.eks.fleets import ENVIRONMENTS, copy_specs, fleet_of, write_test_lock
 from tests.support.servers import commands
 from tests.support.servers.fixtures import require
@@ -61,11 +62,19 @@ def fleet(tmp_path_factory):
     return fleet_of(write_test_lock(copy_specs(tmp_path_factory.mktemp("specs"))))
 
 
+@pytest.fixture(scope="package")
+def repository(fleet, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("repository")
+    for env in fleet.environments:
+        write_files(folder / fleet.shared.path, render_kubernetes(env))
+    return folder
+
+
 @pytest.fixture(scope="package", params=ENVIRONMENTS)
-def cluster(request, fleet, helm, tmp_path_factory):
+def cluster(request, fleet, repository, helm, tmp_path_factory):
     require("etcd", "kube-apiserver", "kubectl")
     (env,), folder = fleet.select([request.param]), tmp_path_factory.mktemp(request.param)
-    objects = render_objects(env, folder / "rendered", helm, commands.kubectl(folder / "home", folder / "none"))
+    objects = read_objects(env, repository, helm, commands.kubectl(folder / "home", folder / "none"))
     with kube_apiserver(folder / "server", within=180) as server, closing(Client(server)) as client:
         made = Cluster(env, client, objects)
         first = ("Namespace", "LimitRange", "ResourceQuota")

@@ -1,5 +1,6 @@
 """The objects that Argo CD would apply from our own files, and the definitions of their kinds."""
 
+import json
 import os
 from functools import cache
 from pathlib import Path
@@ -7,11 +8,18 @@ from pathlib import Path
 import yaml
 
 from sightline_eks.assembly import components_of
-from sightline_eks.render.files import render_kubernetes
 from sightline_kube.pods import GROUPS, TEMPLATES
 from sightline_kube.shapes import dig
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+_GENERATOR = {
+    "Chart.yaml": "{apiVersion: v2, name: generator, version: 1.0.0}",
+    "templates/results.yaml": """results:
+{{- range $each := .Values.parameters }}
+  - [{{ range $.Values.texts }}{{ tpl . $each | toJson }}, {{ end }}]
+{{- end }}
+""",
+}
 
 
 def load(text):
@@ -26,11 +34,15 @@ def name_of(each):
     return f"{each['kind']}/{each['metadata']['name']}"
 
 
-def render_objects(env, folder, helm, kubectl):
-    """Return each object with the namespace of its component. Other makers' charts are not ours."""
-    for name, text in render_kubernetes(env).items():
+def write_files(folder, files):
+    for name, text in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
+
+
+def read_objects(env, repository, helm, kubectl):
+    """Return each object with the namespace of its component. Other makers' charts are not ours."""
+    folder = repository / env.fleet.shared.path
     found = []
     for part in components_of(env):
         own, namespace = folder / env.name / "kubernetes" / part.name, part.namespace.name if part.namespace else ""
@@ -42,7 +54,24 @@ def render_objects(env, folder, helm, kubectl):
             options = ("--namespace", namespace, "--kube-version", env.spec.cluster.version, "-f", own / "values.yaml")
             texts.append(_run(helm, "template", part.name, folder / part.release.chart, *options))
         found += [(each, namespace) for text in texts for each in load(text)]
-    return found
+    sets = [each for each, _ in found if each["kind"] == "ApplicationSet"]
+    return found + [(one, each["metadata"]["namespace"]) for each in sets for one in _generate(each, repository, helm)]
+
+
+def _generate(application_set, repository, helm):
+    """Yield the Applications of a Git generator for files. Helm lends its Go templates, which have Sprig, too."""
+    spec, chart = application_set["spec"], repository / "generator"
+    (generator,) = spec["generators"]
+    files = [file for each in generator["git"]["files"] for file in sorted(repository.glob(each["path"]))]
+    assert files
+    texts = [json.dumps(spec["template"]), spec["templatePatch"]]
+    values = {"texts": texts, "parameters": [json.loads(file.read_text()) for file in files]}
+    write_files(chart, _GENERATOR | {"values.yaml": json.dumps(values)})
+    (output,) = load(_run(helm, "template", chart))
+    for pair in output["results"]:
+        template, patch = (load(text)[0] for text in pair)
+        kind = {"apiVersion": application_set["apiVersion"], "kind": "Application"}
+        yield kind | template | {"spec": template["spec"] | patch["spec"]}
 
 
 def _run(command, *arguments):

@@ -27,7 +27,7 @@ from tests.eks.access.specs import DEBUGGER, WAIVER, grant, read_nonprod, render
 from tests.eks.api_server.client import Client, wait_until
 from tests.eks.api_server.objects import read_definitions
 
-pytestmark = pytest.mark.real_servers
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
 
 FOR_EVERYONE = {(name, "create") for name in KNOWN if name.startswith("selfsubject")}
 """Kubernetes lets everyone ask who they are and what they may do. The matrix leaves that out."""
@@ -55,7 +55,7 @@ def list_differences(client, matrix, requests):
 
 
 def test_the_matrix_has_no_differences(cluster, record_property):
-    """In the cluster, and in each namespace where a group is bound; in all others, only the cluster's bindings apply."""
+    """In the cluster, and in each namespace where a group is bound: elsewhere only the cluster's bindings apply."""
     matrix = evaluate(cluster.env, components_of(cluster.env))
     assert {each.group for each in matrix} == {group for each in list_entries(cluster.env) for group in each.groups}
     bound = [each for each in cluster.of("RoleBinding") if any(one["kind"] == "Group" for one in each["subjects"])]
@@ -65,6 +65,7 @@ def test_the_matrix_has_no_differences(cluster, record_property):
 
 
 @pytest.mark.long
+@pytest.mark.timeout(1800)
 def test_the_whole_product_has_no_differences(cluster, record_property):
     """Every group, verb, resource and namespace."""
     matrix = evaluate(cluster.env, components_of(cluster.env))

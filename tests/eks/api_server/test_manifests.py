@@ -7,7 +7,7 @@ import pytest
 from sightline_eks.assembly import components_of
 from tests.eks.api_server.objects import make_pod, name_of
 
-pytestmark = pytest.mark.real_servers
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
 
 
 def list_pods(cluster):

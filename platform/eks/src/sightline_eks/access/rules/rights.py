@@ -11,6 +11,7 @@ from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.evaluator import Evaluator
 from sightline_eks.access.objects import build_objects
 from sightline_eks.access.waivers import list_waived
+from sightline_eks.gitops.names import AGENT, NAMESPACE, PRINCIPAL
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
@@ -20,6 +21,8 @@ if TYPE_CHECKING:
     from sightline_eks.access.rules.rendered import Rendered
 
 _SHOWN = 3
+_NEEDED = {f"{NAMESPACE}/{name}": ("secrets", "configuration", "argo-cd") for name in (PRINCIPAL, AGENT)}
+"""What service accounts need in their own namespace: argocd-agent copies Applications and their repositories."""
 
 
 @rule(
@@ -95,7 +98,8 @@ def _judge_account(rendered: Rendered, binding: Binding) -> str:
     if binding.role.startswith(PREFIX):
         return f"has {binding.role}, the role of a persona"
     rules = [each for each, _ in rendered.list_rules(binding) if not (of_platform and at_home and each.names)]
-    if names := find_escalations({right for each in rules for right in each.rights}):
+    found = find_escalations({right for each in rules for right in each.rights})
+    if names := [each for each in found if not (at_home and each in _NEEDED.get(binding.name, ()))]:
         return f"has escalations by {binding.role}: {', '.join(names)}"
     return f"has {binding.role} outside its namespace" if rules and not of_platform and not at_home else ""
 
