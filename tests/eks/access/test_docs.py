@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 import yaml
 
 from sightline_eks.access.escalations import ESCALATIONS
@@ -18,6 +19,7 @@ def test_the_page_lists_all_personas_and_escalations():
     assert [name for name, each in ESCALATIONS.items() if f"| `{name}` | {each.why} |" not in PAGE] == []
 
 
+@pytest.mark.slow
 def test_the_examples_have_no_findings(tmp_path):
     """Each is the section `access` of an environment with the shop and the application `billing`."""
     first, second = map(yaml.safe_load, re.findall(r"(?s)```yaml\n(.*?)```", PAGE))

@@ -125,6 +125,7 @@ def test_the_page_has_a_line_for_each_resource(env):
     assert r"| shell | debugger | exec | 2027-01-15 | `a \| b # <c>` |" in lines
 
 
+@pytest.mark.slow
 def test_the_command_prints_escalations_and_fails_for_an_expired_waiver(tmp_path):
     """Text and JSON say the same; other environments are not affected."""
     expired = DEBUGGING | {"waivers": [WAIVER | {"until": "2020-01-01"}]}

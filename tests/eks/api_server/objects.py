@@ -76,7 +76,7 @@ def _generate(application_set, repository, helm):
 
 def _run(command, *arguments):
     done = command.run(*map(str, arguments))
-    assert (done.returncode, done.stderr) == (0, "")
+    assert (done.returncode, done.stderr) == (0, ""), done.stderr
     return done.stdout
 
 

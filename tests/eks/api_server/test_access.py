@@ -14,7 +14,6 @@ from sightline_eks.access.resources import (
     KNOWN,
     READ,
     REMOVE,
-    VERBS,
     WRITE,
     is_built_in,
     join,
@@ -66,11 +65,11 @@ def test_the_matrix_has_no_differences(cluster, record_property):
 
 @pytest.mark.long
 @pytest.mark.timeout(1800)
-def test_the_whole_product_has_no_differences(cluster, record_property):
-    """Every group, verb, resource and namespace."""
+def test_the_matrix_has_no_differences_in_any_namespace(cluster, record_property):
+    """Every group, verb and resource, also in the namespaces without a binding."""
     matrix = evaluate(cluster.env, components_of(cluster.env))
     namespaces = [each["metadata"]["name"] for each in cluster.client.send("GET", "/api/v1/namespaces").body["items"]]
-    requests = list(product(VERBS, sorted(KNOWN), ["", *namespaces]))
+    requests = list_requests(namespaces)
     record_property("questions", len(matrix) * len(requests))
     assert list_differences(cluster.client, matrix, requests) == []
 

@@ -34,8 +34,7 @@ def build_objects(declared: Declaration) -> Iterator[Json]:
         everywhere, inside = collect_rights(name, personas, "cluster"), collect_further_rights(name, personas)
         for namespace, bound in sorted(groups.items()):
             if rights := inside if namespace else everywhere:
-                role = _describe("Role", name, namespace) | {"rules": _make_rules(rights)}
-                yield _note_waivers(role, declared, name)
+                yield _describe("Role", name, namespace) | {"rules": _make_rules(rights)}
                 yield _bind(name, namespace, bound, role=PREFIX + name)
 
 
@@ -72,9 +71,9 @@ def _make_rules(rights: set[Right]) -> list[Json]:
     return [{"apiGroups": [group], "resources": names, "verbs": list(verbs)} for (group, verbs), names in rules.items()]
 
 
-def _note_waivers(role: Json, declared: Declaration, persona: str) -> Json:
-    """Suppress the finding of `sightline kube check` about a right that has a waiver."""
-    waivers = [each for each in declared.waivers if each.persona == persona]
+def note_waivers(role: Json, declared: Declaration) -> Json:
+    """Return one of the objects, with a suppression if `sightline kube check` warns of a right that has a waiver."""
+    waivers = [each for each in declared.waivers if PREFIX + each.persona == role["metadata"]["name"]]
     if not waivers or not any(check_wide_rights.check(read_bundle({"role": yaml_text.dump(role)})[0])):
         return role
     reason = f"waived by {', '.join(each.name for each in waivers)} (until {max(each.until for each in waivers)})"

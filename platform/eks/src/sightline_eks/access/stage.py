@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_eks.access.declaration import DECLARATION, declare, dump_declaration
 from sightline_eks.access.entries import list_entries
 from sightline_eks.access.matrix import compute_matrix
-from sightline_eks.access.objects import build_objects
+from sightline_eks.access.objects import build_objects, note_waivers
 from sightline_eks.access.printing import format_markdown
 from sightline_eks.model.component import Component
 from sightline_eks.render.files import HEADER
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 def derive(env: Environment, parts: Mapping[str, tuple[Component, ...]]) -> Iterator[Component]:
     """Yield the component, with `ENV/access.yaml` for checks and `ENV/access.md` for reviews."""
     declared = declare(env, parts[env.name])
-    manifests = {"rbac.yaml": tuple(build_objects(declared))}
+    manifests = {"rbac.yaml": tuple(note_waivers(each, declared) for each in build_objects(declared))}
     matrix = evaluate(env, (*parts[env.name], Component("access", manifests=manifests)))
     files = {
         f"{env.name}/{DECLARATION}": HEADER + dump_declaration(declared),

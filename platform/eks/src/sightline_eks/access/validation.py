@@ -113,12 +113,13 @@ def _check_grants(env: Environment) -> Iterator[Problem]:
 
 def _check_namespaces(env: Environment) -> Iterator[Problem]:
     grants = env.spec.access.grants
-    if not any(grant.namespaces for grant in grants):
+    known = {"kube-system", *(each.name for each in env.spec.applications)}
+    if all(known.issuperset(grant.namespaces) for grant in grants):
         return
     # The stages after Vault's add no namespaces, and need specs that are not validated yet.
     declared = declared_parts(env.fleet)
     parts = (*declared[env.name], *vault.derive(env, declared))
-    known = {"kube-system", *(part.namespace.name for part in parts if part.namespace)}
+    known |= {part.namespace.name for part in parts if part.namespace}
     for index, grant in enumerate(grants):
         for position, name in enumerate(grant.namespaces):
             if name not in known:
