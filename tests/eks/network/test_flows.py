@@ -38,7 +38,7 @@ def test_no_pod_reaches_the_instance_metadata_or_another_environment(name):
     assert [each for each in networks if any(map(each.overlaps, (metadata, *others)))] == []
 
 
-def test_an_application_gets_dns_and_vault_only(tmp_path):
+def test_an_application_gets_dns_otlp_and_vault_only(tmp_path):
     """Its own policies add the rest."""
     applications = [{"name": "billing", "path": "apps/billing", "vault": True}]
     (env,) = fleet_of(copy_specs(tmp_path, nonprod={"applications": applications})).select(["nonprod"])
@@ -46,5 +46,5 @@ def test_an_application_gets_dns_and_vault_only(tmp_path):
     deny, allow = (each["spec"] for each in yaml.safe_load_all(text))
     assert deny == {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]}
     assert allow["policyTypes"] == ["Egress"]
-    assert {port["port"] for rule in allow["egress"] for port in rule["ports"]} == {53, 8200}
+    assert {port["port"] for rule in allow["egress"] for port in rule["ports"]} == {53, 4317, 4318, 8200}
     assert prove_environment(env).findings == []

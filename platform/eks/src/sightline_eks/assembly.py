@@ -13,7 +13,6 @@ import pkgutil
 from dataclasses import replace
 from functools import lru_cache
 from importlib import import_module
-from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any
 
 from sightline_eks import components
@@ -44,8 +43,6 @@ def declared_parts(fleet: Fleet) -> Mapping[str, Parts]:
 def _assemble(fleet: Fleet) -> dict[str, Parts]:
     parts = declared_parts(fleet)
     for stage in ("vault", "network", "access", "gitops"):
-        if find_spec(f"sightline_eks.{stage}") is None or find_spec(f"sightline_eks.{stage}.stage") is None:
-            continue
         derive = import_module(f"sightline_eks.{stage}.stage").derive
         parts = {env.name: parts[env.name] + _finish(env, derive(env, parts)) for env in fleet.environments}
     return {name: tuple(sorted(found, key=lambda part: part.name)) for name, found in parts.items()}

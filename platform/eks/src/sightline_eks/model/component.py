@@ -88,12 +88,14 @@ class Webhook:
 class Secret:
     """A secret in Vault's KV store that a service account may read.
 
-    `path` is below `secret/ENVIRONMENT/`. An administrator writes its `keys`; `why` says what they hold.
+    `path` is below `secret/ENVIRONMENT/`. An administrator writes its `keys`; `why` says what they hold. With `random`,
+    any random text will do for its one key.
     """
 
     path: str
     keys: tuple[str, ...]
     why: str
+    random: bool = False
 
 
 @dataclass(frozen=True, slots=True)

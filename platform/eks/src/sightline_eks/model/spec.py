@@ -38,6 +38,7 @@ Label = Annotated[str, Pattern(_LABEL, help="use up to 63 lower-case letters, di
 Domain = Annotated[str, Pattern(rf"({_LABEL}\.)+[a-z]{{2,}}", help="write a DNS name in lower case, such as acme.com")]
 Folder = Annotated[str, FOLDER]
 Tag = Annotated[str, Pattern(r"\w[\w.-]{0,62}", help="write the tag of an image, such as 1.2.0")]
+Handle = Annotated[str, Pattern(r"@[\w.@:+/-]+", help='write a handle in quotes: "@pagerduty-platform"')]
 Date = Annotated[dt.date, Parsed(_parse_date, help="write 2027-06-30", scalars=str)]
 Cidr = Annotated[IPv4Network, Parsed(_parse_network, help="write an address and a prefix: 10.1.0.0/16")]
 Count = Annotated[int, Range(least=1)]
@@ -71,7 +72,7 @@ class Hub:
     internal_domain: Annotated[Domain, Doc("The private zone for the hub's services.")] = "platform.internal"
     datadog_site: Annotated[Domain, Doc("The site of your Datadog organisation.")] = "datadoghq.com"
     team: Annotated[Label, Doc("The tag `team` of resources and monitors.")] = "platform"
-    notify: Annotated[tuple[str, ...], Doc("The recipients of the monitors, such as @pagerduty-platform.")] = ()
+    notify: Annotated[tuple[Handle, ...], Doc("The recipients of the monitors.")] = ()
 
 
 @spec_class

@@ -1,0 +1,87 @@
+"""What the specs declare about an environment, for the commands that only read rendered files."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import TYPE_CHECKING
+
+from sightline_eks.assembly import components_of
+from sightline_eks.infrastructure.endpoints import list_endpoints
+from sightline_eks.infrastructure.needs import list_needs
+from sightline_eks.infrastructure.ports import list_rules
+from sightline_eks.model.peers import HUB_PORTS
+
+if TYPE_CHECKING:
+    from sightline_eks.model.component import Component, Json
+    from sightline_eks.model.fleet import Environment
+
+SUMMARY_VERSION = "sightline/eks-environment/v1"
+
+
+def summarise(env: Environment) -> Json:
+    """Return the content of `environment.json`."""
+    spec, fleet, parts = env.spec, env.fleet, components_of(env)
+    return {
+        "version": SUMMARY_VERSION,
+        "name": spec.name,
+        "stack": env.prefix,
+        "account": spec.account,
+        "region": spec.region,
+        "production": spec.production,
+        "hub": fleet.hub.name,
+        "kubernetes": spec.cluster.version,
+        "repository": fleet.shared.repository,
+        "revision": spec.revision,
+        "budget_usd": spec.budget.monthly_usd,
+        "path": fleet.shared.path,
+        "expected_cpus": spec.karpenter.expected_cpus,
+        "administrators": list(spec.access.key_administrators),
+        "datadog_site": fleet.shared.datadog_site,
+        "hosts": {service: fleet.host(service) for service in HUB_PORTS},
+        "accounts": {each.name: each.spec.account for each in fleet.environments},
+        "regions": {each.name: each.spec.region for each in fleet.environments},
+        "networks": {each.name: str(each.spec.network.cidr) for each in fleet.environments},
+        "revisions": {each.name: each.spec.revision for each in fleet.environments},
+        **_summarise_infrastructure(env),
+        "sync_windows": len(spec.sync_windows),
+        "public_hosts": [spec.shop.host] if spec.shop and spec.shop.host and spec.shop.public else [],
+        "injected": sorted({part.namespace.name for part in parts if part.namespace and part.namespace.injection}),
+        "namespaces": {part.namespace.name: part.namespace.level for part in parts if part.namespace},
+        "webhooks": [asdict(webhook) for part in parts for webhook in part.webhooks],
+        "images": {image.name: image.digest or "unresolved" for part in parts for image in part.images},
+        "components": {part.name: _summarise_component(env, part) for part in parts},
+    }
+
+
+def _summarise_infrastructure(env: Environment) -> Json:
+    spec, needs = env.spec, list_needs(env)
+    accounts = {f"{role.namespace}/{role.service_account}" for each in needs for role in each.roles}
+    accounts |= {f"{role.namespace}/{role.service_account}" for part in components_of(env) for role in part.pod_roles}
+    return {
+        "dns_zone": spec.network.dns_zone or "",
+        "node_groups": {group.name: group.min_size for group in spec.node_groups},
+        "cpu_limit": spec.karpenter.cpu_limit,
+        "endpoints": list(list_endpoints(env)),
+        "buckets": sorted(bucket.name for each in needs for bucket in each.buckets),
+        "pod_identities": sorted(accounts),
+        "security_group_rules": sorted(
+            f"{rule.group} {rule.direction} {rule.peer} {rule.port.protocol} {rule.port.number or 'all'}"
+            for rule in list_rules(env)
+        ),
+    }
+
+
+def _summarise_component(env: Environment, part: Component) -> Json:
+    release = part.release
+    chart = env.fleet.versions.charts[release.chart] if release and not release.local else None
+    return {
+        "namespace": part.namespace.name if part.namespace else "",
+        "chart": release.chart if release else "",
+        "local": bool(release and release.local),
+        "repository": chart.repository if chart else "",
+        "chart_version": chart.version if chart else "",
+        "manifests": list(part.manifests),
+        "files": list(part.files),
+        "own_policies": part.own_policies,
+        "source": part.source,
+    }
