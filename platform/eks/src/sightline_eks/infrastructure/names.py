@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_aws.names import identifier
+from sightline_eks.model.component import PodRole
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
@@ -18,6 +19,8 @@ DISCOVERY = "karpenter.sh/discovery"
 OWN_KEYS = ("logs", "secrets")
 OWN_ROLES = ("access-host", "cluster", "ebs-csi", "flow-logs", "node", "node-group", "vpc-cni")
 """The keys and roles of each stack. Those of components cannot have these names."""
+CNI_PODS = PodRole("vpc-cni", "kube-system", "aws-node")
+EBS_PODS = PodRole("ebs-csi", "kube-system", "ebs-csi-controller-sa")
 
 
 def name_resource(*words: str) -> str:

@@ -36,9 +36,14 @@ def list_needs(env: Environment) -> tuple[AwsNeeds, ...]:
 
 def list_pod_roles(env: Environment) -> tuple[PodRole, ...]:
     """Return the components' further roles, except for service accounts that have a role in `addons.needs`."""
-    replaced = {(role.namespace, role.service_account) for needs in env.needs for role in needs.roles}
+    replaced = {name_account(role) for needs in env.needs for role in needs.roles}
     roles = (role for part in components_of(env) for role in part.pod_roles)
-    return tuple(role for role in roles if (role.namespace, role.service_account) not in replaced)
+    return tuple(role for role in roles if name_account(role) not in replaced)
+
+
+def name_account(role: iam.Pods) -> str:
+    """Return `NAMESPACE/SERVICE_ACCOUNT`."""
+    return f"{role.namespace}/{role.service_account}"
 
 
 def describe_host(env: Environment) -> Host:
@@ -52,9 +57,16 @@ def make_resources(env: Environment) -> Json:
     host, resources = describe_host(env), {}
     for needs in list_needs(env):
         resources |= Stack(needs, env.spec.region, host=host).resources()
+    existing = {name_account(role): role.name for needs in list_needs(env) for role in needs.roles}
     for role in list_pod_roles(env):
         policy = iam.document(list(role.statements)) if role.statements else None
-        resources |= dict(make_pod_role(role, f"Pods of {role.namespace}/{role.service_account}", policy, host))
+        if name_account(role) not in existing:
+            resources |= dict(make_pod_role(role, f"Pods of {name_account(role)}", policy, host))
+        elif policy:
+            # A service account can only have one role.
+            name = f"{identifier(existing[name_account(role)])}Role"
+            attached = {"PolicyName": "statements", "Roles": [{"Ref": name}], "PolicyDocument": policy}
+            resources[f"{name}Statements"] = {"Type": "AWS::IAM::Policy", "Properties": attached}
     tag_resources(env, resources)
     return resources
 

@@ -103,7 +103,7 @@ _FIXED = (
 def list_connections(env: Environment) -> tuple[Connection, ...]:
     """Return the fixed connections, those of the links with the hub, and those that components declare."""
     own = [*_FIXED, *_connect_hub(env), *_connect_components(env)]
-    return (*own, *_connect_clients(env, {each.source for each in own}))
+    return (*own, *_connect_clients({each.source for each in own}))
 
 
 def _connect_hub(env: Environment) -> Iterator[Connection]:
@@ -127,7 +127,7 @@ def _connect_components(env: Environment) -> Iterator[Connection]:
         yield from _connect(["ingress", "ingress-public"], ["nodes"], (APPLICATION_PORT,), "Ingresses of applications")
 
 
-def _connect_clients(env: Environment, used: set[Peer]) -> Iterator[Connection]:
+def _connect_clients(used: set[Peer]) -> Iterator[Connection]:
     """Open the load balancers of Ingresses, if they have targets."""
     why = "HTTPS, and the redirection to it"
     if "ingress-public" in used:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sightline_aws.cloudformation import format_template, replica_template
 from sightline_aws.names import identifier
-from sightline_eks.infrastructure.needs import describe_host, tag_resources, list_needs
+from sightline_eks.infrastructure.needs import describe_host, list_needs, tag_resources
 
 if TYPE_CHECKING:
     from sightline_aws.needs import AwsNeeds

@@ -51,8 +51,6 @@ def _synthesize(env: Environment) -> Json:
     require_extra("eks", *EXTRAS["eks"], what="rendering a CloudFormation template")
     # The import of the CDK starts Node, so this comes first.
     os.environ.setdefault("JSII_NODE", str(_find_node()))
-    # The CDK's own linter takes longer than the synthesis, and `sightline eks check` runs cfn-lint.
-    os.environ["CDK_VALIDATION"] = "false"
     from sightline_eks.infrastructure.stack.app import synthesize
 
     with TemporaryDirectory(prefix="sightline-cdk-") as folder:

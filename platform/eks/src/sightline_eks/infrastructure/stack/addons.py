@@ -8,16 +8,16 @@ from typing import TYPE_CHECKING
 from aws_cdk import aws_eks_v2 as eks
 
 from sightline_aws import iam
-from sightline_eks.infrastructure.names import list_tags, name_resource
-from sightline_eks.infrastructure.needs import describe_host
+from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, list_tags, name_resource
+from sightline_eks.infrastructure.needs import describe_host, name_account
 from sightline_eks.infrastructure.stack.base import name_role, wait_for
-from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION, PodRole
+from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
 
 if TYPE_CHECKING:
     from aws_cdk import CfnResource
 
     from sightline_eks.infrastructure.stack.base import Stack
-    from sightline_eks.model.component import Json
+    from sightline_eks.model.component import Json, PodRole
 
 _ON_SYSTEM_NODES = {"nodeSelector": SYSTEM_NODES, "tolerations": [SYSTEM_TOLERATION]}
 _CNI = {
@@ -39,7 +39,7 @@ def add_node_addons(stack: Stack, cluster: eks.CfnCluster) -> list[eks.CfnAddon]
     proxy = _add_addon(stack, cluster, "kube-proxy")
     agent = _add_addon(stack, cluster, "eks-pod-identity-agent")
     cni = _add_addon(stack, cluster, "vpc-cni", _CNI)
-    _give_role(stack, cni, PodRole("vpc-cni", "kube-system", "aws-node"), "AmazonEKS_CNI_Policy")
+    _give_role(stack, cni, CNI_PODS, "AmazonEKS_CNI_Policy")
     wait_for(cni, [agent])
     return [proxy, agent, cni]
 
@@ -50,8 +50,7 @@ def add_cluster_addons(stack: Stack, cluster: eks.CfnCluster, *, after: CfnResou
     wait_for(dns, [after])
     controller = {**_ON_SYSTEM_NODES, "extraVolumeTags": list_tags(stack.source)}
     volumes = _add_addon(stack, cluster, "aws-ebs-csi-driver", {"controller": controller})
-    role = PodRole("ebs-csi", "kube-system", "ebs-csi-controller-sa")
-    _give_role(stack, volumes, role, "service-role/AmazonEBSCSIDriverPolicy")
+    _give_role(stack, volumes, EBS_PODS, "service-role/AmazonEBSCSIDriverPolicy")
     # Its controller is only healthy when it resolves the name of EC2.
     wait_for(volumes, [dns])
 
@@ -71,8 +70,7 @@ def _add_addon(stack: Stack, cluster: eks.CfnCluster, name: str, values: Json | 
 
 def _give_role(stack: Stack, addon: eks.CfnAddon, pods: PodRole, policy: str) -> None:
     trust = iam.trust_policy(pods, stack.source.spec.account, describe_host(stack.source).cluster_arn)
-    description = f"Pods of {pods.namespace}/{pods.service_account}"
-    role = stack.add_role(name_role(pods.name), description, trust, managed=[policy])
+    role = stack.add_role(name_role(pods.name), f"Pods of {name_account(pods)}", trust, managed=[policy])
     addon.pod_identity_associations = [
         eks.CfnAddon.PodIdentityAssociationProperty(role_arn=role.attr_arn, service_account=pods.service_account)
     ]

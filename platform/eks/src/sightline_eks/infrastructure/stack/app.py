@@ -32,6 +32,8 @@ def synthesize(env: Environment, folder: Path) -> Path:
         outdir=str(folder),
         analytics_reporting=False,
         auto_synth=False,
+        # It takes longer than the synthesis, and `sightline eks check` runs cfn-lint.
+        builtin_cloud_formation_validation=False,
         stack_traces=False,
         tree_metadata=False,
         post_cli_context={"aws:cdk:enable-path-metadata": False, "@aws-cdk/core:stackResourceLimit": 0},
@@ -39,8 +41,9 @@ def synthesize(env: Environment, folder: Path) -> Path:
     stack = Stack(app, env)
     _add_resources(stack)
     _restrict_target(stack)
+    # Another tag changes a group's launch template, and EKS refuses that together with any other change of the group.
     for key, value in list_tags(env).items():
-        cdk.Tags.of(stack).add(key, value)
+        cdk.Tags.of(stack).add(key, value, exclude_resource_types=["AWS::EKS::Nodegroup"])
     app.synth()
     return folder / stack.template_file
 

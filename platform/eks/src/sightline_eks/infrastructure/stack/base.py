@@ -33,7 +33,7 @@ class Stack(cdk.Stack):
 
     def add_output(self, name: str, value: str, description: str) -> None:
         """Add an output. It is no export, which would lock its value."""
-        cdk.CfnOutput(self, name, value=value, description=description)
+        cdk.CfnOutput(self, f"{name}.output", key=name, value=value, description=description)
 
     def add_role(
         self,

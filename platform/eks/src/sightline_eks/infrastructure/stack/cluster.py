@@ -8,7 +8,7 @@ from aws_cdk import aws_eks_v2 as eks
 
 from sightline_aws.names import identifier
 from sightline_eks.access.entries import POLICY_ARN, list_entries
-from sightline_eks.infrastructure.names import CLUSTER
+from sightline_eks.infrastructure.names import CLUSTER, format_arn
 from sightline_eks.infrastructure.stack.base import name_role, trust_service, wait_for
 from sightline_eks.infrastructure.stack.keys import add_log_group, add_secrets_key
 from sightline_eks.model.addresses import SERVICE_CIDR
@@ -69,13 +69,12 @@ def add_access_entries(stack: Stack, cluster: eks.CfnCluster) -> None:
     kind = eks.CfnAccessEntry
     everywhere = kind.AccessScopeProperty(type="cluster")
     for entry in list_entries(stack.source):
-        account, _, role = entry.principal.removeprefix("arn:aws:iam::").partition(":role/")
         policies = [
             kind.AccessPolicyProperty(policy_arn=POLICY_ARN + p, access_scope=everywhere) for p in entry.policies
         ]
         kind(
             stack,
-            identifier(role if account == stack.source.spec.account else f"{role}:{account}") + "AccessEntry",
+            identifier(entry.principal.removeprefix(format_arn(stack.source, "iam", "role/"))) + "AccessEntry",
             cluster_name=cluster.ref,
             principal_arn=entry.principal,
             type="STANDARD",

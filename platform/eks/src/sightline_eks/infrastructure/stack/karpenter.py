@@ -1,4 +1,7 @@
-"""What Karpenter needs beside its own role: https://karpenter.sh/docs/reference/cloudformation/"""
+"""What Karpenter needs beside its own role.
+
+https://karpenter.sh/docs/reference/cloudformation/
+"""
 
 from __future__ import annotations
 
