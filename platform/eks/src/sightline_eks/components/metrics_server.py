@@ -18,8 +18,8 @@ if TYPE_CHECKING:
 
 NAME = "metrics-server"
 PODS = _addon.select_pods(NAME)
-PORT = 10251
-"""Not the chart's 10250: a rule for the kubelets' port in the nodes' subnets would also cover these pods."""
+PORT = KUBELET
+"""The control plane reaches this port of the nodes' security group anyway."""
 
 
 def build(env: Environment) -> Iterator[Component]:

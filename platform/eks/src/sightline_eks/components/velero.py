@@ -87,6 +87,7 @@ def _build_backups(env: Environment) -> Json:
                 "schedule": cron,
                 "template": {
                     "ttl": f"{days * 24}h0m0s",
+                    "includedNamespaces": ["*"],
                     "excludedNamespaces": excluded,
                     "snapshotVolumes": True,
                     "storageLocation": "default",
@@ -106,6 +107,7 @@ def _plan_schedules(env: Environment) -> dict[str, tuple[str, int]]:
 
 
 def _declare_needs(env: Environment) -> AwsNeeds:
+    """Return the bucket. It needs no interface endpoint: S3 has a gateway, and only S3 calls KMS."""
     bucket, key = env.bucket_name(NAME), f"{env.prefix}-{NAME}"
     objects = ("AbortMultipartUpload", "DeleteObject", "GetObject", "ListMultipartUploadParts", "PutObject")
     grants = (

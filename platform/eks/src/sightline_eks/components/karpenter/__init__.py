@@ -38,7 +38,7 @@ def build(env: Environment) -> Iterator[Component]:
         flows=(
             _addon.reach_api_server(env, PODS, "Karpenter watches pods and manages nodes."),
             Flow(PODS, peers.endpoints, (HTTPS,), "Karpenter starts instances, and reads the AMI's ID from SSM."),
-            Flow(PODS, peers.internet, (HTTPS,), "Karpenter calls EKS, IAM, SQS and the price list."),
+            Flow(PODS, peers.internet, (HTTPS,), "Karpenter calls EKS, IAM, SQS, ARC and the price list."),
         ),
         pod_roles=(PodRole(NAME, NAME, NAME, tuple(list_statements(env))),),
         kinds=(_addon.CRD, _addon.CLUSTER_ROLE, _addon.CLUSTER_ROLE_BINDING),
@@ -58,7 +58,13 @@ def _build_values(env: Environment, image: ImageRef) -> Json:
             "env": [{"name": "AWS_REGION", "value": env.spec.region}],
             "resources": _addon.reserve(cpu="200m", memory="512Mi", memory_limit="1Gi"),
         },
-        "settings": {"clusterName": env.name, "eksControlPlane": True, "interruptionQueue": env.interruption_queue},
+        "settings": {
+            "clusterName": env.name,
+            "eksControlPlane": True,
+            "interruptionQueue": env.interruption_queue,
+            # Otherwise it would start nodes in a zone that traffic was shifted away from.
+            "enableZonalShift": True,
+        },
     }
 
 

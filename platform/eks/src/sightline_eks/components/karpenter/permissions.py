@@ -1,4 +1,4 @@
-"""Makes the policy of Karpenter's role. The stack has the instance profile, so the role can change nothing in IAM.
+"""Makes the policy of Karpenter's role. The stack has the instance profile, so the role cannot create or change one.
 
 https://karpenter.sh/docs/reference/cloudformation/
 """
@@ -47,12 +47,16 @@ def list_statements(env: Environment) -> Iterator[Json]:
         )
     queue = list_arns(env, "sqs", env.interruption_queue)
     yield allow("ReadInterruptions", "sqs", "DeleteMessage GetQueueUrl ReceiveMessage", queue)
-    yield allow("ReadCluster", "eks", "DescribeCluster", list_arns(env, "eks", f"cluster/{env.name}"))
+    (cluster,) = list_arns(env, "eks", f"cluster/{env.name}")
+    yield allow("ReadCluster", "eks", "DescribeCluster", cluster)
+    shifted = {"arc-zonal-shift:ResourceIdentifier": cluster}
+    yield allow("ReadZonalShift", "arc-zonal-shift", "GetManagedResource", "*", StringEquals=shifted)
     yield allow("ReadAmis", "ssm", "GetParameter", f"arn:aws:ssm:{region}::parameter/aws/service/eks/optimized-ami/*")
     yield allow_in_region(env, "ReadEc2", "ec2", _DESCRIBE)
     yield allow("ReadPrices", "pricing", "GetProducts", "*")
     # Karpenter looks for profiles of its own even if it creates none, and cannot delete an EC2NodeClass otherwise.
-    yield allow("ReadProfiles", "iam", "GetInstanceProfile ListInstanceProfiles", f"{iam}:instance-profile/*")
+    yield allow("ListProfiles", "iam", "ListInstanceProfiles", "*")
+    yield allow("ReadProfiles", "iam", "GetInstanceProfile", f"{iam}:instance-profile/*")
 
 
 def _allow_instances(env: Environment) -> Iterator[Json]:

@@ -1,4 +1,4 @@
-"""Makes the policy of the controller's role: load balancers and security groups with the cluster's tag, and no others.
+"""Makes the policy of the controller's role: it changes load balancers and security groups with the cluster's tag.
 
 https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/deploy/installation/#configure-iam
 """
@@ -59,7 +59,7 @@ def _allow_load_balancers(env: Environment) -> Iterator[Json]:
     yield allow("TagAtCreation", _ELB, "AddTags", tagged, StringEquals=creating)
     yield allow("TagOwn", _ELB, "AddTags RemoveTags", tagged, StringEquals=own, Null={_REQUEST_TAG: "true"})
     yield allow("ChangeOwn", _ELB, _CHANGE, tagged, StringEquals=own)
-    # The controller does not give the cluster's tag to every listener and rule.
+    # As in the makers' policy, these have no condition: tags on listeners and rules depend on a feature gate.
     listeners = list_arns(env, _ELB, "listener/*", "listener-rule/*")
     yield allow("ChangeListeners", _ELB, _CHANGE_LISTENERS, listeners)
 
