@@ -15,7 +15,6 @@ from sightline_core import yaml_text
 from sightline_core.envelope import dumps
 from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure.replicas import render_replicas
-from sightline_eks.render.summary import SUMMARY_VERSION as SUMMARY_VERSION
 from sightline_eks.render.summary import summarise
 
 if TYPE_CHECKING:

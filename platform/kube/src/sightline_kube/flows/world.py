@@ -117,12 +117,14 @@ def _strangers(pods: Sequence[Pod], peers: Sequence[DeclaredPeer], subjects: set
 
     They reveal policies that check fewer labels than the declaration.
     """
+    taken = {(pod.namespace, frozenset(pod.labels.items())) for pod in pods}
     strangers = [Pod("a pod of any other namespace", "", {}, stranger=True)]
     strangers += [
         Pod(f"any other pod of {name}", name, {}, subject=name in subjects, stranger=True)
         for name in sorted({*subjects, *(each.namespace for each in pods)})
+        # A peer without labels is any pod of its namespace.
+        if (name, frozenset()) not in taken
     ]
-    taken = {(pod.namespace, frozenset(pod.labels.items())) for pod in pods}
     for peer in peers:
         if peer.labels:
             title = f"a pod with the labels of {peer.name} in any other namespace"
