@@ -1,0 +1,86 @@
+"""Show what the specs would change in the rendered folder, by resource and Kubernetes object.
+
+It needs no account. To see what a pull request changes, give --rendered the folder of its base branch. Exit code 1 if
+there are differences.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_core.plan.changes import Plan
+    from sightline_eks.operations.changes.templates import ObjectChange
+
+
+@click.command("diff", help=__doc__)
+@folder_argument
+@env_option
+@click.option(
+    "--rendered",
+    type=click.Path(exists=True, file_okay=False, path_type=Path),
+    help="The folder to compare with; default: FOLDER/rendered.",
+)
+@click.option(
+    "--between",
+    nargs=2,
+    metavar="A B",
+    help="Compare two environments instead, apart from their names, accounts, regions and networks.",
+)
+@json_option
+def command(
+    folder: Path, names: tuple[str, ...], rendered: Path | None, between: tuple[str, str] | None, *, as_json: bool
+) -> int:
+    """Print the differences."""
+    from sightline_core.envelope import dumps, envelope
+    from sightline_core.plan.changes import Action
+    from sightline_eks.operations.changes.between import compare_environments
+    from sightline_eks.operations.changes.printing import CHANGES, print_changes, summarise
+    from sightline_eks.render.files import render_environment
+
+    if between and (names or rendered or between[0] == between[1]):
+        raise click.UsageError("--between takes two different environments, and neither --env nor --rendered")
+    console = Console.detect()
+    chosen = load_fleet(folder, console, as_json=as_json).select(between or names)
+    files = {env.name: render_environment(env) for env in chosen}
+    if between:
+        first, second = between
+        plans = {f"{first} → {second}": compare_environments(chosen[0], chosen[1], files)}
+        labels = {Action.DELETE: f"only in {first}", Action.CREATE: f"only in {second}", Action.UPDATE: "different"}
+    else:
+        everything = {path: text for each in files.values() for path, text in each.items()}
+        plans, labels = _compare_folder(rendered or folder / RENDERED, everything, names), CHANGES
+    if as_json:
+        console.out(dumps(envelope({"parts": [{"name": name, **summarise(plans[name])} for name in plans]})), end="")
+    else:
+        for name, plan in plans.items():
+            print_changes(name, plan, console, labels)
+        if not plans:
+            console.out("no changes")
+    return ExitCode.OK if all(plan.empty for plan in plans.values()) else ExitCode.NO
+
+
+def _compare_folder(rendered: Path, files: Mapping[str, str], only: tuple[str, ...]) -> dict[str, Plan[ObjectChange]]:
+    """Return a plan for each subfolder that differs, which includes those of removed environments."""
+    from sightline_core.files import read_text
+    from sightline_core.rendered import compare
+    from sightline_eks.operations.changes.files import compare_files
+    from sightline_eks.render.files import MANIFEST
+
+    differs = compare(rendered, files, MANIFEST, only=only)
+    before = {path: read_text(rendered / path) for path in (*differs.changed, *differs.stale)}
+    after = {path: files[path] for path in (*differs.changed, *differs.missing)}
+    plans = {}
+    for part in sorted({path.partition("/")[0] for path in before | after}):
+        old, new = ({path: each[path] for path in each if path.partition("/")[0] == part} for each in (before, after))
+        plans[part] = compare_files(old, new, rendered)
+    return plans

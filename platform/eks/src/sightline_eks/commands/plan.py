@@ -1,0 +1,90 @@
+"""Show what deploying each stack would change, and the commands that deploy it.
+
+The template of the spec is compared with that of the deployed stack; changes made outside of CloudFormation are not
+seen. Nothing is changed. Each environment has its own account, so name one with --env, and its credentials with
+--profile. Exit code 1 if there are changes.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from sightline_eks.operations.changes.deployment import Deployment
+
+
+@click.command("plan", help=__doc__)
+@folder_argument
+@env_option
+@click.option("--profile", metavar="NAME", help="The AWS profile; default: the credentials of the environment.")
+@click.option("--offline", is_flag=True, help="Ask no account, and plan against an empty one.")
+@json_option
+def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offline: bool, as_json: bool) -> int:
+    """Print the plans."""
+    from sightline_core.envelope import dumps, envelope
+    from sightline_eks.infrastructure.synthesis import render_template
+    from sightline_eks.operations.changes.account import Stack, read_stack
+    from sightline_eks.operations.changes.deployment import Places, plan_deployment
+
+    console = Console.detect()
+    chosen = load_fleet(folder, console, as_json=as_json).select(names)
+    if len(chosen) > 1 and not offline:
+        raise SightlineError(
+            "one set of credentials cannot plan several environments",
+            why=f"{', '.join(env.name for env in chosen)} have accounts of their own",
+            help=f"plan one at a time: --env {chosen[0].name} --profile PROFILE; or all against empty accounts: --offline",
+        )
+    stacks = [Stack() if offline else read_stack(env, profile) for env in chosen]
+    places = Places(folder, folder / RENDERED, profile)
+    deployments = [
+        plan_deployment(env, render_template(env), stack, places) for env, stack in zip(chosen, stacks, strict=True)
+    ]
+    if as_json:
+        console.out(dumps(envelope({"offline": offline, "environments": list(map(_summarise, deployments))})), end="")
+    else:
+        for index, deployment in enumerate(deployments):
+            if index:
+                console.out("")
+            _print(deployment, console, offline=offline)
+    return ExitCode.OK if all(each.plan.empty for each in deployments) else ExitCode.NO
+
+
+def _summarise(deployment: Deployment) -> dict[str, Any]:
+    from sightline_eks.operations.changes.printing import summarise
+
+    return {
+        "name": deployment.env.name,
+        "stack": deployment.env.prefix,
+        "status": deployment.status or None,
+        **summarise(deployment.plan),
+        "parameters": dict(deployment.parameters),
+        "unknown": deployment.unknown,
+        "notes": deployment.notes,
+        "commands": deployment.commands,
+    }
+
+
+def _print(deployment: Deployment, console: Console, *, offline: bool) -> None:
+    from sightline_core.plan.changes import Action
+    from sightline_eks.operations.changes.printing import CHANGES, print_changes
+
+    env = deployment.env
+    state = "offline, as if the account were empty" if offline else deployment.status or "not deployed"
+    title = f"{env.name}: stack {env.prefix} in {env.spec.account}, {env.spec.region} ({state})"
+    print_changes(title, deployment.plan, console, {**CHANGES, Action.KEEP: "unchanged"})
+    for note in deployment.notes:
+        console.out(note)
+    if deployment.commands:
+        action = "save its outputs" if deployment.plan.empty else "deploy it and save its outputs"
+        console.out(f"To {action}, with credentials of {env.spec.account}:")
+        for line in deployment.commands:
+            console.out(f"  {line}")

@@ -1,0 +1,78 @@
+"""Say whether each environment is ready for a version of Kubernetes, and why.
+
+Without --to, the version in the spec is judged, which fails 60 days before its standard support ends. Nothing is asked
+of AWS; what only AWS knows is listed as unknown. Exit code 1 if an environment is not ready.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.exit_codes import ExitCode
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from sightline_eks.operations.readiness.verdict import Verdict
+
+_STYLES = {"ok": "green", "warning": "yellow", "unknown": "cyan", "fail": "red"}
+
+
+def _check_minor(_context: click.Context, _parameter: click.Parameter, value: str | None) -> str | None:
+    if value is not None and not re.fullmatch(r"1\.[1-9][0-9]{0,2}", value):
+        raise click.BadParameter("write a minor version, such as 1.36")
+    return value
+
+
+@click.command("readiness", help=__doc__)
+@folder_argument
+@env_option
+@click.option("--to", "target", metavar="MINOR", callback=_check_minor, help="The version to upgrade to.")
+@click.option("--today", type=click.DateTime(["%Y-%m-%d"]), help="Count the days of support from this day.")
+@json_option
+def command(
+    folder: Path, names: tuple[str, ...], target: str | None, today: dt.datetime | None, *, as_json: bool
+) -> int:
+    """Print the verdicts."""
+    from sightline_core.envelope import dumps, envelope
+    from sightline_eks.operations.readiness.applications import read_applications
+    from sightline_eks.operations.readiness.verdict import judge
+    from sightline_eks.operations.renderings import read_renderings
+
+    console, day, rendered = Console.detect(), (today or dt.datetime.now(dt.UTC)).date(), folder / RENDERED
+    chosen, saved = load_fleet(folder, console, as_json=as_json).select(names), read_renderings(rendered)
+    verdicts = [judge(env, target, day, saved.get(env.name), read_applications(env, rendered)) for env in chosen]
+    if as_json:
+        findings = [finding for each in verdicts for finding in each.findings]
+        console.out(dumps(envelope({"environments": list(map(_summarise, verdicts))}, findings)), end="")
+    else:
+        for index, verdict in enumerate(verdicts):
+            _print(verdict, console, first=index == 0)
+    return ExitCode.OK if all(each.ready for each in verdicts) else ExitCode.NO
+
+
+def _summarise(verdict: Verdict) -> dict[str, Any]:
+    step = verdict.step
+    reasons = [{key: getattr(each, key) for key in ("topic", "status", "text", "help")} for each in verdict.reasons]
+    return {"name": step.env.name, "from": step.current, "to": step.target, "ready": verdict.ready, "reasons": reasons}
+
+
+def _print(verdict: Verdict, console: Console, *, first: bool) -> None:
+    step, unknown = verdict.step, sum(each.status == "unknown" for each in verdict.reasons)
+    title = f"{step.env.name}: {'ready' if verdict.ready else 'not ready'} for {step.target}"
+    title += f" (from {step.current})" * (step.current != step.target) + f", {unknown} unknown"
+    if not first:
+        console.out("")
+    console.out(console.paint(title, "bold", product=True))
+    width = max(len(each.topic) for each in verdict.reasons)
+    for each in verdict.reasons:
+        status = console.paint(f"{each.status:<7}", _STYLES[each.status], product=True)
+        console.out(f"  {status}  {each.topic:<{width}}  {each.text}" + (f" ({each.span})" if each.span else ""))
+        if each.help:
+            console.out(f"{'':<{width + 13}}help: {each.help}")

@@ -1,0 +1,1 @@
+"""Changes of stacks and of rendered files, as plans of `sightline_core.plan`."""

@@ -1,0 +1,66 @@
+"""Fills the values of parameters into a template, and decides its conditions."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_eks.model.component import Json
+
+_NO_VALUE = {"Ref": "AWS::NoValue"}
+
+
+def resolve(template: Json, parameters: Mapping[str, str]) -> Json:
+    """Return the template as it is deployed with these parameters. One without a value or default stays a `Ref`."""
+    declared = template.get("Parameters", {})
+    defaults = {name: str(each["Default"]) for name, each in declared.items() if "Default" in each}
+    scope = _Scope(
+        defaults | {name: parameters[name] for name in declared if name in parameters}, template.get("Conditions", {})
+    )
+    sections = {
+        section: {
+            name: scope.fill({key: value for key, value in each.items() if key != "Condition"})
+            for name, each in template.get(section, {}).items()
+            if "Condition" not in each or scope.holds(each["Condition"])
+        }
+        for section in ("Resources", "Outputs")
+    }
+    return template | sections
+
+
+@dataclass(frozen=True, slots=True)
+class _Scope:
+    parameters: Mapping[str, str]
+    conditions: Json
+
+    def holds(self, condition: Any) -> bool:
+        match condition:
+            case str(name) | {"Condition": name}:
+                return self.holds(self.conditions[name])
+            case {"Fn::Equals": [left, right]}:
+                return bool(self.fill(left) == self.fill(right))
+            case {"Fn::Not": [inner]}:
+                return not self.holds(inner)
+            case {"Fn::And": parts}:
+                return all(map(self.holds, parts))
+        return any(map(self.holds, condition["Fn::Or"]))
+
+    def fill(self, value: Any) -> Any:
+        match value:
+            case {"Ref": str(name)}:
+                return self.parameters.get(name, value)
+            case {"Fn::If": [condition, then, otherwise]}:
+                return self.fill(then if self.holds(condition) else otherwise)
+            case {"Fn::Sub": str(text)}:
+                return {"Fn::Sub": re.sub(r"\$\{(\w+)\}", lambda found: self.parameters.get(found[1], found[0]), text)}
+            case {"Fn::Join": [str(between), {"Ref": str(name)}]} if name in self.parameters:
+                return between.join(self.parameters[name].split(","))
+            case dict():
+                return {key: filled for key, each in value.items() if (filled := self.fill(each)) != _NO_VALUE}
+            case list():
+                return [filled for each in value if (filled := self.fill(each)) != _NO_VALUE]
+        return value

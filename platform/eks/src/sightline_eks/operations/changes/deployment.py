@@ -1,0 +1,145 @@
+"""Plans the deployment of a stack: its changes, and the commands that make them."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core.outputs import shell
+from sightline_core.plan.changes import Plan
+from sightline_core.rendered import compare
+from sightline_eks.infrastructure.parameters import DELEGATED, HUB_VPC, NAME_SERVERS, list_parameters
+from sightline_eks.infrastructure.replicas import render_replicas
+from sightline_eks.operations.changes.conditions import resolve
+from sightline_eks.operations.changes.templates import compare_templates
+from sightline_eks.render.files import MANIFEST, TEMPLATE
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+    from pathlib import Path
+
+    from sightline_eks.model.component import Json
+    from sightline_eks.model.fleet import Environment
+    from sightline_eks.operations.changes.account import Stack
+    from sightline_eks.operations.changes.templates import ObjectChange
+
+_LARGEST_BODY = 51_200
+"""CloudFormation reads a larger template only from S3."""
+_FROM_SSM = "AWS::SSM::Parameter::"
+_DEPLOYABLE = {"", "REVIEW_IN_PROGRESS", "CREATE_COMPLETE", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE"}
+
+
+@dataclass(frozen=True, slots=True)
+class Places:
+    """Where the files of a deployment are, and the AWS profile to use."""
+
+    specs: Path
+    rendered: Path
+    profile: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Deployment:
+    """The plan of a stack.
+
+    Args:
+        env: its environment.
+        status: the status of the deployed stack; empty if there is none.
+        plan: the changes.
+        parameters: the values that are known.
+        unknown: the parameters without a value.
+        notes: what to know or do first.
+        commands: what deploys the stack and saves its outputs.
+    """
+
+    env: Environment
+    status: str
+    plan: Plan[ObjectChange]
+    parameters: Mapping[str, str]
+    unknown: tuple[str, ...]
+    notes: tuple[str, ...]
+    commands: tuple[str, ...]
+
+
+def plan_deployment(env: Environment, text: str, stack: Stack, places: Places) -> Deployment:
+    """Return what deploying the template `text` over a stack would do.
+
+    Raises:
+        SightlineError: The rendered folder cannot be read.
+    """
+    template, wanted = json.loads(text), list_parameters(env)
+    # `aws cloudformation deploy` keeps the value of a parameter that it is not given.
+    known = {name: value for name in wanted if (value := wanted[name] or stack.parameters.get(name))}
+    unknown = tuple(name for name in wanted if name not in known)
+    before, after = resolve(stack.template, stack.parameters), resolve(template, {**stack.parameters, **known})
+    plan = Plan(tuple(compare_templates(before, after)))
+    commands = [] if plan.empty else list(_list_deployment(env, text, places, known))
+    if not plan.empty or not env.outputs:
+        commands += _list_saving(env, places)
+    notes = tuple(_list_notes(env, stack, template, unknown, places))
+    return Deployment(env, stack.status, plan, known, unknown, notes, tuple(commands))
+
+
+def _list_notes(
+    env: Environment, stack: Stack, template: Json, unknown: tuple[str, ...], places: Places
+) -> Iterator[str]:
+    fleet = env.fleet
+    if stack.status not in _DEPLOYABLE:
+        yield f"The stack is {stack.status}, so it cannot be deployed now: see docs/runbooks/eks/stack-failed.md."
+    if unknown and env.spec.is_hub:
+        yield (
+            f"Unknown: {', '.join(unknown)}. The routes to those environments are left out; deploy the hub again once "
+            f"they are deployed and their outputs are in {places.specs / 'outputs'}."
+        )
+    if HUB_VPC in unknown:
+        outputs = places.specs / "outputs" / f"{fleet.hub.name}.json"
+        yield f"Unknown: {HUB_VPC}. Deploy `{fleet.hub.name}` first, save {outputs}, and plan again."
+    zone = env.spec.network.dns_zone
+    if DELEGATED in unknown:
+        yield f"Unknown: {DELEGATED}. The certificate is left out; delegate {zone} afterwards, and plan again."
+    elif DELEGATED in list_parameters(env) and stack.parameters.get(DELEGATED) != "true":
+        servers = env.outputs.get(NAME_SERVERS)
+        yield f"First delegate {zone} to {servers}: the deployment waits until its certificate is validated."
+    for path in render_replicas(env):
+        yield f"Not planned: {places.rendered / path}. Deploy it to the replica's region before this stack."
+    for name, parameter in template.get("Parameters", {}).items():
+        if stack.template and parameter["Type"].startswith(_FROM_SSM):
+            yield f"A deployment reads {name} from SSM again; a new value replaces what uses it."
+
+
+def _list_deployment(env: Environment, text: str, places: Places, known: Mapping[str, str]) -> Iterator[str]:
+    path, account = f"{env.name}/{TEMPLATE}", _name_account(env, places)
+    differs = compare(places.rendered, {path: text}, MANIFEST)
+    if differs.changed or differs.missing:
+        yield shell.command("sightline", "eks", "render", places.specs, "--env", env.name)
+    upload: tuple[str, ...] = ()
+    if len(text.encode()) > _LARGEST_BODY:
+        bucket = env.bucket_name("stacks")
+        upload = ("--s3-bucket", bucket)
+        exists = shell.command("aws", "s3api", "head-bucket", *account, "--bucket", bucket)
+        yield f"{exists} >/dev/null 2>&1 || " + shell.command("aws", "s3", "mb", *account, f"s3://{bucket}")
+    # A missing value stays visible, and the pattern of the parameter refuses it.
+    required = [name for name, each in json.loads(text).get("Parameters", {}).items() if "Default" not in each]
+    values = [f"{name}={value}" for name, value in (dict.fromkeys(required, "UNKNOWN") | dict(known)).items()]
+    yield shell.command(
+        *("aws", "cloudformation", "deploy", *account, "--stack-name", env.prefix),
+        *("--template-file", places.rendered / path, *upload, "--capabilities", "CAPABILITY_NAMED_IAM"),
+        *(("--parameter-overrides", *values) if values else ()),
+    )
+
+
+def _list_saving(env: Environment, places: Places) -> Iterator[str]:
+    """Write through a second file: the shell empties its target first, and an empty one would stop all commands."""
+    folder = places.specs / "outputs"
+    file, unfinished = folder / f"{env.name}.json", folder / f"{env.name}.tmp"
+    describe = shell.command(
+        *("aws", "cloudformation", "describe-stacks", *_name_account(env, places), "--stack-name", env.prefix),
+        *("--query", "Stacks[0].Outputs", "--output", "json"),
+    )
+    yield shell.command("mkdir", "-p", folder)
+    yield f"{describe} > {shell.command(unfinished)} && {shell.command('mv', unfinished, file)}"
+
+
+def _name_account(env: Environment, places: Places) -> tuple[str, ...]:
+    return ("--region", env.spec.region, *(("--profile", places.profile) if places.profile else ()))

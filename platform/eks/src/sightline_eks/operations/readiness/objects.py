@@ -1,0 +1,88 @@
+"""Judges a step by manifests and Helm values."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.counts import count_of
+from sightline_eks.operations.readiness.model import Reason, number_of
+from sightline_eks.operations.renderings import walk
+from sightline_kube.rules.availability import check_budget_allows
+from sightline_kube.shapes import dig
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_core.located import Located
+    from sightline_eks.model.component import Json
+    from sightline_eks.operations.readiness.model import Step
+    from sightline_kube.manifests import Bundle
+
+_KNOWN_UNTIL = 37
+_REMOVED = {
+    16: "apps/v1beta1 apps/v1beta2",
+    22: "extensions/v1beta1 networking.k8s.io/v1beta1 rbac.authorization.k8s.io/v1beta1 storage.k8s.io/v1beta1 "
+    "admissionregistration.k8s.io/v1beta1 apiextensions.k8s.io/v1beta1 apiregistration.k8s.io/v1beta1 "
+    "certificates.k8s.io/v1beta1 coordination.k8s.io/v1beta1 scheduling.k8s.io/v1beta1",
+    25: "autoscaling/v2beta1 batch/v1beta1 discovery.k8s.io/v1beta1 events.k8s.io/v1beta1 node.k8s.io/v1beta1 "
+    "policy/v1beta1",
+    26: "autoscaling/v2beta2 flowcontrol.apiserver.k8s.io/v1beta1",
+    27: "CSIStorageCapacity",
+    29: "flowcontrol.apiserver.k8s.io/v1beta2",
+    32: "flowcontrol.apiserver.k8s.io/v1beta3",
+    34: "ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding",
+    37: "IPAddress ServiceCIDR VolumeAttributesClass",
+    38: "resource.k8s.io/v1beta1",
+    39: "resource.k8s.io/v1beta2 LeaseCandidate",
+    40: "MutatingAdmissionPolicy MutatingAdmissionPolicyBinding ClusterTrustBundle PodCertificateRequest",
+    42: "DeviceTaintRule",
+    43: "PodGroup Workload",
+}
+"""The minor version that removes a beta API; a kind that came to such an API later has its own.
+
+From `APILifecycleRemoved` in k8s.io/api v0.37.1, and from Pluto's table for the groups that are not there.
+"""
+_REMOVED_IN = {name: minor for minor, names in _REMOVED.items() for name in names.split()}
+_BUDGET = re.compile("pdb|(pod)?disruptionbudget", re.IGNORECASE)
+
+
+def check_apis(step: Step, bundles: Sequence[Bundle]) -> Iterator[Reason]:
+    """Fail for each object of an API that the target does not serve."""
+    objects, failed = (
+        {(each.key, each.api_version, each.head): each for one in bundles for each in one.manifests},
+        False,
+    )
+    for each in objects.values():
+        removed = each.api_version in _REMOVED_IN and _REMOVED_IN.get(each.kind, _REMOVED_IN[each.api_version])
+        if removed and removed <= number_of(step.target):
+            failed, text = True, f"{each} uses {each.api_version}, which 1.{removed} removed"
+            yield Reason("APIs", "fail", text, "use the stable version of its API", each.at("apiVersion"))
+    if number_of(step.target) > _KNOWN_UNTIL:
+        yield Reason("APIs", "unknown", f"removals after 1.{_KNOWN_UNTIL} are known only as far as they were announced")
+    elif not failed:
+        count = count_of(len({key for key, _, _ in objects}), "object")
+        yield Reason("APIs", "ok", f"none of {count} uses an API that {step.target} has removed")
+
+
+def check_drain(bundles: Sequence[Bundle], values: Sequence[tuple[str, Located]]) -> Iterator[Reason]:
+    """Fail for each disruption budget that allows no eviction, in manifests and in the Helm values of components."""
+    reasons = [
+        Reason("drain", "fail", finding.message, finding.help, finding.span)
+        for bundle in bundles
+        for finding in check_budget_allows.check(bundle)
+    ]
+    for component, document in values:
+        for place, budget in walk(document.value):
+            if place and _BUDGET.fullmatch(str(place[-1])) and _blocks(budget, dig(document.value, place[:-1])):
+                text = f"`{'.'.join(map(str, place))}` in the values of {component} allows no disruption"
+                fix = f"allow one unavailable pod, or run more pods: `addons.values.{component}` in the spec"
+                reasons.append(Reason("drain", "fail", text, fix, document.span_of(place)))
+    yield from reasons or [Reason("drain", "ok", "no disruption budget in manifests or values blocks a drain")]
+
+
+def _blocks(budget: Json, workload: Json) -> bool:
+    least, replicas = budget.get("minAvailable"), workload.get("replicas", workload.get("replicaCount"))
+    if str(budget.get("maxUnavailable")) in {"0", "0%"} or least == "100%":
+        return True
+    return isinstance(least, int) and isinstance(replicas, int) and least >= replicas > 0

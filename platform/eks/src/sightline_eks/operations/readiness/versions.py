@@ -1,0 +1,134 @@
+"""Judges a step by the specs and the table of versions."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.counts import count_of
+from sightline_eks.assembly import components_of
+from sightline_eks.model.versions import read_builtin_versions
+from sightline_eks.operations.readiness.model import Reason, number_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.operations.readiness.model import Step
+
+SUPPORT = "support"
+LEAST_DAYS = 60
+"""The time that an upgrade of all environments needs."""
+_MOST_SKEW = 3
+_ADDRESSES_FOR_UPGRADE, _RESERVED_BY_AWS, _INTERFACES = 5, 5, 4
+
+
+def check_support(step: Step) -> Iterator[Reason]:
+    """Fail if standard support ends soon. An upgrade is the remedy for that, so it only gets a warning."""
+    known = step.env.fleet.versions.kubernetes
+    minor = known.get(step.target)
+    if minor is None:
+        fix = "if EKS offers it, add it to versions.yaml with the dates of `aws eks describe-cluster-versions`"
+        yield Reason("version", "fail", f"{step.target} is not in the table of versions", fix, step.place)
+        return
+    days = (minor.standard_support - step.today).days
+    text = f"{step.target} has {count_of(days, 'day')} of standard support left, until {minor.standard_support}"
+    if days < 0:
+        text = f"standard support of {step.target} ended on {minor.standard_support}"
+    if step.today > minor.extended_support:
+        text = f"extended support of {step.target} ended on {minor.extended_support}"
+    following = f"1.{number_of(step.target) + 1}"
+    fix = f"upgrade: sightline eks readiness --to {following}"
+    if following not in known:
+        fix = f"add {following} to versions.yaml, and upgrade"
+    if days >= LEAST_DAYS:
+        yield Reason(SUPPORT, "ok", text)
+    elif step.upgrades:
+        yield Reason(SUPPORT, "warning", text, f"go on to {following} afterwards")
+    else:
+        yield Reason(SUPPORT, "fail", text, fix, step.place)
+
+
+def check_distance(step: Step) -> Iterator[Reason]:
+    """Allow one minor version at a time."""
+    distance = number_of(step.target) - number_of(step.current)
+    if distance > 1:
+        text = f"{step.current} to {step.target} skips a minor version"
+        yield Reason("step", "fail", text, f"upgrade to 1.{number_of(step.current) + 1} first", step.place)
+    elif distance < 0:
+        fix = "EKS can only roll back the last upgrade, within 7 days: see docs/runbooks/eks/upgrade.md"
+        yield Reason("step", "fail", f"{step.target} is older than {step.current}", fix, step.place)
+    elif distance:
+        yield Reason("step", "ok", f"{step.current} to {step.target} is one minor version")
+
+
+def check_order(step: Step) -> Iterator[Reason]:
+    """Require that a non-production environment has the version before production gets it."""
+    if not step.env.spec.production:
+        return
+    trials = {env.name: env.spec.cluster.version for env in step.env.fleet.environments if not env.spec.production}
+    if ahead := [name for name, version in trials.items() if number_of(version) >= number_of(step.target)]:
+        yield Reason("order", "ok", f"{step.target} or later is in the spec of {', '.join(ahead)}")
+    elif trials:
+        text = f"no non-production environment has {step.target}"
+        yield Reason("order", "fail", text, f"upgrade {' or '.join(trials)} first", step.place)
+    else:
+        yield Reason("order", "warning", "there is no non-production environment to try a version in")
+
+
+def check_nodes(step: Step) -> Iterator[Reason]:
+    """EKS upgrades a control plane only if all managed node groups have its version."""
+    spec, pinned = step.env.spec, False
+    for index, group in enumerate(spec.node_groups):
+        behind = number_of(step.target) - number_of(group.version or step.target)
+        if behind == 0 or (step.upgrades and group.version == step.current):
+            continue
+        pinned, place = True, step.env.document.span_of(("node_groups", index, "version"))
+        text = f"the node group `{group.name}` has {group.version}, and the control plane {step.current}"
+        blocks = step.upgrades or not 0 < behind <= _MOST_SKEW
+        fix = "remove its `version` and deploy, before the next upgrade"
+        yield Reason("nodes", "fail" if blocks else "warning", text, fix, place)
+    if not pinned:
+        yield Reason("nodes", "ok", "all managed node groups have the version of the control plane")
+
+
+def check_addons(step: Step) -> Iterator[Reason]:
+    """Look for a version of each EKS add-on for the target."""
+    addons = step.env.fleet.versions.addons
+    missing = [name for name, addon in addons.items() if step.target not in addon.versions]
+    if known := [name for name in addons if name not in missing]:
+        yield Reason("add-ons", "ok", f"a version for {step.target} is pinned: {', '.join(known)}")
+    if missing:
+        fix = f"pin them in versions.yaml: aws eks describe-addon-versions --kubernetes-version {step.target}"
+        yield Reason("add-ons", "unknown", f"no version for {step.target} is pinned: {', '.join(missing)}", fix)
+
+
+def check_charts(step: Step) -> Iterator[Reason]:
+    """Compare the target with the minor versions that the makers of each chart support."""
+    releases, builtin = (part.release for part in components_of(step.env)), read_builtin_versions()
+    supported: list[str] = []
+    silent: list[str] = []
+    for name in sorted({release.chart for release in releases if release and not release.local}):
+        chart = step.env.fleet.versions.charts[name]
+        stated = [number_of(each) for each in chart.kubernetes if re.fullmatch(r"1\.[0-9]+", each)]
+        if not stated:
+            silent.append(name)
+        elif min(stated) <= number_of(step.target) <= max(stated):
+            supported.append(name)
+        else:
+            text = f"{name} {chart.version} supports {' to '.join(chart.kubernetes)}, not {step.target}"
+            fix = "choose another version of it in versions.yaml: see docs/runbooks/eks/addon-update.md"
+            # What this release deploys by itself is untested by the makers, but no reason to stop.
+            shipped = step.target in builtin.kubernetes and chart == builtin.charts.get(name)
+            yield Reason("charts", "warning" if shipped else "fail", text, fix, step.place)
+    if supported:
+        yield Reason("charts", "ok", f"{step.target} is supported by {', '.join(supported)}")
+    if silent:
+        text = f"no supported versions are stated for {', '.join(silent)}"
+        yield Reason("charts", "unknown", text, "read their release notes")
+
+
+def count_addresses(step: Step) -> Iterator[Reason]:
+    """Count the addresses that the plan leaves for an upgrade. EKS has up to four interfaces in these subnets."""
+    free = min(subnet.num_addresses for subnet in step.env.addresses.control_plane) - _RESERVED_BY_AWS - _INTERFACES
+    text = f"by plan, each control-plane subnet has {free} free addresses; an upgrade needs {_ADDRESSES_FOR_UPGRADE}"
+    yield Reason("addresses", "ok" if free >= _ADDRESSES_FOR_UPGRADE else "fail", text)
