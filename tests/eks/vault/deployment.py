@@ -2,8 +2,8 @@
 
 import base64
 import json
+import os
 import re
-import shlex
 import subprocess
 import sys
 from contextlib import contextmanager
@@ -55,22 +55,21 @@ class Deployment:
     def create(self, objects):
         _expect(self.kubectl.run("apply", "--server-side", "-f", "-", stdin=yaml.safe_dump_all(objects)))
 
-    def run(self, *words, token="", cwd=None):
-        """Run `vault` or `sightline` as an administrator would."""
-        variables = {"VAULT_ADDR": self.address, "VAULT_CACERT": str(self.vault.authority.ca)}
+    def run(self, script, token=""):
+        """Run commands in a shell, as an administrator would."""
+        path = os.pathsep.join([str(Path(need("vault")).parent), str(Path(sys.executable).parent), os.defpath])
+        variables = {"VAULT_ADDR": self.address, "VAULT_CACERT": str(self.vault.authority.ca), "PATH": path}
         variables |= {"VAULT_TOKEN": token or self.vault.root, "HOME": str(self.folder)}
-        program = need("vault") if words[0] == "vault" else Path(sys.executable).with_name(words[0])
-        command = [program, *words[1:]]
-        return subprocess.run(command, env=variables, cwd=cwd, capture_output=True, text=True, timeout=60, check=False)
+        command = ["/bin/sh", "-ec", script]
+        return subprocess.run(
+            command, env=variables, cwd=self.folder, capture_output=True, text=True, timeout=120, check=False
+        )
 
-    def write_secrets(self, env):
-        """Run the commands of secrets.md. The value of each key is `ENV/PATH:KEY`."""
-        for line in re.findall("^vault .*", (self.rendered / env / "secrets.md").read_text(), re.MULTILINE):
-            words = shlex.split(line)
-            for word in words[5:]:
-                key, _, file = word.partition("=@")
-                (self.folder / file).write_text(f"{words[4]}:{key}")
-            _expect(self.run(*words, cwd=self.folder))
+    def list_commands(self):
+        return re.findall(".*vault kv put .*", (self.rendered / ENV / "secrets.md").read_text())
+
+    def read_secret(self, path):
+        return self.vault.ask("GET", f"secret/data/{ENV}/{path}").expect()["data"]["data"]
 
     def log_in(self, env, role, jwt):
         return self.vault.nodes[0].ask("POST", f"auth/kubernetes/{env}/login", {"role": role, "jwt": jwt})
@@ -134,9 +133,11 @@ def _configure(made, reviewer):
     (made.folder / "cluster.yaml").write_text(yaml.safe_dump(spec))
     (made.folder / "reviewer").touch(mode=0o600)
     (made.folder / "reviewer").write_text(reviewer)
-    reviewers = [f"--reviewer={name}={made.folder / 'reviewer'}" for name in (ENV, OTHER)]
-    _expect(made.run("sightline", "vault", "apply", str(made.folder / "cluster.yaml"), *reviewers))
-    made.write_secrets(ENV)
+    _expect(made.run(f"sightline vault apply cluster.yaml --reviewer {ENV}=reviewer --reviewer {OTHER}=reviewer"))
+    script = "\n".join(made.list_commands())
+    for file in re.findall(r"=@(\S+)", script):
+        (made.folder / file).write_text(f"value-of-{file}")
+    _expect(made.run(script))
 
 
 def _expect(done):

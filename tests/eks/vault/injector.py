@@ -11,6 +11,7 @@ TOKEN_FOLDER = "/var/run/secrets/vault.hashicorp.com/serviceaccount"
 _KNOWN = {
     "agent-inject",
     "agent-init-first",
+    "agent-pre-populate-only",
     "agent-service-account-token-volume-name",
     "auth-path",
     "role",
@@ -75,7 +76,7 @@ def list_variables(values):
 
 
 def inject(pod, values):
-    """Return the pod with both agents, as far as admission judges them (container_sidecar.go)."""
+    """Return the pod with its agents, as far as admission judges them (container_sidecar.go)."""
     settings, image = read_settings(pod), values["injector"]["agentImage"]
     agent = {
         "image": f"{image['repository']}:{image['tag']}",
@@ -94,7 +95,8 @@ def inject(pod, values):
     }
     spec = copy.deepcopy(pod["spec"])
     spec["initContainers"] = [{"name": "vault-agent-init", **agent}, *spec.get("initContainers", ())]
-    spec["containers"].append({"name": "vault-agent", **agent})
+    if settings.get("agent-pre-populate-only") != "true":
+        spec["containers"].append({"name": "vault-agent", **agent})
     volumes = ("home-init", "home-sidecar", "vault-secrets")
     spec["volumes"] += [{"name": name, "emptyDir": {"medium": "Memory"}} for name in volumes]
     return {**pod, "spec": spec}

@@ -1,5 +1,6 @@
 """From a service account of a real API server to the files that the real `vault agent` renders for its pod."""
 
+import hashlib
 import re
 import time
 
@@ -10,7 +11,7 @@ from tests.eks.fleets import environment
 from tests.eks.vault import injector
 from tests.support.servers.fixtures import require
 
-pytestmark = pytest.mark.real_servers
+pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
 ENV, OTHER, SAMPLE = "nonprod", "prod", "secret-sample"
 
 
@@ -34,6 +35,8 @@ def pods(deployment):
         template = each.get("spec", {}).get("template")
         if template and injector.read_settings(template).get("agent-inject") == "true":
             metadata = template["metadata"] | {key: each["metadata"][key] for key in ("name", "namespace")}
+            for claim in (claim["metadata"]["name"] for claim in each["spec"].get("volumeClaimTemplates", ())):
+                template["spec"]["volumes"].append({"name": claim, "persistentVolumeClaim": {"claimName": claim}})
             found[metadata["name"]] = {"apiVersion": "v1", "kind": "Pod", **template, "metadata": metadata}
     return found
 
@@ -55,7 +58,7 @@ def sample(deployment, pods, tmp_path):
 
 def test_vault_has_all_of_the_rendered_spec(deployment):
     """After `apply`, the plan is empty."""
-    done = deployment.run("sightline", "vault", "plan", str(deployment.folder / "cluster.yaml"))
+    done = deployment.run("sightline vault plan cluster.yaml")
     assert done.returncode == 0, done.stdout + done.stderr
 
 
@@ -77,9 +80,21 @@ def test_the_init_container_of_each_workload_renders_all_its_secrets(deployment,
         finally:
             agent.close()
         text = "".join(file.read_text() for file in (tmp_path / name / "vault/secrets").iterdir())
-        secrets = roles[injector.read_settings(pod)["role"]].secrets
-        wanted = {f"{ENV}/{secret.path}:{key}" for secret in secrets for key in secret.keys}
-        assert set(re.findall(rf"{ENV}/[\w/-]+:[\w-]+", text)) == wanted, name
+        for secret in roles[injector.read_settings(pod)["role"]].secrets:
+            for value in deployment.read_secret(secret.path).values():
+                # Redis gets the hashes of its passwords.
+                assert value in text or hashlib.sha256(value.encode()).hexdigest() in text, (name, secret.path)
+
+
+def test_the_commands_of_the_secrets_page_write_each_key_and_replace_nothing(deployment):
+    """Random values differ from each other, and end without a line break."""
+    secrets = {each for part in components_of(environment(ENV)) for role in part.vault_roles for each in role.secrets}
+    stored = {secret: deployment.read_secret(secret.path) for secret in secrets}
+    assert all(set(secret.keys) <= set(data) for secret, data in stored.items())
+    random = [data[secret.keys[0]] for secret, data in stored.items() if secret.random]
+    assert len(set(random)) == len(random) > 1
+    assert all(re.fullmatch("[0-9a-f]{64}", value) for value in random)
+    assert "check-and-set" in deployment.run(deployment.list_commands()[-1]).stderr
 
 
 def test_injected_pods_are_admitted_to_their_namespaces(deployment, pods):
@@ -107,14 +122,14 @@ def test_the_sidecar_renews_its_token_and_renders_a_new_version(deployment, samp
     agent.until(lambda: "map has no entry for key" in agent.tail(), 30, "miss the key")
     assert file.read_text() == before
 
-    value = f"{ENV}/{SAMPLE}:greeting"
+    value = "hello again"
     version = deployment.vault.ask("POST", path, {"data": {"greeting": value}}).expect()["data"]["version"]
     agent.until(lambda: file.read_text() == f"version {version}\n{value}\n", 30, "render the new version")
 
     agent.until(lambda: time.monotonic() > first_expiry + 1, 10, "outlive its token")
     assert deployment.vault.ask("GET", path, token=token).ok
     # As the injector's preStop hook does.
-    assert deployment.run("vault", "token", "revoke", "-self", token=token).returncode == 0
+    assert deployment.run("vault token revoke -self", token=token).returncode == 0
     assert deployment.vault.ask("GET", path, token=token).status == 403
 
 
@@ -153,12 +168,12 @@ def test_each_role_reads_its_own_secrets_and_no_others(deployment, pods):
     paths = {}
     for part in components_of(environment(ENV)):
         paths |= {role.name: {secret.path for secret in role.secrets} for role in part.vault_roles}
-    everything = {(env, path) for env in (ENV, OTHER) for own in paths.values() for path in own}
+    everything = {f"secret/data/{env}/{path}" for env in (ENV, OTHER) for own in paths.values() for path in own}
     for pod in pods.values():
         role = injector.read_settings(pod)["role"]
         jwt = deployment.kube.token_of(pod["metadata"]["namespace"], pod["spec"]["serviceAccountName"], ["vault"])
         token = deployment.log_in(ENV, role, jwt).expect()["auth"]["client_token"]
-        for env, path in everything:
-            read = deployment.vault.ask("GET", f"secret/data/{env}/{path}", token=token)
-            assert read.status == (200 if env == ENV and path in paths[role] else 403), (role, env, path)
-            assert deployment.vault.ask("POST", f"secret/data/{env}/{path}", {"data": {}}, token=token).status == 403
+        answer = deployment.vault.ask("POST", "sys/capabilities-self", {"paths": sorted(everything)}, token=token)
+        allowed = {path: rights for path, rights in answer.expect()["data"].items() if rights != ["deny"]}
+        assert allowed == {f"secret/data/{ENV}/{path}": ["read"] for path in paths[role]}
+        assert deployment.vault.ask("GET", f"secret/data/{OTHER}/{min(paths[role])}", token=token).status == 403

@@ -3,8 +3,11 @@
 import base64
 import json
 import re
+import subprocess
+import sys
 from dataclasses import replace
 from functools import cache
+from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
@@ -116,9 +119,8 @@ def test_a_secret_of_two_roles_is_written_with_the_keys_of_both():
     pods = (Pods("a", "a"),)
     roles = [VaultRole(key, pods, ("a",), (Secret("shop/db", (key,), "the database"),)) for key in ("url", "user")]
     page = format_secrets(deploy("prod").select(["prod"])[0], [Component("a", vault_roles=tuple(roles))])
-    assert re.findall("^vault .*", page, re.MULTILINE) == [
-        "vault kv put -mount=secret prod/shop/db url=@url user=@user"
-    ]
+    assert page.count("vault kv put") == 1
+    assert " prod/shop/db url=@shop-db.url user=@shop-db.user\n" in page
     assert "Pending" not in page
     assert format_secrets(environment("prod"), []).count("**Pending:**") == 2
 
@@ -135,20 +137,37 @@ def test_the_injector_overrides_the_charts_unsafe_defaults():
     assert base64.b64decode(injector["extraEnvironmentVars"]["AGENT_INJECT_VAULT_CACERT_BYTES"]).decode() == CERTIFICATE
 
 
-@pytest.mark.real_servers
-@pytest.mark.parametrize("deployed", [False, True])
-def test_helm_renders_the_chart_without_hooks(helm, tmp_path, deployed):
-    """Argo CD would wait for a hook, or a later wave, until the servers are ready, which only `init` makes them."""
-    part = build_vault("hub", "nonprod", "prod") if deployed else component(environment("hub"), "vault")
+def run_helm(helm, part, tmp_path):
     for name, text in {**part.files, "values.yaml": json.dumps(part.release.values)}.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
     options = ("--namespace=vault", "--kube-version=1.36.0", f"--values={tmp_path / 'values.yaml'}")
     done = helm.run("template", "vault", str(tmp_path / part.release.chart), *options)
     assert done.returncode == 0, done.stderr
-    assert not re.search("helm.sh/hook|argocd.argoproj.io", done.stdout)
-    objects = list(yaml.load_all(done.stdout, yaml.CSafeLoader))
+    return done.stdout
+
+
+@pytest.mark.real_servers
+@pytest.mark.parametrize("deployed", [False, True])
+def test_helm_renders_the_chart_without_hooks(helm, tmp_path, deployed):
+    """Argo CD would wait for a hook, or a later wave, until the servers are ready, which only `init` makes them."""
+    part = build_vault("hub", "nonprod", "prod") if deployed else component(environment("hub"), "vault")
+    text = run_helm(helm, part, tmp_path)
+    assert not re.search("helm.sh/hook|argocd.argoproj.io", text)
+    objects = list(yaml.load_all(text, yaml.CSafeLoader))
     unscoped = {
         f"{each['apiVersion'].split('/')[0]}/{each['kind']}" for each in objects if "namespace" not in each["metadata"]
     }
     assert unscoped == set(part.kinds)
+
+
+@pytest.mark.real_servers
+def test_the_manifests_pass_vaults_checklist_and_allow_the_declared_flows(helm, tmp_path):
+    """In the platform's namespace, with the fleet's networks and clients."""
+    file = tmp_path / "manifests.yaml"
+    namespace = yaml.safe_dump_all(component(environment("hub"), "namespaces").manifests["vault.yaml"])
+    file.write_text(namespace + run_helm(helm, build_vault("hub", "nonprod", "prod"), tmp_path))
+    program = Path(sys.executable).with_name("sightline")
+    for words in (["vault", "lint", file], ["kube", "flows", file, "--declared", tmp_path / "hub/vault/flows.json"]):
+        done = subprocess.run([program, *words, "--json"], capture_output=True, text=True, timeout=120, check=False)
+        assert (done.returncode, json.loads(done.stdout)["diagnostics"]) == (0, [])

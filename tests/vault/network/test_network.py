@@ -198,3 +198,10 @@ def test_each_change_of_a_rule_of_the_hub_is_noticed(capsys: pytest.CaptureFixtu
         print(f"\n{said}, {found.unnoticed} unnoticed")  # noqa: T201 - the figure that is to be shown
     assert found.findings == []
     assert (found.mutants, found.unnoticed) == (190, 0)
+
+
+def test_a_client_with_the_pods_of_the_datadog_agent_is_one_peer() -> None:
+    """The chart's schema refuses a rule that has a peer twice."""
+    network = hub().network
+    client = replace(hub().clients[0], namespace=network.datadog_namespace, labels=network.datadog_labels)
+    assert network_policies(replace(hub(), clients=(client, client))) == network_policies(replace(hub(), clients=()))

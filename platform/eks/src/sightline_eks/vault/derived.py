@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_eks.model.component import CA_ISSUER, STORAGE_CLASS
 from sightline_eks.model.injection import KV_MOUNT, VAULT, secret_path
 from sightline_eks.model.peers import Peers
+from sightline_vault.model.cluster import Network
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -63,10 +64,12 @@ def derive_defaults(fleet: Fleet) -> Json:
 def derive_entries(fleet: Fleet, parts: Mapping[str, Sequence[Component]]) -> dict[str, list[Json]]:
     """Return the entries that are added to the user's lists."""
     logins = [(env, role) for env in fleet.environments for role in list_roles(parts[env.name])]
+    always = Network((), ())  # It admits the Datadog Agent, which must not be declared twice.
     clients = {
         pods.name: {"name": pods.name, "namespace": pods.namespace, "labels": dict(pods.labels), "why": "its secrets"}
         for role in list_roles(parts[fleet.hub.name])
         for pods in role.pods
+        if (pods.namespace, pods.labels) != (always.datadog_namespace, always.datadog_labels)
     }
     store = {"path": KV_MOUNT, "type": "kv", "description": "secrets by environment", "options": {"version": "2"}}
     return {

@@ -86,6 +86,8 @@ class _Policies:
             _pods(network.datadog_labels, network.datadog_namespace),
             *_blocks(outside),
         ]
+        # A client may have the pods of another one, or of the Datadog Agent. The chart refuses a peer twice.
+        callers = [each for index, each in enumerate(callers) if each not in callers[:index]]
         return [
             {"from": [_pods(naming.labels)], "ports": _ports(API_PORT, CLUSTER_PORT)},
             {"from": callers, "ports": _ports(API_PORT)},
