@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING
 
 import pytest
@@ -11,6 +12,8 @@ from hypothesis import strategies as st
 
 from sightline_catalog.app import create
 from sightline_catalog.products import PRODUCTS
+from sightline_catalog.store import Store
+from sightline_service.database import Database
 from tests.support.service import Service, require_problem, running
 
 if TYPE_CHECKING:
@@ -104,3 +107,16 @@ def test_a_slow_query_takes_its_time_in_the_database(catalog: Service) -> None:
     looked = [line for line in catalog.lines() if line["message"] == "request" and line["status"] == 200]
     assert [line.get("faults") for line in looked if line["path"] == "/products/assam"][-1] == ["slow_query"]
     assert "faults" not in looked[-1]
+
+
+@pytest.mark.slow
+def test_replicas_may_start_at_the_same_time(postgres_url: str) -> None:
+    """Each fills the table, and none meets the rows of another."""
+    databases = [Database(postgres_url) for _ in range(4)]
+    try:
+        with ThreadPoolExecutor(len(databases)) as pool:
+            stores = list(pool.map(Store, databases * 10))
+        assert len(stores[0].search("", 100)) == len(PRODUCTS)
+    finally:
+        for database in databases:
+            database.dispose()

@@ -5,11 +5,15 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_service.settings import PORTS, from_env
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 
 def test_without_settings_a_service_finds_its_peers() -> None:
@@ -75,3 +79,24 @@ def test_any_service_has_settings_and_peers() -> None:
 def test_an_invalid_name_is_refused(name: str) -> None:
     with pytest.raises(SightlineError, match="invalid service name"):
         from_env(name, {})
+
+
+@pytest.mark.parametrize("field", ["database_url", "redis_url", "admin_token", "traffic_key"])
+def test_a_secret_is_read_from_its_file(tmp_path: Path, field: str) -> None:
+    """Without the final line break, and it is not shown."""
+    (tmp_path / "secret").write_text(" hunter2 \n")
+    found = from_env("orders", {f"SIGHTLINE_{field.upper()}_FILE": str(tmp_path / "secret")})
+    assert getattr(found, field) == " hunter2 "
+    assert "hunter2" not in repr(found)
+
+
+@pytest.mark.parametrize(
+    ("text", "variable", "message"), [(None, "", "cannot read"), ("\n", "", "is empty"), ("a", "b", "set twice")]
+)
+def test_a_doubtful_secret_is_refused(tmp_path: Path, text: str | None, variable: str, message: str) -> None:
+    """The service does not fall back to a database of its own."""
+    file = tmp_path / "secret"
+    if text is not None:
+        file.write_text(text)
+    with pytest.raises(SightlineError, match=message):
+        from_env("orders", {"SIGHTLINE_DATABASE_URL_FILE": str(file), "SIGHTLINE_DATABASE_URL": variable})

@@ -1,5 +1,7 @@
 """Settings that are none are named, before anything starts."""
 
+from pathlib import Path
+
 import pytest
 
 from sightline_core.errors import SightlineError
@@ -24,3 +26,9 @@ def test_an_unknown_mode_names_the_three() -> None:
     with pytest.raises(SightlineError, match="unknown telemetry mode") as caught:
         from_env("x", {"SIGHTLINE_TELEMETRY": "otlp"})
     assert "otel" in caught.value.why
+
+
+def test_the_traffic_key_is_read_from_its_file(tmp_path: Path) -> None:
+    """As the service reads it."""
+    (tmp_path / "key").write_text("hunter2\n")
+    assert from_env("orders", {"SIGHTLINE_TRAFFIC_KEY_FILE": str(tmp_path / "key")}).traffic_key == "hunter2"

@@ -41,14 +41,18 @@ class _Application(BaseApplication):  # type: ignore[misc]  # gunicorn ships no 
             sys.exit(Arbiter.WORKER_BOOT_ERROR)  # after other exit codes, gunicorn starts the worker again
 
 
+def _hide_rich() -> None:
+    # structlog imports rich if it is installed: 6 MB and 0.16 s for output that a service never writes.
+    sys.modules.setdefault("rich", None)  # type: ignore[arg-type]  # documented: None makes the import fail
+
+
 def prepare(name: str) -> None:
     """Set up what the telemetry of service `name` needs before it is imported.
 
     Raises:
         SightlineError: a telemetry setting is invalid.
     """
-    # structlog imports rich if it is installed: 6 MB and 0.16 s for output that a service never writes.
-    sys.modules.setdefault("rich", None)  # type: ignore[arg-type]  # documented: None makes the import fail
+    _hide_rich()
     from sightline_telemetry.settings import from_env as telemetry_from_env
 
     telemetry = telemetry_from_env(name)
@@ -109,6 +113,7 @@ def run(name: str, package: str = "") -> None:
         package: the package whose `app.create(settings)` returns the app, or a single module with `create`;
             `sightline_<name>` by default. A name, because it must be imported after `prepare`.
     """
+    _hide_rich()
     try:
         settings = from_env(name)
         prepare(name)

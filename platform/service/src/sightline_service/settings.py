@@ -41,8 +41,8 @@ class ServiceSettings:
     host: str
     port: int
     data: Path
-    database_url: str
-    redis_url: str
+    database_url: str = field(repr=False)
+    redis_url: str = field(repr=False)
     admin_token: str = field(repr=False)
     traffic_key: str = field(repr=False)
     peers: Mapping[str, str] = field(repr=False)
@@ -69,8 +69,11 @@ def from_env(name: str, environ: Mapping[str, str] | None = None) -> ServiceSett
     """Read the settings of service `name`.
 
     Raises:
-        SightlineError: the name or a number is invalid.
+        SightlineError: the name or a number is invalid, or the file of a secret cannot be read.
     """
+    # Imported here, because the runner has to act before the telemetry is imported.
+    from sightline_telemetry.secret_variables import read_secret
+
     if not _NAME.fullmatch(name):
         raise SightlineError(
             f"invalid service name `{name}`",
@@ -84,10 +87,10 @@ def from_env(name: str, environ: Mapping[str, str] | None = None) -> ServiceSett
         host=env.get("SIGHTLINE_HOST", "127.0.0.1"),
         port=number(env, "SIGHTLINE_PORT", PORTS.get(name, DEFAULT_PORT), highest=65535),
         data=data,
-        database_url=env.get("SIGHTLINE_DATABASE_URL") or f"sqlite:///{data / name}.db",
-        redis_url=env.get("SIGHTLINE_REDIS_URL") or f"unix://{data / 'redis.sock'}",
-        admin_token=env.get("SIGHTLINE_ADMIN_TOKEN", ""),
-        traffic_key=env.get("SIGHTLINE_TRAFFIC_KEY", ""),
+        database_url=read_secret(env, "SIGHTLINE_DATABASE_URL") or f"sqlite:///{data / name}.db",
+        redis_url=read_secret(env, "SIGHTLINE_REDIS_URL") or f"unix://{data / 'redis.sock'}",
+        admin_token=read_secret(env, "SIGHTLINE_ADMIN_TOKEN"),
+        traffic_key=read_secret(env, "SIGHTLINE_TRAFFIC_KEY"),
         peers=_read_peers(env),
         threads=number(env, "SIGHTLINE_THREADS", 8, lowest=1),
     )

@@ -29,6 +29,9 @@ class DogstatsdKpiTransport:
     def __init__(self, settings: Settings, *, resend_s: float = 300.0) -> None:
         self._address = address(settings.dogstatsd)
         self._tags = {"service": settings.service, "env": settings.env, "kpi_source": settings.service}
+        if settings.kpi_host:
+            # A bucket replaces only one of the same host, and each replica may have another agent.
+            self._tags["host"] = settings.kpi_host
         self._resend_s = resend_s
         self._socket: socket.socket | None = None
         self._newest = 0.0

@@ -7,6 +7,7 @@ from typing import Literal, get_args
 
 from sightline_core.errors import SightlineError
 
+from .secret_variables import read_secret
 from .vendor_settings import read_vendor_settings
 
 Mode = Literal["none", "otel", "ddtrace"]
@@ -20,6 +21,7 @@ class Settings:
     `dogstatsd`: `udp://host:port` or `unix:///path`. `log_file`: empty = standard output. `traffic_key`: empty = all
     traffic counts as customer traffic. `strict_signals`: undeclared metrics raise instead of being dropped. `tags` are
     added to spans, metrics and log lines. `traces_url` and `metrics_url`: empty = below `otlp_url`.
+    `kpi_host`: the host of KPIs over DogStatsD; empty = that of the agent.
     """
 
     service: str
@@ -37,6 +39,7 @@ class Settings:
     tags: tuple[tuple[str, str], ...] = ()
     traces_url: str = ""
     metrics_url: str = ""
+    kpi_host: str = ""
 
     @property
     def traces_endpoint(self) -> str:
@@ -97,12 +100,13 @@ def from_env(service: str = "", environ: Mapping[str, str] | None = None) -> Set
         dogstatsd=env.get("SIGHTLINE_DOGSTATSD") or vendor.dogstatsd or default.dogstatsd,
         log_file=env.get("SIGHTLINE_LOG_FILE", ""),
         log_level=env.get("SIGHTLINE_LOG_LEVEL", default.log_level),
-        traffic_key=env.get("SIGHTLINE_TRAFFIC_KEY", ""),
+        traffic_key=read_secret(env, "SIGHTLINE_TRAFFIC_KEY"),
         strict_signals=env.get("SIGHTLINE_STRICT_SIGNALS", "1" if name in {"dev", "test"} else "0") == "1",
         metrics_interval_s=_read_interval(env, vendor.metrics_interval_ms, default.metrics_interval_s),
         tags=vendor.tags,
         traces_url="" if own_otlp else vendor.traces_url,
         metrics_url="" if own_otlp else vendor.metrics_url,
+        kpi_host=env.get("SIGHTLINE_KPI_HOST", ""),
     )
 
 

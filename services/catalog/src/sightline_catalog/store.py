@@ -34,6 +34,8 @@ class Store:
             for place, each in enumerate(PRODUCTS)
         ]
         with database.write(traced=False) as connection:
+            # Replicas may start at the same time.
+            database.serialise(connection, "products")
             connection.execute(delete(PRODUCT))
             connection.execute(insert(PRODUCT), rows)
 
