@@ -1,6 +1,6 @@
 """The monitors of a cluster.
 
-The metrics `kubernetes_state.*`, `kubernetes.*` and `datadog.agent.*` are the agents' own
+The metrics `kubernetes_state.*` and `kubernetes.*` are the agents' own
 (https://docs.datadoghq.com/containers/kubernetes/data_collected/); `checks` collects the others. A series with a state
 in its tags ends with that state, so such queries fill their gaps with zeros.
 """
@@ -191,11 +191,14 @@ def _watch_agents(at: str) -> Iterator[Monitor]:
         urgent=True,
         silent=True,
     )
+    desired, ready = (
+        f"max:kubernetes_state.daemonset.{each}{{{at},kube_daemon_set:{AGENTS.name}}}" for each in ("desired", "ready")
+    )
     yield Monitor(
         "agents-silent",
         "nodes have no running agent",
-        f"min(last_15m):sum:kubernetes_state.daemonset.desired{{{at},kube_daemon_set:{AGENTS.name}}}"
-        f" - default_zero(sum:datadog.agent.running{{{at}}}) > 0",
+        # An agent is not ready with an invalid API key, either.
+        f"min(last_15m):{desired} - {ready} > 0",
         "For 15 minutes, {{value}} or more nodes have sent no metrics, traces or logs.",
         "datadog-agent-down",
     )

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core import yaml_text
 from sightline_eks.components.shop import services, stores
+from sightline_eks.components.shop.credentials import build_role
 from sightline_eks.components.shop.overlay import BASE, KUSTOMIZATION, build_overlay, find_image
-from sightline_eks.components.shop.secrets import build_role
 from sightline_eks.components.shop.topology import (
     ENTRANCE,
     NAMESPACE,

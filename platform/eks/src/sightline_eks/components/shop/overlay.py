@@ -6,7 +6,7 @@ import json
 from typing import TYPE_CHECKING
 
 from sightline_eks.components.shop import objects
-from sightline_eks.components.shop.secrets import annotate
+from sightline_eks.components.shop.credentials import annotate
 from sightline_eks.components.shop.services import AFTER_STORES, DEREGISTRATION_S
 from sightline_eks.components.shop.stores import CONNECTIONS, count_connections
 from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, POSTGRES, SERVICES, STORE_PORTS, WORKLOADS

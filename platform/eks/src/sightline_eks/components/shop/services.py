@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components.datadog.sockets import SOCKET_MOUNT, SOCKET_VARIABLES, SOCKET_VOLUME
 from sightline_eks.components.shop import objects
-from sightline_eks.components.shop.secrets import list_files
+from sightline_eks.components.shop.credentials import list_files
 from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, STORE_PORTS, find_port
 from sightline_eks.model.injection import SECRETS_FOLDER
 
@@ -94,7 +94,7 @@ def _build_container(service: Service) -> Json:
 def _list_variables(service: Service) -> list[Json]:
     peers = (name for name in service.calls if name not in STORE_PORTS)
     values = {
-        "SIGHTLINE_HOST": "0.0.0.0",  # noqa: S104 - the pod's address
+        "SIGHTLINE_HOST": "0.0.0.0",
         "SIGHTLINE_PORT": str(service.port),
         "SIGHTLINE_DATA": "/tmp",  # noqa: S108 - the pod's own volume
         **{f"SIGHTLINE_{name.upper()}_URL": f"http://{name}:{find_port(name)}" for name in peers},

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.components.shop import objects
-from sightline_eks.components.shop.secrets import REDIS_USERS
+from sightline_eks.components.shop.credentials import REDIS_USERS
 from sightline_eks.components.shop.topology import POSTGRES, REDIS, STORE_PORTS, list_clients
 from sightline_eks.model.component import STORAGE_CLASS
 from sightline_eks.model.injection import SECRETS_FOLDER
