@@ -68,8 +68,8 @@ class Deployment:
     def list_commands(self):
         return re.findall(".*vault kv put .*", (self.rendered / ENV / "secrets.md").read_text())
 
-    def read_secret(self, path):
-        return self.vault.ask("GET", f"secret/data/{ENV}/{path}").expect()["data"]["data"]
+    def read_secret(self, path, version=0):
+        return self.vault.ask("GET", f"secret/data/{ENV}/{path}?version={version}").expect()["data"]["data"]
 
     def log_in(self, env, role, jwt):
         return self.vault.nodes[0].ask("POST", f"auth/kubernetes/{env}/login", {"role": role, "jwt": jwt})

@@ -204,4 +204,6 @@ def test_a_client_with_the_pods_of_the_datadog_agent_is_one_peer() -> None:
     """The chart's schema refuses a rule that has a peer twice."""
     network = hub().network
     client = replace(hub().clients[0], namespace=network.datadog_namespace, labels=network.datadog_labels)
-    assert network_policies(replace(hub(), clients=(client, client))) == network_policies(replace(hub(), clients=()))
+    servers = network_policies(replace(hub(), clients=(client, client)))[1]
+    selectors = [each.get("podSelector") for each in servers["spec"]["ingress"][1]["from"]]
+    assert selectors.count({"matchLabels": dict(network.datadog_labels)}) == 1

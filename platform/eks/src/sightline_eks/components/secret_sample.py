@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 NAME = "secret-sample"
 _PODS = Pods(NAME, NAME, {"app.kubernetes.io/name": NAME})
-_SECRET = Secret(NAME, ("greeting",), "any text; the sample logs the number of each version that it gets")
+_SECRET = Secret(NAME, ("greeting",), "any text; the sample logs the number of each version that it gets", random=True)
 _ROLE = VaultRole(NAME, (_PODS,), (NAME,), (_SECRET,))
 _FILE = "greeting"
 _SCRIPT = f"""\
