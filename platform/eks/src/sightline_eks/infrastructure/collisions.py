@@ -96,3 +96,11 @@ def _check_replica(env: Environment, needs: AwsNeeds) -> Iterator[tuple[str, str
         region == env.spec.region or (known and region not in known) or region.startswith(("cn-", "us-gov"))
     ):
         yield f"`{needs.component}` cannot have replicas in `{region}`", "name another commercial region"
+    # The replica's bucket is created before the replicas of multi-Region keys, so it needs a key of its own.
+    shared = {key.name for key in needs.keys if key.multi_region}
+    for bucket in needs.buckets:
+        if bucket.replica_region and bucket.key in shared:
+            yield (
+                f"the replicated bucket `{bucket.name}` has a multi-Region key",
+                "give it a key without `multi_region`",
+            )

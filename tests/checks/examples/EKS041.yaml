@@ -1,0 +1,2 @@
+addons:
+  needs: [key-secrets.yaml]

@@ -1,0 +1,2 @@
+region: eu-north-1
+budget: {monthly_usd: 1300}
