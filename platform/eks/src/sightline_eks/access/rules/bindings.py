@@ -22,7 +22,7 @@ _BUILT_IN = (ADMIN_ROLE, "admin", "edit", "view")
     "EKS303",
     "binding to a subject without a grant",
     "A binding names a user, or a group that no grant gives. Groups such as system:authenticated and "
-    "system:serviceaccounts contain every person or every pod. `sightline kube check` does not read subjects.",
+    "system:serviceaccounts contain every person or every pod. checkov and `sightline kube check` accept that.",
     fix="Remove the subject. Give people a persona in `access.grants`, and name service accounts one by one.",
 )
 def check_subjects(rendered: Rendered) -> Iterator[Finding]:
@@ -43,7 +43,7 @@ def check_subjects(rendered: Rendered) -> Iterator[Finding]:
     "binding to a role that is not rendered",
     "A binding refers to cluster-admin, admin, edit, view, or another role whose rules are not in the rendered files, "
     "so its rights cannot be reviewed. Only break-glass may have cluster-admin, and service accounts "
-    "system:auth-delegator. `sightline kube check` only judges roles that it sees.",
+    "system:auth-delegator. checkov and `sightline kube check` only judge roles that they see.",
     fix="Bind a role that lists the required rights. For people, add a persona to the spec.",
 )
 def check_roles(rendered: Rendered) -> Iterator[Finding]:
@@ -66,7 +66,7 @@ def check_roles(rendered: Rendered) -> Iterator[Finding]:
     "EKS305",
     "role that changes other roles",
     "A role aggregates others, is aggregated into others, or replaces one of Kubernetes or EKS. Then subjects get "
-    "rights that no rendered binding shows. `sightline kube check` reads only a role's own rules.",
+    "rights that no rendered binding shows. checkov and `sightline kube check` accept that.",
     fix="List the rules in a role with a name of its own, and bind that.",
 )
 def check_aggregation(rendered: Rendered) -> Iterator[Finding]:

@@ -75,7 +75,7 @@ def check_escalations(rendered: Rendered) -> Iterator[Finding]:
     "service account with too many rights",
     "A service account has the role of a persona, or can gain further rights other than by named objects of its own "
     "namespace. One of an application, or a `default` account, has any escalation or rights outside its namespace. "
-    "Whoever takes over one of its pods has the same. `sightline kube check` does not follow bindings.",
+    "Whoever takes over one of its pods has the same. checkov finds a few of these rights, but not creating pods.",
     fix="Bind a Role of the account's namespace, and limit it by `resourceNames`.",
 )
 def check_accounts(rendered: Rendered) -> Iterator[Finding]:
