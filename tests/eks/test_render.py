@@ -86,7 +86,7 @@ def test_the_starter_specs_need_only_the_operators_keys(company, tmp_path, monke
         (tmp_path / f"infra/eks/{name}.asc").write_text(operator["pgp_key"])
     fleet = fleet_of(tmp_path / "infra/eks")
     assert (fleet.shared.company, fleet.shared.path) == (company, "infra/eks/rendered")
-    assert [(env.name, env.zones[0]) for env in fleet.spokes] == [("nonprod", "us-east-2a"), ("prod", "us-east-2a")]
+    assert [(env.name, env.spec.region) for env in fleet.spokes] == [("nonprod", "us-east-2"), ("prod", "us-east-2")]
 
 
 def test_init_overwrites_nothing(tmp_path):

@@ -45,9 +45,12 @@ _CERTIFICATES = re.compile(r"(-----BEGIN CERTIFICATE-----\n[A-Za-z0-9+/=\n]+----
 class Lock:
     """The digest of each image by `REPOSITORY:TAG`, or `unresolved`."""
 
-    images: Mapping[str, Annotated[str, Pattern("sha256:[0-9a-f]{64}|unresolved", help="run `sightline eks lock`")]] = (
-        field(default_factory=dict)
-    )
+    images: Mapping[
+        str,
+        Annotated[
+            str, Pattern("sha256:[0-9a-f]{64}|unresolved", help="write `unresolved`, and run `sightline eks lock`")
+        ],
+    ] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)

@@ -81,6 +81,12 @@ def _summarise_component(env: Environment, part: Component) -> Json:
         "repository": chart.repository if chart else "",
         "chart_version": chart.version if chart else "",
         "manifests": list(part.manifests),
+        "objects": sorted(
+            f"{each['kind']}/{each['metadata'].get('namespace', '')}/{each['metadata']['name']}"
+            for objects in part.manifests.values()
+            for each in objects
+            if "metadata" in each
+        ),
         "files": list(part.files),
         "own_policies": part.own_policies,
         "source": part.source,
