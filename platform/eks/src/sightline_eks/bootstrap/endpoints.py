@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 _FORMS = {
     "ClusterEndpoint": r"https://\w[\w.-]*(:[0-9]+)?",
-    "CertificateAuthorityData": r"([A-Za-z0-9+/]{4})+([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?",
+    "CertificateAuthorityData": r"([A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}([A-Za-z0-9+/]{2}|[A-Za-z0-9+/]=|==)",
     "AccessHostId": r"i-[0-9a-f]+",
 }
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeVar
 
 from sightline_core import yaml_text
 from sightline_core.errors import SightlineError
@@ -20,7 +20,13 @@ if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
     from sightline_eks.model.versions import Chart
 
-_PAUSE_S = 5
+_T = TypeVar("_T")
+_PAUSE_S = 2
+_TOO_EARLY = (
+    "failed calling webhook",  # Its pod is starting, or its CA is not injected yet.
+    "no matches for kind",  # Not all API servers know a new CRD yet.
+    ".status.conditions accessor error",  # `kubectl wait` fails for a CRD without conditions.
+)
 
 
 def render_chart(env: Environment, part: Component, release: Release, charts: Path | None) -> str:
@@ -83,13 +89,15 @@ class Installer:
             self._wait(part, applied, ("deployment.", "statefulset."), "rollout", "status")
 
     def _apply(self, text: str, *options: str) -> list[str]:
-        """Try again while a webhook is starting: it gets its certificate some time after its pod is ready."""
+        return self._retry(lambda: self.cluster.apply(text, ARGOCD_MANAGER, *options))
+
+    def _retry(self, attempt: Callable[[], _T]) -> _T:
         deadline = self.clock() + self.timeout_s
         while True:
             try:
-                return self.cluster.apply(text, ARGOCD_MANAGER, *options)
+                return attempt()
             except SightlineError as error:
-                if "failed calling webhook" not in error.why or self.clock() >= deadline:
+                if not any(each in error.why for each in _TOO_EARLY) or self.clock() >= deadline:
                     raise
             self.sleep(_PAUSE_S)
 
@@ -99,5 +107,5 @@ class Installer:
             fix = (
                 f"see `kubectl --context {self.cluster.context} get pods,events {' '.join(scope)}`, then run this again"
             )
-            limit = f"--timeout={self.timeout_s:.0f}s"
-            self.cluster.run(*verb, *chosen, *scope, limit, timeout_s=self.timeout_s * len(chosen) + 60, fix=fix)
+            command = (*verb, *chosen, *scope, f"--timeout={self.timeout_s:.0f}s")
+            self._retry(lambda: self.cluster.run(*command, timeout_s=self.timeout_s * len(chosen) + 60, fix=fix))

@@ -38,7 +38,11 @@ _CHART_KINDS = APPLICATION_KINDS | {
     "apps/DaemonSet",
     "rbac.authorization.k8s.io/Role",
     "rbac.authorization.k8s.io/RoleBinding",
+    "velero.io/BackupStorageLocation",
+    "velero.io/Schedule",
+    "velero.io/VolumeSnapshotLocation",
 }
+"""The kinds with a namespace in the platform's charts. Those without one are in `Component.kinds`."""
 
 
 def build_projects(env: Environment, parts: Sequence[Component]) -> Iterator[Json]:

@@ -7,7 +7,6 @@ the ApplicationSet `ENV`, which both read the repository at the environment's re
 from __future__ import annotations
 
 import json
-import re
 from typing import TYPE_CHECKING
 
 from sightline_eks.gitops.names import (
@@ -28,7 +27,6 @@ if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
 
 _VERSION = "argoproj.io/v1alpha1"
-_PIN = re.compile(r"[0-9a-f]{40}|(.*[/-])?v?[0-9]+([.-][0-9]+)+([-.][\w.]+)?")
 _HUB = {"name": IN_CLUSTER, "namespace": NAMESPACE}
 _SYNC_POLICY = {
     "automated": {"prune": True, "selfHeal": True},
@@ -56,7 +54,7 @@ spec:
 def build_root(hub: Environment) -> Component:
     """Return the component."""
     # A pinned hub, too, reads the pins from a branch: the repository's default one.
-    branch = "HEAD" if _PIN.fullmatch(hub.spec.revision) else hub.spec.revision
+    branch = "HEAD" if hub.spec.is_pinned else hub.spec.revision
     own = (
         _build_project(hub, ROOT, "AppProject", "Application", "ApplicationSet"),
         _build_project(hub, PROJECTS, "AppProject"),

@@ -22,8 +22,6 @@ _CA_BUNDLES = (
     ("admissionregistration.k8s.io", "ValidatingWebhookConfiguration", ".webhooks[]?.clientConfig.caBundle"),
     ("apiextensions.k8s.io", "CustomResourceDefinition", ".spec.conversion.webhook.clientConfig.caBundle"),
     ("apiregistration.k8s.io", "APIService", ".spec.caBundle"),
-    # A chart that generates the certificate of its webhook does so whenever it is rendered.
-    ("", "Secret", 'select(.type == "kubernetes.io/tls") | .data'),
 )
 
 

@@ -83,7 +83,8 @@ def _check_repository(hub: Environment) -> Iterator[Diagnostic]:
     port, span = host.partition(":")[2], hub.document.span_of(("hub", "repository"))
     # Azure DevOps puts the organisation where HTTPS has the user.
     if ":" in user or (user and scheme == "https" and host != "dev.azure.com"):
-        yield _report(INVALID_REPOSITORY, "the URL has credentials", span, INVALID_REPOSITORY.fix)
+        fix = "remove them, and give them to `sightline eks bootstrap --repository-credentials`"
+        yield _report(INVALID_REPOSITORY, "the URL has credentials", span, fix)
     elif ":" in host and not (re.fullmatch("[0-9]{1,5}", port) and 0 < int(port) < 65536):
         fix = "write ssh://git@HOST/PATH, or git@HOST:PATH without a scheme"
         yield _report(INVALID_REPOSITORY, f"invalid port `{port}`", span, fix)

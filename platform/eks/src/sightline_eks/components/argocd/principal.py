@@ -121,9 +121,10 @@ def _build_load_balancer(hub: Environment) -> Json:
         # The one pod is in one zone.
         "attributes": "load_balancing.cross_zone.enabled=true",
         "target-group-attributes": "preserve_client_ip.enabled=false",
+        "security-groups": f"{hub.prefix}-argocd-agent",
         "manage-backend-security-group-rules": "false",
     }
-    # No range at all would admit every address.
+    # The stack's security group has the same ranges. These apply if its annotation is ever lost.
     clients = [each for env in hub.fleet.spokes or (hub,) for each in env.addresses.nodes]
     service = build_service(PRINCIPAL, PRINCIPAL, "grpc", _PORTS["grpc"])
     service["metadata"]["annotations"] = {

@@ -1,0 +1,2 @@
+applications:
+  - {name: argocd, path: apps/billing}

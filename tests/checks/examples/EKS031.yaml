@@ -1,0 +1,3 @@
+addons:
+  values:
+    argo-cd: {repoServer: {replicas: 3}}
