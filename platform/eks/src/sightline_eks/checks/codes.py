@@ -1,0 +1,62 @@
+"""The codes of findings that no rule makes: about the folder itself, and of stock tools."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Severity, page
+
+if TYPE_CHECKING:
+    from sightline_core.diagnostics import Span
+
+CFN_LINT = Code(
+    "EKS100",
+    "finding of cfn-lint",
+    "The template does not fit the schemas of CloudFormation. The message has cfn-lint's rule.",
+    fix="Undo the change to the template. If `sightline eks render` wrote it, fix the value in the spec.",
+)
+CHECKOV = Code(
+    "EKS101",
+    "finding of checkov",
+    "A resource or an object fails a check of checkov. The message has the check's ID.",
+    fix="Fix what the check names. `docs/eks-checks.md` lists the findings that are accepted, with their reasons.",
+)
+BROKEN = Code(
+    "EKS200",
+    "missing or unusable file",
+    "A file that `sightline eks render` writes is missing, empty or cannot be read, so it was not checked.",
+    fix="Run `sightline eks render`.",
+)
+FOREIGN = Code(
+    "EKS201",
+    "file that was not rendered",
+    "No component has this file. Argo CD may still apply it, and `sightline eks render` does not delete it.",
+    fix="Delete it. Put your own manifests into the folder of an entry of `applications`.",
+)
+STALE = Code(
+    "EKS202",
+    "rendered file is out of date",
+    "A file differs from what the specs give: the specs were changed, or the file was edited.",
+    fix="Run `sightline eks render`. To keep an edit of Helm values, move it to `addons.values` in the spec.",
+)
+NOT_RUN = Code(
+    "EKS203",
+    "stock tool did not run",
+    "A tool failed, or it is missing and `--require-tools` was given. What only this tool finds was not checked.",
+    fix="Install the tool (`make tools`), or name its program in a variable such as SIGHTLINE_CHECKOV.",
+)
+KUBECONFORM = Code(
+    "EKS204",
+    "finding of kubeconform",
+    "An object does not fit the schema of its kind, or the cluster's version of Kubernetes does not serve its API.",
+    fix="Fix the field in the message.",
+)
+
+
+def report(
+    code: Code, message: str, span: Span | None, fix: str = "", severity: Severity = Severity.ERROR
+) -> Diagnostic:
+    """Return a finding; its help is the code's unless `fix` is given."""
+    text = fix or code.fix[0].lower() + code.fix[1:].partition(". ")[0].removesuffix(".")
+    return Diagnostic(code, severity, message, span, help=text, url=page(code))

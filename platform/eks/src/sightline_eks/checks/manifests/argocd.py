@@ -1,0 +1,131 @@
+"""Rules for Argo CD itself, and for the principal and the agents of argocd-agent."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, expect, flag, one_of, require
+from sightline_eks.checks.manifests.workloads import find_pod
+from sightline_eks.gitops.names import AGENT, ARGOCD, FOR_AGENTS, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
+from sightline_kube.pods import templates
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.node import Node
+    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.reading.summary import Summary
+
+_NEVER = ("pprof-port", "kubeconfig", "namespace-create-enable", "enable-self-cluster-registration", "create-namespace")
+
+
+def _list_options(summary: Summary, name: str) -> dict[str, str | None]:
+    """Return the options of a program whose defaults are unsafe; None for those that must not be given."""
+    common = {
+        "namespace": NAMESPACE,
+        "destination-based-mapping": "true",
+        "label-selector": "=".join(FOR_AGENTS),
+        "tls-min-version": "tls1.3",
+        "redis-tls-enabled": "true",
+        **dict.fromkeys(_NEVER),
+    }
+    if name == AGENT:
+        return common | {
+            "agent-mode": "managed",
+            "creds": "mtls:",
+            "server-address": summary.hosts.get("argocd-agent"),
+            "allowed-namespaces": None,
+        }
+    return common | {
+        "auth": f"mtls:subject:^CN=({'|'.join(summary.peers)}),OU=argocd-agent$",
+        "require-client-certs": "true",
+        "client-cert-subject-match": "true",
+        "allowed-namespaces": NAMESPACE,
+    }
+
+
+@rule(
+    "EKS233",
+    "unsafe agent or principal",
+    "The principal admits only the declared environments, each by a client certificate with its name. Agents are "
+    "managed, and dial the hub over TLS 1.3. Redis has TLS and a password. The defaults of argocd-agent are otherwise.",
+    fix="Restore the argument.",
+)
+def check_agents(env: Rendered) -> Iterator[Finding]:
+    """Check the arguments; of two, the last counts. Environment variables could set what no argument does."""
+    for template in templates(env.bundle):
+        name = template.owner.name
+        if template.namespace != NAMESPACE or name not in {AGENT, PRINCIPAL, REDIS}:
+            continue
+        container = find_pod(template)["spec.containers"].child(0)
+        arguments = container["args"]
+        options = _read_options(arguments)
+        redis = {"port": "0", "requirepass": "$(REDIS_PASSWORD)", "protected-mode": None}
+        for option, wanted in (redis if name == REDIS else _list_options(env.summary, name)).items():
+            value, node = options.get(option, (None, arguments))
+            if value != wanted:
+                said = f"lacks `--{option}`" if value is None else f"sets `--{option}`"
+                yield flag(node, said, f"write `--{option}={wanted}`" if wanted else "remove it")
+        yield from expect(container["envFrom"], EMPTY)
+        for variable in container["env"]:
+            yield from expect(variable["name"], "REDIS_PASSWORD")
+    for secret in env.of("Secret"):
+        if secret["metadata.labels"].child("argocd.argoproj.io/secret-type").text == "cluster":
+            spoke = secret["metadata.name"].text.removeprefix("cluster-")
+            yield from expect(secret["stringData.name"], spoke if spoke in env.summary.peers else None)
+            yield from expect(secret["stringData.server"], f"https://{RESOURCE_PROXY}:9090?agentName={spoke}")
+
+
+def _read_options(arguments: Node) -> dict[str, tuple[str | None, Node]]:
+    """Return the value of each option: `--name=value`, `--name value`, or `true` for `--name` alone."""
+    nodes = list(arguments)
+    options: dict[str, tuple[str | None, Node]] = {}
+    for node, following in zip(nodes, [*(each.text for each in nodes[1:]), "--"], strict=False):
+        if node.text.startswith("--"):
+            name, equals, value = node.text[2:].partition("=")
+            options[name] = (value if equals else "true" if following.startswith("--") else following, node)
+    return options
+
+
+@rule(
+    "EKS234",
+    "Argo CD is open",
+    "Argo CD has no anonymous users, no default role beyond reading, no terminal and no plug-ins, and takes Applications "
+    "from its own namespace only. The user `admin` exists only in the hub, and only until single sign-on is set up.",
+    fix="Restore the value. With `oidc.config`, set `admin.enabled` to false in `addons.values`.",
+)
+def check_argocd(env: Rendered) -> Iterator[Finding]:
+    """Check the values of the chart, and the policy that keeps Argo CD from deleting data."""
+    for binding in env.of("ValidatingAdmissionPolicyBinding"):
+        yield from require(binding["spec"], {"validationActions": ["Deny"], "matchResources": EMPTY})
+    for policy in env.of("ValidatingAdmissionPolicy"):
+        yield from expect(policy["spec.failurePolicy"], one_of(None, "Fail"))
+    if not (values := env.values.get(ARGOCD)):
+        return
+    settings, off = values["configs.cm"], one_of(None, False, "false")  # noqa: FBT003 - a value
+    if not env.summary.is_hub or settings.child("oidc.config") or settings.child("dex.config"):
+        yield from expect(settings.child("admin.enabled"), one_of(False, "false"))  # noqa: FBT003 - a value
+    for key in ("users.anonymous.enabled", "exec.enabled", "statusbadge.enabled"):
+        yield from expect(settings.child(key), off)
+    for each in settings.entries():
+        if each.key.startswith(("accounts.", "kustomize.buildOptions", "resource.customizations.ignoreDifferences")):
+            yield from expect(each, EMPTY)
+    for key in ("application.namespaces", "applicationsetcontroller.namespaces"):
+        yield from expect(values["configs.params"].child(key), EMPTY)
+    rights = values["configs.rbac"]
+    yield from expect(rights.child("policy.default"), one_of(None, "", "role:readonly"))
+    for each in rights.entries():
+        if re.search(r"(?m)^\s*(g\s*,\s*\*|p\s*,\s*(\*|role:readonly))\s*,", each.text):
+            yield flag(each, "gives rights to all users", "name a group")
+    wanted = {
+        "crds.keep": NOT_OFF,
+        "configs.clusterCredentials": EMPTY,
+        "redis.enabled": False,
+        "redis-ha.enabled": OFF,
+    }
+    yield from require(values, wanted)
+    for name in ("controller", "repoServer", "server"):
+        if "--redis-use-tls" not in values[name]["extraArgs"].texts:
+            yield flag(values[name]["extraArgs"], "lacks `--redis-use-tls`", "restore it")

@@ -1,0 +1,64 @@
+"""The rule for Datadog's agents."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, Want, between, expect, flag, one_of, require
+from sightline_eks.checks.manifests.secrets import find_vault
+from sightline_eks.checks.manifests.settings import list_options
+from sightline_eks.model.injection import KV_MOUNT
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.rendered import Rendered
+
+_ON = ("apm", "apm.unixDomainSocketConfig", "logCollection", "clusterChecks", "kubeStateMetricsCore")
+
+
+@rule(
+    "EKS223",
+    "unsafe Datadog agent",
+    "The agents get their key from Vault, send to the spec's site with the tags of their environment, verify the "
+    "kubelet, scrub secrets, run on all nodes, and collect what the monitors need. They take no remote configuration.",
+    fix="Restore the setting.",
+)
+def check_agent(env: Rendered) -> Iterator[Finding]:
+    """Check each DatadogAgent."""
+    summary = env.summary
+    prefix = f"ENC[vault://{KV_MOUNT}/data/{summary.name}/"
+    wanted = {
+        "global.site": summary.datadog_site,
+        "global.clusterName": summary.name,
+        "global.tags": Want(f"a list with `env:{summary.name}`", lambda node: f"env:{summary.name}" in node.texts),
+        "global.endpoint": EMPTY,
+        "global.kubelet.tlsVerify": NOT_OFF,
+        "global.secretBackend.type": "hashicorp.vault",
+        "global.secretBackend.config.vault_address": find_vault(summary),
+        "global.secretBackend.enableGlobalPermissions": OFF,
+        **{f"features.{name}.enabled": True for name in _ON},
+        "features.orchestratorExplorer.scrubContainers": NOT_OFF,
+        "features.admissionController.mutateUnlabelled": OFF,
+        # This webhook sees all namespaces.
+        "features.admissionController.failurePolicy": one_of(None, "Ignore"),
+        "features.remoteConfiguration.enabled": False,
+        "override.nodeAgent.tolerations": Want(
+            "a list with `operator: Exists`", lambda node: {"operator": "Exists"} in [each.value for each in node]
+        ),
+        "override.nodeAgent.disabled": OFF,
+        "override.nodeAgent.nodeSelector": EMPTY,
+        "override.clusterAgent.disabled": OFF,
+        "override.clusterAgent.replicas": between(2),
+    }
+    for agent in env.of("DatadogAgent"):
+        yield from require(agent["spec"], wanted)
+        credentials = agent["spec.global.credentials"]
+        for each in {each.key: each for each in (credentials["apiKey"], *credentials.entries())}.values():
+            if not each.text.startswith(prefix):
+                # The value may be a key, so it is not shown.
+                yield flag(each, "is no reference to this environment's secrets in Vault", f"write {prefix}…]")
+        for name, _, node in list_options(list(agent.walk())):
+            if name.startswith("dd") and name.endswith(("url", "site", "endpoints", "proxyhttp", "proxyhttps")):
+                yield from expect(node, EMPTY)

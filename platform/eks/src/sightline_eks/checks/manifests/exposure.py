@@ -1,0 +1,144 @@
+"""Rules for the ways into a cluster: load balancers, and the control plane's calls to webhooks."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import EMPTY, SET, Want, expect, flag, one_of, require
+from sightline_eks.checks.templates.security_groups import list_group_rules
+from sightline_eks.model.peers import HUB_PORTS
+from sightline_kube.flows.declared import Declared, DeclaredPeer
+from sightline_kube.flows.ports import Ports
+from sightline_kube.flows.reach import Graph
+from sightline_kube.flows.world import read_world
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.node import Node
+    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.reading.summary import Summary
+
+_NLB, _ALB = "service.beta.kubernetes.io/aws-load-balancer-", "alb.ingress.kubernetes.io/"
+_CONTROL_PLANE = "control-plane"
+_PORT_VALUES = {
+    "aws-load-balancer-controller": ("webhookBindPort", 9443),
+    "cert-manager": ("webhook.securePort", 10250),
+    "metrics-server": ("containerPort", 10250),
+    "vault-injector": ("injector.port", 8080),
+}
+"""The value with the port of a component's webhook, and the chart's default."""
+
+
+@rule(
+    "EKS216",
+    "service is exposed",
+    "Only the hub's two services have a load balancer, which is internal. An Ingress faces the internet only for a host "
+    "that the spec makes public, redirects to TLS 1.2 or later, and has the stack's security group. Charts expose nothing.",
+    fix="Restore the setting. `shop.public` in the spec makes the shop public.",
+)
+def check_exposure(env: Rendered) -> Iterator[Finding]:
+    """Check Services, Ingresses, the annotations of Vault's Service, and such settings in Helm values."""
+    summary = env.summary
+    for service in env.of("Service"):
+        yield from require(service, {"spec.externalIPs": EMPTY})
+        if service["spec.type"].text == "LoadBalancer" and summary.is_hub:
+            yield from _check_hub_service(
+                service["metadata.annotations"], service["spec.loadBalancerSourceRanges"], summary
+            )
+            yield from expect(service["spec.loadBalancerClass"], "service.k8s.aws/nlb")
+            for port in service["spec.ports"]:
+                yield from expect(port["port"], one_of(*HUB_PORTS.values()))
+        else:
+            yield from expect(service["spec.type"], one_of(None, "ClusterIP"))
+    for values in (values["loadBalancer"] for name, values in env.values.items() if summary.components[name].local):
+        if values and not env.expanded:
+            yield from _check_hub_service(values["annotations"], values["sourceRanges"], summary)
+    for ingress in env.of("Ingress"):
+        yield from _check_ingress(ingress, summary)
+    for node in env.settings:
+        route = node.key.lower() in {"ingress", "ingressgrpc", "httproute", "grpcroute", "route"} and node["enabled"]
+        if (
+            route
+            or node.text in {"LoadBalancer", "NodePort", "internet-facing"}
+            or (node.key == "externalIPs" and node)
+        ):
+            yield flag(node, "exposes a chart's pods", "remove it, and use `kubectl port-forward`")
+
+
+def _check_hub_service(annotations: Node, ranges: Node, summary: Summary) -> Iterator[Finding]:
+    yield from expect(annotations.child(f"{_NLB}scheme"), "internal")
+    yield from expect(
+        annotations.child(f"{_NLB}security-groups"), one_of(*(f"{summary.stack}-{each}" for each in HUB_PORTS))
+    )
+    for each in ranges:
+        if each.text.endswith(tuple(f"/{bits}" for bits in range(16))):
+            yield flag(each, "is wider than an environment", "restore the networks of the environments")
+
+
+def _check_ingress(ingress: Node, summary: Summary) -> Iterator[Finding]:
+    hosts, annotations = [each["host"] for each in ingress["spec.rules"]], ingress["metadata.annotations"]
+    public = bool(hosts) and all(each.text in summary.public_hosts for each in hosts)
+    in_zone = Want(f"in {summary.dns_zone}", lambda node: f".{node.text}".endswith(f".{summary.dns_zone}"))
+    modern = Want(
+        "a policy for TLS 1.2 or 1.3",
+        lambda node: (
+            node.value is None or node.text.startswith(("ELBSecurityPolicy-TLS13-1-2", "ELBSecurityPolicy-TLS13-1-3"))
+        ),
+    )
+    wanted = {
+        "scheme": one_of(None, "internal", *["internet-facing"] * public),
+        "security-groups": one_of(f"{summary.stack}-ingress", *[f"{summary.stack}-ingress-public"] * public),
+        "ssl-redirect": "443",
+        "listen-ports": Want("a list with HTTPS on 443", lambda node: '"HTTPS":443' in node.text.replace(" ", "")),
+        "ssl-policy": modern,
+    }
+    for name, want in wanted.items():
+        yield from expect(annotations.child(_ALB + name), want)
+    yield from require(ingress["spec"], {"ingressClassName": "alb", "defaultBackend": EMPTY, "tls": SET})
+    for host in hosts:
+        yield from expect(host, in_zone)
+    if public and ingress["metadata.namespace"].text not in summary.injected:
+        yield flag(ingress["metadata.namespace"], "has no public application", "remove the Ingress")
+
+
+@rule(
+    "EKS217",
+    "webhook is unreachable",
+    "The control plane cannot call a webhook or an aggregated API: a security group or a network policy blocks its "
+    "port, or the chart listens on another. The API server then refuses all that the webhook must admit.",
+    fix="Declare the port in the component's `webhooks`, and run `sightline eks render`.",
+)
+def check_webhooks(env: Rendered) -> Iterator[Finding]:
+    """Follow each webhook through the egress of the control plane, the ingress of the nodes and the policies."""
+    summary = env.summary
+    rules = list(list_group_rules(env.template, env)) if env.template else None
+    peers = [DeclaredPeer(each.name, each.pods.namespace, each.pods.labels) for each in summary.webhooks]
+    source = DeclaredPeer(f"{_CONTROL_PLANE} subnets", networks=summary.addresses.control_plane)
+    graph = Graph(read_world(env.bundle, Declared((source, *peers)))[0])
+    ends = graph.world.endpoints
+    for index, webhook in enumerate(summary.webhooks):
+        sides = {(_CONTROL_PLANE, "egress", "nodes"), ("nodes", "ingress", _CONTROL_PLANE)} if rules is not None else ()
+        blocked = [
+            f"the {side[1]} of the security group `{side[0]}`"
+            for side in sorted(sides)
+            if not any(each.allows(*side, webhook.port) for each in rules or ())
+        ]
+        port = Ports.of([("TCP", webhook.port, webhook.port)])
+        pairs = [
+            (one, other) for one in ends if source.name in one.names for other in ends if webhook.name in other.names
+        ]
+        if not all(graph.reach(*pair).ingress.ports & port for pair in pairs):
+            blocked.append(f"the network policies of `{webhook.pods.namespace}`")
+        if blocked:
+            message = f"port {webhook.port} of the webhook {webhook.name} is blocked by {' and '.join(blocked)}"
+            yield Finding(
+                message, env.declared.child("webhooks", index, "port").span, help="run `sightline eks render`"
+            )
+    for name, (path, default) in _PORT_VALUES.items():
+        if name in env.values:
+            ports = {
+                each.port for each in summary.webhooks if each.pods.namespace == summary.components[name].namespace
+            }
+            yield from expect(env.values[name][path], one_of(*sorted(ports), *[None] * (default in ports)))

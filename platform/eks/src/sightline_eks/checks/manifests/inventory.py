@@ -1,0 +1,121 @@
+"""Rules for which objects there are, and in which namespaces."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import Want, expect, flag, one_of
+from sightline_eks.checks.reading.node import Node
+from sightline_eks.checks.stock.copies import CHECKOV_ANNOTATIONS
+from sightline_eks.model.component import INJECTION
+from sightline_kube.suppressing import PREFIX
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.rendered import Rendered
+
+_NAMESPACED = {
+    "": "ConfigMap LimitRange PersistentVolumeClaim Pod ResourceQuota Secret Service ServiceAccount",
+    "apps": "DaemonSet Deployment StatefulSet",
+    "argoproj.io": "AppProject Application ApplicationSet",
+    "autoscaling": "HorizontalPodAutoscaler",
+    "batch": "CronJob Job",
+    "cert-manager.io": "Certificate Issuer",
+    "datadoghq.com": "DatadogAgent",
+    "networking.k8s.io": "Ingress NetworkPolicy",
+    "policy": "PodDisruptionBudget",
+    "rbac.authorization.k8s.io": "Role RoleBinding",
+}
+_OF_CLUSTER = {
+    "": "Namespace",
+    "rbac.authorization.k8s.io": "ClusterRole ClusterRoleBinding",
+    "karpenter.k8s.aws": "EC2NodeClass",
+    "karpenter.sh": "NodePool",
+    "storage.k8s.io": "StorageClass",
+}
+"""The kinds that rules judge. Others, such as a webhook or a ClusterIssuer, must be declared by a component."""
+_SUPPRESSIBLE = {"KUBE012", "KUBE015", "KUBE017", "KUBE018", "KUBE020"}
+"""Findings about availability; and KUBE020, as the rules for access judge roles whatever their annotations say."""
+_SECURITY = "pod-security.kubernetes.io"
+
+
+@rule(
+    "EKS205",
+    "inline suppression",
+    "A rendered file suppresses findings of a stock tool. Whoever can make a dangerous change could also hide it, so "
+    "the tools are run without these suppressions.",
+    fix="Remove it. `docs/eks-checks.md` lists the findings that are accepted.",
+)
+def check_suppressions(env: Rendered) -> Iterator[Finding]:
+    """Report those of cfn-lint, checkov and `sightline kube`."""
+    fix = "remove it, and fix what it hides"
+    for owner in (env.template.root, *env.template.resources) if env.template else ():
+        for each in owner["Metadata"].entries():
+            if each.key.lower() in {"cfn-lint", "checkov", "bridgecrew", "cortex"}:
+                yield flag(each, "suppresses findings", fix)
+    for manifest in env.bundle.manifests:
+        for each in Node.of_object(manifest)["metadata.annotations"].entries():
+            ours = each.key.startswith(PREFIX) and each.key.removeprefix(PREFIX) not in _SUPPRESSIBLE
+            if ours or any(name in each.key for name in CHECKOV_ANNOTATIONS):
+                yield flag(each, "suppresses findings", fix)
+
+
+@rule(
+    "EKS206",
+    "missing or unexpected object",
+    "An object of a component is gone, so Argo CD would delete it. Or an added object has a kind that no rule judges, "
+    "such as a webhook or a PersistentVolume, or is in a namespace without the platform's policies.",
+    fix="Run `sightline eks render`. Put your own manifests into the folder of an entry of `applications`.",
+)
+def check_objects(env: Rendered) -> Iterator[Finding]:
+    """Compare the objects with those in `environment.json`."""
+    parts = env.summary.components
+    for name, part in parts.items():
+        found = {f"{each.kind}/{each.namespace}/{each.name}" for each in env.objects.get(name, ())}
+        for index, declared in enumerate(part.objects if found else ()):
+            if declared not in found:
+                place = env.declared.child("components", name, "objects", index).span
+                yield Finding(f"{name} lacks {declared.replace('//', '/')}", place, help="run `sightline eks render`")
+    for name, objects in env.objects.items():
+        for each in objects:
+            if name in parts and f"{each.kind}/{each.namespace}/{each.name}" in parts[name].objects:
+                continue
+            if each.kind in _NAMESPACED.get(each.group, "").split():
+                if each.namespace not in env.summary.namespaces:
+                    where = (
+                        f"the namespace `{each.namespace}`, which is not declared" if each.namespace else "no namespace"
+                    )
+                    yield Finding(f"{each} is in {where}", each.head, help="use the namespace of its component")
+            elif each.kind not in _OF_CLUSTER.get(each.group, "").split():
+                yield Finding(f"no rule judges the kind of {each}", each.at("kind"), help="remove it")
+
+
+@rule(
+    "EKS207",
+    "namespace is less protected than declared",
+    "The API server enforces the Pod Security Standard in a namespace's labels, so they must have the declared level "
+    "and the cluster's version. Only declared namespaces are served by the injector, and Argo CD deletes none.",
+    fix="Restore the label or the annotation.",
+)
+def check_namespaces(env: Rendered) -> Iterator[Finding]:
+    """Compare each Namespace with its declaration, and check the quotas of applications."""
+    summary = env.summary
+    kept = Want("`Prune=false,Delete=false`", lambda node: {"Prune=false", "Delete=false"} <= set(node.text.split(",")))
+    for namespace in env.of("Namespace"):
+        name, labels = namespace["metadata.name"], namespace["metadata.labels"]
+        if name.text not in {*summary.namespaces, "default"}:
+            yield flag(name, "is not declared", "add an entry to `applications`")
+            continue
+        for mode in ("enforce", "audit", "warn"):
+            yield from expect(labels.child(f"{_SECURITY}/{mode}"), summary.namespaces.get(name.text, "restricted"))
+        yield from expect(
+            labels.child(f"{_SECURITY}/enforce-version"), one_of(f"v{summary.kubernetes}", "latest", None)
+        )
+        for key, value in INJECTION.items():
+            yield from expect(labels.child(key), value if name.text in summary.injected else None)
+        yield from expect(namespace["metadata.annotations"].child("argocd.argoproj.io/sync-options"), kept)
+    for quota in env.of("ResourceQuota"):
+        for key in ("services.loadbalancers", "services.nodeports"):
+            yield from expect(quota["spec.hard"].child(key), 0)

@@ -1,0 +1,1 @@
+"""Reads the files of a rendered environment, with the place of each value."""

@@ -1,0 +1,78 @@
+"""Finds what a folder of the command line stands for, and compares rendered files with their specs."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from itertools import zip_longest
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import Span
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+from sightline_eks.checks.codes import STALE, report
+from sightline_eks.checks.reading.files import find_environments, is_environment, name_environment, read_files
+from sightline_eks.loading import load
+from sightline_eks.render.files import render_kubernetes
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+    from pathlib import Path
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_eks.checks.reading.files import Files
+    from sightline_eks.model.fleet import Environment
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """The environments to check; and the findings and texts of their specs, if those were given."""
+
+    folders: Sequence[Files]
+    findings: Sequence[Diagnostic] = ()
+    sources: Mapping[str, str] = field(default_factory=dict)
+
+
+def select(folder: Path, rendered: Path, names: Sequence[str]) -> Selection:
+    """Read an environment's folder, a rendered folder, or a folder of specs whose files are in `rendered`.
+
+    Raises:
+        SightlineError: The folder is none of these, or a name is unknown.
+    """
+    if found := {name_environment(folder): folder} if is_environment(folder) else find_environments(folder):
+        return Selection(_read_chosen(found, names))
+    found = find_environments(rendered)
+    if not any(folder.glob("*.y*ml")):
+        if found:
+            return Selection(_read_chosen(found, names))
+        fix = "name a folder of specs, or one that `sightline eks render` wrote"
+        raise SightlineError("no specs and no rendered environment", where=str(folder), help=fix)
+    reading = load(folder)
+    specs = {env.name: env for env in reading.fleet.environments} if reading.fleet else {}
+    if specs and not found:
+        raise SightlineError("nothing is rendered", where=str(rendered), help="run `sightline eks render` first")
+    folders = _read_chosen({name: rendered / name for name in specs} | found, names if found else ())
+    stale = [each for files in folders if specs for each in _compare(files, specs.get(files.name))]
+    return Selection(folders, [*reading.findings, *stale], reading.sources)
+
+
+def _read_chosen(found: Mapping[str, Path], names: Sequence[str]) -> list[Files]:
+    for name in names:
+        if name not in found:
+            fix = suggestion(name, found, f"use one of {', '.join(found)}")
+            raise SightlineError(f"unknown environment `{name}`", where="--env", help=fix)
+    return [read_files(found[name], name) for name in dict.fromkeys(names or found)]
+
+
+def _compare(files: Files, env: Environment | None) -> Iterator[Diagnostic]:
+    """Report each file at its first difference. Only `render --check` compares the template, as that needs the CDK."""
+    if env is None:
+        yield report(STALE, f"no spec has the environment `{files.name}` of {files.folder}", None)
+        return
+    for path, wanted in render_kubernetes(env).items():
+        text = files.texts.get(path, wanted)
+        if text != wanted:
+            lines = text.split("\n")
+            pairs = enumerate(zip_longest(lines, wanted.split("\n")), 1)
+            line = min(next(number for number, (one, other) in pairs if one != other), len(lines))
+            span = Span(files.locate(path), line, 1, line, len(lines[line - 1]) + 1)
+            yield report(STALE, f"{path} is not what the specs give", span)

@@ -1,0 +1,134 @@
+"""Rules for the control plane and its add-ons."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+import yaml
+
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, between, expect, flag, one_of, require
+from sightline_eks.checks.reading.node import Node
+from sightline_eks.model.addresses import SERVICE_CIDR
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.reading.template import Template
+
+_LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
+_SKEW = 3
+"""The number of minor versions that a kubelet may be behind the API server."""
+ADDONS = {"vpc-cni", "kube-proxy", "coredns", "eks-pod-identity-agent", "aws-ebs-csi-driver"}
+
+
+@rule(
+    "EKS110",
+    "API server exposed",
+    "The API server must have a private endpoint only, take its users from access entries only, and give nobody rights "
+    "for having created it. EKS has the opposite defaults.",
+    fix="Restore the setting. People reach the private endpoint through Session Manager.",
+)
+def check_endpoint(template: Template, _env: Rendered) -> Iterator[Finding]:
+    """Require each setting, also where the endpoint is limited to some addresses."""
+    wanted = {
+        "ResourcesVpcConfig.EndpointPublicAccess": False,
+        "ResourcesVpcConfig.EndpointPrivateAccess": True,
+        "AccessConfig.AuthenticationMode": "API",
+        "AccessConfig.BootstrapClusterCreatorAdminPermissions": False,
+        "RemoteNetworkConfig": EMPTY,
+    }
+    for cluster in template.properties("EKS::Cluster"):
+        yield from require(cluster, wanted)
+
+
+@rule(
+    "EKS111",
+    "logs are incomplete",
+    "An investigation needs all five logs of the control plane, the flow logs of all traffic in the VPC, and at least "
+    "30 days of both.",
+    fix="Restore the setting. The retention is `cluster.log_days` and `network.flow_log_days` in the spec.",
+)
+def check_logs(template: Template, _env: Rendered) -> Iterator[Finding]:
+    """Report missing types of logs, filtered flow logs, and a short retention."""
+    for cluster in template.properties("EKS::Cluster"):
+        enabled = cluster["Logging.ClusterLogging.EnabledTypes"]
+        if missing := [name for name in _LOG_TYPES if all(each["Type"].text != name for each in enabled)]:
+            yield flag(enabled, f"lacks {', '.join(missing)}", "enable all five types")
+    for log in template.properties("EC2::FlowLog"):
+        wanted = {
+            "TrafficType": "ALL",
+            "ResourceId": Want("the VPC", lambda node: template.follow(node, "EC2::VPC") is not None),
+            "LogGroupName": Want(
+                "a log group of the stack", lambda node: template.follow(node, "Logs::LogGroup") is not None
+            ),
+        }
+        yield from require(log, wanted)
+    for group in template.properties("Logs::LogGroup"):
+        yield from require(group, {"RetentionInDays": between(30)})
+
+
+@rule(
+    "EKS112",
+    "cluster differs from its spec",
+    "The name, the version and the networks of a cluster must be those of the spec. Another name or network replaces "
+    "the cluster, and EKS cannot downgrade. Nodes may be up to three minor versions older, and never newer.",
+    fix="Change the spec instead, and run `sightline eks readiness` before an upgrade.",
+)
+def check_identity(template: Template, env: Rendered) -> Iterator[Finding]:
+    """Compare with `environment.json`."""
+    summary = env.summary
+    for cluster in template.properties("EKS::Cluster"):
+        wanted = {
+            "Name": summary.name,
+            "Version": summary.kubernetes,
+            "KubernetesNetworkConfig.ServiceIpv4Cidr": str(SERVICE_CIDR),
+            "KubernetesNetworkConfig.IpFamily": one_of(None, "ipv4"),
+            # With STANDARD, EKS upgrades the cluster by itself at the end of the support.
+            "UpgradePolicy.SupportType": one_of(None, "EXTENDED"),
+            "ComputeConfig.Enabled": OFF,
+            "Force": EMPTY,
+        }
+        yield from require(cluster, wanted)
+    for vpc in template.properties("EC2::VPC"):
+        cidr = str(summary.networks[summary.name])
+        yield from require(vpc, {"CidrBlock": cidr, "EnableDnsHostnames": True, "EnableDnsSupport": NOT_OFF})
+    minor = int(summary.kubernetes.partition(".")[2])
+    for group in template.properties("EKS::Nodegroup"):
+        yield from expect(group["Version"], one_of(*(f"1.{minor - behind}" for behind in range(_SKEW + 1))))
+        if (release := group["ReleaseVersion"]) and not release.text.startswith(f"{group['Version'].text}."):
+            yield flag(release, "is not of the group's version", "take it from the table of versions")
+
+
+@rule(
+    "EKS113",
+    "unsafe add-on",
+    "Without `enableNetworkPolicy` the VPC CNI ignores all network policies. Add-ons get their rights from Pod "
+    "Identity, not from IRSA or the node, and the stack must undo changes that are made in the cluster.",
+    fix="Restore the setting. Install further software with Argo CD.",
+)
+def check_addons(template: Template, _env: Rendered) -> Iterator[Finding]:
+    """Check the add-ons, with the JSON or YAML in their configuration."""
+    for cluster in template.properties("EKS::Cluster"):
+        yield from require(cluster, {"BootstrapSelfManagedAddons": False})
+    for addon in template.properties("EKS::Addon"):
+        name, settings = addon["AddonName"].text, _read_configuration(addon["ConfigurationValues"])
+        wanted = {"AddonName": one_of(*sorted(ADDONS)), "ServiceAccountRoleArn": EMPTY, "ResolveConflicts": "OVERWRITE"}
+        yield from require(addon, wanted)
+        if name in {"vpc-cni", "aws-ebs-csi-driver"}:
+            yield from require(addon, {"PodIdentityAssociations": SET})
+        if name == "vpc-cni":
+            yield from require(settings, {"enableNetworkPolicy": "true", "nodeAgent.enabled": NOT_OFF})
+        if name == "coredns":
+            yield from require(settings, {"replicaCount": between(2), "corefile": EMPTY})
+
+
+def _read_configuration(node: Node) -> Node:
+    """Return the settings in a string, all with the place of that string."""
+    try:
+        value = json.loads(json.dumps(yaml.safe_load(node.text), default=str))
+    except (yaml.YAMLError, ValueError, TypeError, RecursionError):
+        value = None
+    return Node(node.owner, node.document, node.root, node.path, value)

@@ -1,0 +1,125 @@
+"""Rules for what a stack consists of. What they cannot judge is a finding."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import flag
+from sightline_eks.checks.reading.template import is_function
+from sightline_eks.checks.templates.cluster import ADDONS
+from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS
+from sightline_eks.model.component import SYSTEM_NODES
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.reading.template import Template
+
+RENDER = "run `sightline eks render`"
+_TYPES = {
+    "Budgets": "Budget",
+    "CertificateManager": "Certificate",
+    "EC2": "EIP FlowLog Instance InternetGateway LaunchTemplate NatGateway Route RouteTable SecurityGroup "
+    "SecurityGroupEgress SecurityGroupIngress Subnet SubnetRouteTableAssociation VPC VPCEndpoint "
+    "VPCGatewayAttachment VPCPeeringConnection",
+    "EKS": "AccessEntry Addon Cluster Nodegroup PodIdentityAssociation",
+    "Events": "Rule",
+    "IAM": "InstanceProfile Policy Role",
+    "KMS": "Alias Key",
+    "Logs": "LogGroup",
+    "Route53": "HostedZone RecordSet",
+    "S3": "Bucket BucketPolicy",
+    "SQS": "Queue QueuePolicy",
+}
+_KNOWN = {f"AWS::{service}::{name}" for service, names in _TYPES.items() for name in names.split()}
+_SINGLE = ("EKS::Cluster", "EC2::VPC", "EC2::Instance", "SQS::Queue")
+_FROM_PARAMETERS = {"ImageId", "PeerVpcId", "VpcPeeringConnectionId"}
+"""The properties whose values are only known at the deployment."""
+_CONDITIONAL = {"AWS::EC2::Route", "AWS::CertificateManager::Certificate"}
+_AMAZON_IMAGES = "/aws/service/ami-amazon-linux-latest/"
+
+
+@rule(
+    "EKS102",
+    "value that cannot be checked",
+    "A value is decided at the deployment: by a parameter, a condition, an import, a dynamic reference or a macro. "
+    "Only the IDs of the peering and the access host's image may be parameters.",
+    fix="Write the value itself.",
+)
+def check_static(template: Template, _env: Rendered) -> Iterator[Finding]:
+    """Report functions that were not evaluated, and conditions on resources that must exist."""
+    if template.root["Transform"]:
+        yield flag(template.root["Transform"], "runs a macro", "remove it")
+    for resource in template.resources:
+        if resource["Condition"] and resource["Type"].text not in _CONDITIONAL:
+            yield flag(resource["Condition"], "can leave the resource out", "remove it")
+        for node in resource.walk():
+            if is_function(node.value) and node.key in _FROM_PARAMETERS and node["Ref"]:
+                default = template.root.child("Parameters", node["Ref"].text, "Default")
+                if default and not default.text.startswith(_AMAZON_IMAGES):
+                    yield flag(default, "is not from AWS or from another stack", RENDER)
+            elif (is_function(node.value) and not _is_argument(node.path)) or "{{resolve:" in node.text:
+                yield flag(node, "is not known before the deployment", "write the value itself")
+            elif node.key in _FROM_PARAMETERS and node.text and node.path[-1] == node.key and "${" not in node.text:
+                yield flag(node, "names something outside of the stacks", RENDER)
+    if is_function(template.root["Resources"].value):
+        yield flag(template.root["Resources"], "is made by a function", "write the resources themselves")
+
+
+def _is_argument(path: tuple[str | int, ...]) -> bool:
+    return any(str(step).startswith("Fn::") for step in path)
+
+
+@rule(
+    "EKS103",
+    "unexpected resource",
+    "The stack has a resource that no rule judges: a Lambda handler, an IAM user, an OIDC provider, a transit gateway, "
+    "a second cluster and so on.",
+    fix="Move it to a stack of its own. Declare keys, buckets and roles for pods in `addons.needs`.",
+)
+def check_types(template: Template, _env: Rendered) -> Iterator[Finding]:
+    """Report unknown types, and a second resource where the platform has one."""
+    for resource in template.resources:
+        if resource["Type"].text not in _KNOWN:
+            yield flag(resource["Type"], f"is `{resource['Type'].text}`", "move it to a stack of its own")
+    for name in _SINGLE:
+        found = template.of(name)
+        for resource in found[1:]:
+            yield flag(resource, f"is an AWS::{name} beside {found[0].owner}", "move one to a stack of its own")
+
+
+@rule(
+    "EKS104",
+    "missing resource",
+    "The stack lacks a resource that the environment needs. Deploying it would delete that resource.",
+    fix="Run `sightline eks render`.",
+)
+def check_complete(template: Template, env: Rendered) -> Iterator[Finding]:
+    """Report the resources that nothing else in the template refers to, so that cfn-lint does not miss them."""
+    summary = env.summary
+
+    def list_values(kind: str, *keys: str) -> set[str]:
+        return {"/".join(each[key].text for key in keys) for each in template.properties(kind)}
+
+    kinds = [*_SINGLE, "EC2::FlowLog", "SQS::QueuePolicy", "Events::Rule"]
+    kinds += [] if summary.is_hub else ["EC2::VPCPeeringConnection"]
+    kinds += [] if summary.region in WITHOUT_BUDGETS else ["Budgets::Budget"]
+    endpoints = {f"com.amazonaws.{summary.region}.{each}/Interface" for each in summary.endpoints}
+    endpoints.add(f"com.amazonaws.{summary.region}.s3/Gateway")
+    groups = {each.child("Labels", *SYSTEM_NODES).text for each in template.properties("EKS::Nodegroup")}
+    missing = {
+        "": [f"AWS::{kind}" for kind in kinds if not template.of(kind)],
+        "add-on ": ADDONS - list_values("EKS::Addon", "AddonName"),
+        "node group ": summary.node_groups.keys() - groups,
+        "endpoint ": endpoints - list_values("EC2::VPCEndpoint", "ServiceName", "VpcEndpointType"),
+        "bucket ": set(summary.buckets) - list_values("S3::Bucket", "BucketName"),
+        "log group ": {f"/aws/eks/{summary.name}/cluster"} - list_values("Logs::LogGroup", "LogGroupName"),
+        "DNS record ": set(summary.hosts.values()) - list_values("Route53::RecordSet", "Name"),
+        "Pod Identity association for ": set(summary.pod_identities)
+        - list_values("EKS::PodIdentityAssociation", "Namespace", "ServiceAccount"),
+    }
+    for word, names in missing.items():
+        for name in sorted(names):
+            yield Finding(f"the stack has no {word}{name}", template.root["Resources"].span, help=RENDER)

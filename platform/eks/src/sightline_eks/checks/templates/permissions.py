@@ -1,0 +1,162 @@
+"""Rules for what IAM roles may do."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import flag
+from sightline_eks.checks.reading.template import refers_to
+from sightline_eks.checks.templates.statements import has_wildcard, list_grants, list_permissions, read_bindings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.node import Node
+    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.reading.template import Template
+
+# https://docs.aws.amazon.com/service-authorization/latest/reference/reference.html lists the resources of each action.
+_WITHOUT_RESOURCE = re.compile(
+    r"(ec2|elasticloadbalancing):Describe(?!InstanceAttribute|LaunchTemplateVersions)\w+|acm:ListCertificates"
+    r"|logs:DescribeLogGroups|pricing:GetProducts|route53:ListHostedZones|ssmmessages:(Create|Open)(Control|Data)Channel",
+    re.IGNORECASE,
+)
+"""The actions for which AWS offers nothing narrower than `*`."""
+_WITHOUT_TAGS = {
+    r"acm:DescribeCertificate": r"certificate/\*",
+    r"ec2:(CreateFleet|RunInstances)": r"(image|snapshot)/\*",
+    r"elasticloadbalancing:\w+": r"listener(-rule)?/\*",
+    r"iam:(GetInstanceProfile|ListInstanceProfiles)": r"instance-profile/\*",
+    r"ssm:GetParameter": r"parameter/aws/service/.+",
+    r"ssm:UpdateInstanceInformation": r"instance/\*",
+}
+"""Actions, with the resources for which they need no condition: these are AWS's, have no tags, or are only read."""
+_NARROWING = re.compile(r"aws:(resource|request)tag/.+|\w+:createaction|ec2:acceptervpc|kms:encryptioncontext:.+")
+_SAFE_ACTIONS = {
+    "acm": r"(Describe|List)\w+",
+    "ec2": r"Describe\w+|GetSecurityGroupsForVpc|AcceptVpcPeeringConnection|(Create|Delete)(Tags|Snapshot|SecurityGroup"
+    r"|LaunchTemplate)|CreateFleet|CreateVolume|(Run|Terminate)Instances|(Authorize|Revoke)SecurityGroupIngress",
+    "eks": r"(Describe|List)\w+",
+    "elasticloadbalancing": r"\w+",
+    "iam": r"(Get|List)\w+|PassRole|CreateServiceLinkedRole",
+    "kms": r"Decrypt|Encrypt|ReEncrypt\w+|Generate\w+|DescribeKey|GetPublicKey|Sign|Verify\w*",
+    "logs": r"(Create|Describe)Log(Group|Stream)s?|PutLogEvents",
+    "pricing": r"GetProducts",
+    "route53": r"(Get|List)\w+|ChangeResourceRecordSets",
+    "s3": r"(Get|List|Replicate)\w+|(Put|Delete)Object(Tagging)?|PutObjectRetention|AbortMultipartUpload",
+    "sqs": r"Get\w+|(Delete|Receive|Send)Message",
+    "ssm": r"GetParameter|UpdateInstanceInformation",
+    "ssmmessages": r"\w+",
+}
+_MANAGED = {
+    "eks.amazonaws.com": {"AmazonEKSClusterPolicy"},
+    "ec2.amazonaws.com": {"AmazonEKSWorkerNodePolicy", "AmazonEC2ContainerRegistryPullOnly"},
+    "kube-system/aws-node": {"AmazonEKS_CNI_Policy"},
+    "kube-system/ebs-csi-controller-sa": {"service-role/AmazonEBSCSIDriverPolicy"},
+}
+"""AWS's policies by the service, or the service account, whose role may have them."""
+
+
+@rule(
+    "EKS140",
+    "wildcard in actions",
+    "A statement allows actions by a pattern or by `NotAction`, and so also those that AWS adds later.",
+    fix="List the actions.",
+)
+def check_actions(template: Template, _env: Rendered) -> Iterator[Finding]:
+    """Check the policies of roles and of resources. `Deny` statements may have patterns."""
+    for statement in (*list_permissions(template), *list_grants(template)):
+        if statement["NotAction"].value is not None:
+            yield flag(statement["NotAction"], "allows all other actions", "list the actions")
+        for action in statement["Action"]:
+            if has_wildcard(action.text):
+                yield flag(action, f"is the pattern `{action.text}`", "list the actions")
+
+
+@rule(
+    "EKS141",
+    "action on all resources",
+    "`*` is only allowed where AWS offers nothing narrower. A pattern for resources needs a condition on their tags, "
+    "unless it is for the objects of one of the stack's buckets. No resource is in another account.",
+    fix="Name the resources, or restore the condition.",
+)
+def check_resources(template: Template, env: Rendered) -> Iterator[Finding]:
+    """Check each pair of an action and a resource."""
+    for statement in list_permissions(template):
+        if statement["NotResource"].value is not None:
+            yield flag(statement["NotResource"], "allows all other resources", "name the resources")
+        narrowed = any(map(_NARROWING.fullmatch, read_bindings(statement)))
+        for resource in statement["Resource"]:
+            wide = [each for each in statement["Action"].texts if _is_wide(each, resource.text, narrowed=narrowed)]
+            account = [*resource.text.split(":"), *[""] * 4][4]
+            if wide:
+                yield flag(
+                    resource, f"is `{resource.text}` for {wide[0]}", "name the resources, or restore the condition"
+                )
+            elif account not in {"", env.summary.account}:
+                yield flag(resource, f"is in the account {account}", "name a resource of this account")
+
+
+def _is_wide(action: str, resource: str, *, narrowed: bool) -> bool:
+    if not has_wildcard(resource) or _WITHOUT_RESOURCE.fullmatch(action):
+        return False
+    # The objects of one bucket, and the streams of one log group.
+    if re.match(r"(\$\{\w+\.Arn\}|arn:aws:s3:::[a-z0-9.-]+)[/:]", resource):
+        return False
+    found = re.fullmatch(r"arn:aws:[a-z0-9]+:[a-z0-9-]*:[0-9]*:([a-z-]+/.*)", resource)
+    if found is None or action.lower() == "iam:passrole":
+        return True
+    return not narrowed and not any(
+        re.fullmatch(actions, action, re.IGNORECASE) and re.fullmatch(resources, found[1])
+        for actions, resources in _WITHOUT_TAGS.items()
+    )
+
+
+@rule(
+    "EKS142",
+    "role can gain rights",
+    "A role has an action that no component needs, such as one that changes policies, access entries or keys; may pass "
+    "a role other than the nodes'; or has a managed policy that is not meant for it. All pods of a node share what the "
+    "node's role may do, so it has no policy of its own.",
+    fix="Remove the permission. Give pods a role of their own by `addons.needs`.",
+)
+def check_escalation(template: Template, env: Rendered) -> Iterator[Finding]:
+    """Compare actions and managed policies with allow-lists."""
+    node_role = f"arn:aws:iam::{env.summary.account}:role/{env.summary.stack}-node"
+    for statement in list_permissions(template):
+        for action in statement["Action"]:
+            service, _, name = action.text.lower().partition(":")
+            if not has_wildcard(action.text) and not re.fullmatch(
+                _SAFE_ACTIONS.get(service, "(?!)"), name, re.IGNORECASE
+            ):
+                yield flag(action, f"allows {action.text}", "remove it")
+            elif name == "passrole" and (
+                statement["Resource"].texts != [node_role]
+                or read_bindings(statement).get("iam:passedtoservice") != ["ec2.amazonaws.com"]
+            ):
+                yield flag(
+                    action, "passes more than the nodes' role to EC2", "restore `Resource` and `iam:PassedToService`"
+                )
+    for role in template.properties("IAM::Role"):
+        allowed = {f"arn:aws:iam::aws:policy/{name}" for name in _MANAGED.get(_name_user(role), ())}
+        for policy in role["ManagedPolicyArns"]:
+            if policy.text not in allowed:
+                yield flag(policy, f"is {policy.text.rpartition(':')[2]}", "remove it")
+        own = [*role["Policies"], *template.pointing_at(role, "IAM::Policy", "Roles")]
+        for policy in own if role["ManagedPolicyArns"] else ():
+            yield flag(policy, f"adds to the managed policies of {role.owner}", "remove it")
+    for policy in template.properties("IAM::Policy"):
+        if len(roles := list(policy["Roles"])) != 1 or not refers_to(roles[0]) or policy["Users"] or policy["Groups"]:
+            yield flag(
+                policy["Roles"], "is not exactly one role of the stack", "attach the policy to its own role only"
+            )
+
+
+def _name_user(role: Node) -> str:
+    """Return the service account, or else the service, that may assume a role."""
+    statement = next(iter(role["AssumeRolePolicyDocument.Statement"]), role.child("Statement"))
+    bound = read_bindings(statement)
+    account = [bound.get(f"aws:requesttag/kubernetes-{key}", []) for key in ("namespace", "service-account")]
+    return "/".join(each for part in account for each in part) or " ".join(statement["Principal.Service"].texts)

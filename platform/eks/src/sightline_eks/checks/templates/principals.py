@@ -1,0 +1,143 @@
+"""Rules for who may assume roles, and use keys, buckets and the queue."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.indexes import group_by
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import EMPTY, OFF, flag, require
+from sightline_eks.checks.reading.template import refers_to
+from sightline_eks.checks.templates.statements import has_wildcard, list_allowing, list_grants, read_bindings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.node import Node
+    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.reading.summary import Summary
+    from sightline_eks.checks.reading.template import Template
+
+_PODS = "pods.eks.amazonaws.com"
+_OWN_SERVICES = {"ec2.amazonaws.com", "eks.amazonaws.com", "s3.amazonaws.com"}
+"""They only assume a role that was passed to them in its account."""
+_SOURCES = ("aws:sourceaccount", "aws:sourcearn", "kms:encryptioncontext:aws:logs:arn")
+_KEY_USE = re.compile(
+    r"kms:(Decrypt|Encrypt|ReEncrypt\w+|Generate\w+|DescribeKey|ListGrants|GetPublicKey|Sign|Verify\w*)"
+)
+
+
+@rule(
+    "EKS143",
+    "principal is too wide or foreign",
+    "Roles are assumed by AWS's services for this account; only the hub's roles for the peering trust named roles of a "
+    "spoke. Keys, buckets and the queue admit the stack's roles and the key administrators. A service needs a condition "
+    "on its source, or other accounts can use it as a confused deputy.",
+    fix="Remove the principal, or restore the condition.",
+)
+def check_principals(template: Template, env: Rendered) -> Iterator[Finding]:
+    """Check trust policies and the policies of resources."""
+    trusts = [
+        (each, role)
+        for role in template.properties("IAM::Role")
+        for each in list_allowing(role["AssumeRolePolicyDocument"])
+    ]
+    for statement, role in (*trusts, *((each, None) for each in list_grants(template))):
+        principal = statement["Principal"]
+        if statement["NotPrincipal"].value is not None or not list(principal.entries()):
+            yield flag(principal, "admits everyone", "name the principals")
+        for each in (each for kind in principal.entries() for each in kind):
+            if each.key == "Service":
+                if not (role and each.text in _OWN_SERVICES) and not _has_own_source(statement, env.summary):
+                    yield flag(each, f"admits {each.text} for any account", "restore the condition on `aws:SourceArn`")
+            elif each.key != "AWS" or not (
+                _may_accept_peering(each, statement, role, env.summary)
+                if role
+                else _may_use(each, statement, template, env.summary)
+            ):
+                yield flag(each, f"admits {each.text}", "remove it")
+
+
+def _has_own_source(statement: Node, summary: Summary) -> bool:
+    def is_own(text: str) -> bool:
+        parts = text.split(":")
+        return text == summary.account or parts[4:5] == [summary.account] or text.startswith("${")
+
+    bound = read_bindings(statement)
+    return any(bound.get(key) and all(map(is_own, bound[key])) for key in _SOURCES)
+
+
+def _may_accept_peering(principal: Node, statement: Node, role: Node, summary: Summary) -> bool:
+    actions = {
+        each.text for policy in role["Policies"] for one in policy["PolicyDocument.Statement"] for each in one["Action"]
+    }
+    roles = read_bindings(statement).get("aws:principalarn", [])
+    return (
+        summary.is_hub
+        and principal.text in {f"arn:aws:iam::{summary.accounts.get(name)}:root" for name in summary.peers}
+        and bool(roles)
+        and not any(map(has_wildcard, roles))
+        and actions == {"ec2:AcceptVpcPeeringConnection"}
+    )
+
+
+def _may_use(principal: Node, statement: Node, template: Template, summary: Summary) -> bool:
+    """Administrators manage a key and do not use it; roles use it and do not manage it."""
+    actions = statement["Action"].texts
+    uses = [each for each in actions if _KEY_USE.fullmatch(each)]
+    if principal.text in summary.administrators:
+        return all(each.startswith("kms:") for each in actions) and set(uses) <= {"kms:DescribeKey", "kms:ListGrants"}
+    if principal.text == f"arn:aws:iam::{summary.account}:root":
+        return uses == actions and bool(read_bindings(statement).get("kms:viaservice"))
+    role = template.follow(principal, "IAM::Role")
+    trusted = (
+        {each.text for one in role["AssumeRolePolicyDocument.Statement"] for each in one["Principal.Service"]}
+        if role
+        else set()
+    )
+    return uses == actions and bool(trusted) and "ec2.amazonaws.com" not in trusted
+
+
+@rule(
+    "EKS144",
+    "role is not for one service account",
+    "Each role of pods belongs to exactly one declared service account of this cluster: by one association, and by the "
+    "conditions of its trust policy. Instances have roles of their own.",
+    fix="Restore the association or the condition. Declare further roles in `addons.needs`.",
+)
+def check_pod_roles(template: Template, env: Rendered) -> Iterator[Finding]:
+    """Match associations, also those of add-ons, with trust policies and with the declared accounts."""
+    summary = env.summary
+    own = template.properties("EKS::PodIdentityAssociation")
+    of_addons = [each for addon in template.properties("EKS::Addon") for each in addon["PodIdentityAssociations"]]
+    cluster = f"arn:aws:eks:{summary.region}:{summary.account}:cluster/{summary.name}"
+    for association in own:
+        yield from require(association, {"TargetRoleArn": EMPTY, "DisableSessionTags": OFF})
+        if (
+            account := f"{association['Namespace'].text}/{association['ServiceAccount'].text}"
+        ) not in summary.pod_identities:
+            yield flag(association["ServiceAccount"], f"gives a role to {account}", "declare it in `addons.needs`")
+    users = group_by([*own, *of_addons], lambda each: refers_to(each["RoleArn"]))
+    roles = {each.owner: each for each in template.properties("IAM::Role")}
+    for name, associations in users.items():
+        for each in associations[name in roles :]:
+            what = "is also the role of another account" if name in roles else "is no role of the stack"
+            yield flag(each["RoleArn"], what, "give each service account a role of its own")
+    for name, role in roles.items():
+        association = next(iter(users.get(name, ())), None)
+        for statement in list_allowing(role["AssumeRolePolicyDocument"]):
+            services, bound = statement["Principal.Service"].texts, read_bindings(statement)
+            wanted = association and {
+                "aws:requesttag/kubernetes-namespace": [association["Namespace"].text or "kube-system"],
+                "aws:requesttag/kubernetes-service-account": [association["ServiceAccount"].text],
+                "aws:sourcearn": [cluster],
+            }
+            if (wanted or _PODS in services) and not (
+                wanted and services == [_PODS] and wanted.items() <= bound.items()
+            ):
+                yield flag(statement, "does not trust just the associated service account", "restore its conditions")
+    instances = [each["NodeRole"] for each in template.properties("EKS::Nodegroup")]
+    for each in (*instances, *(one for each in template.properties("IAM::InstanceProfile") for one in each["Roles"])):
+        if refers_to(each) not in roles.keys() - users.keys():
+            yield flag(each, "is no role of the stack for instances", "restore it")

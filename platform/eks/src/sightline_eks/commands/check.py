@@ -1,0 +1,109 @@
+"""Check rendered templates, manifests and Helm values.
+
+FOLDER is a rendered folder, the folder of one environment in it, or a folder of specs: then its `rendered` is checked,
+and compared with the specs. Exit code 1 if there are errors.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.counts import count_of
+from sightline_core.exit_codes import ExitCode
+from sightline_core.formats.option import format_option, resolve_format
+from sightline_eks.commands._options import RENDERED, env_option, folder_argument
+
+if TYPE_CHECKING:
+    from sightline_eks.checks.judging import Judgement
+
+
+@click.command("check", help=__doc__)
+@folder_argument
+@env_option
+@click.option(
+    "--crds",
+    multiple=True,
+    metavar="DIR",
+    type=click.Path(exists=True, path_type=Path),
+    help="CRDs to validate custom resources with. Repeatable.",
+)
+@click.option(
+    "--schema-location",
+    "locations",
+    multiple=True,
+    metavar="LOCATION",
+    help="Where kubeconform looks for further schemas; `default` downloads them. Repeatable.",
+)
+@click.option("--require-tools", is_flag=True, help="Fail if a stock tool is missing.")
+@click.option("--strict", is_flag=True, help="Fail on warnings, too.")
+@format_option
+@click.option("--json", "as_json", is_flag=True, help="Same as --format json.")
+def command(
+    folder: Path,
+    *,
+    names: tuple[str, ...],
+    crds: tuple[Path, ...],
+    locations: tuple[str, ...],
+    require_tools: bool,
+    strict: bool,
+    form: str,
+    as_json: bool,
+) -> int:
+    """Check the files and print the report."""
+    import datetime as dt
+
+    from sightline_core.diagnostics import Severity, has_errors, ordered
+    from sightline_core.formats import answering, emit
+    from sightline_core.formats.report import Case, Report
+    from sightline_eks.checks.judging import Options, judge
+    from sightline_eks.checks.selection import select
+    from sightline_eks.checks.stock.schemas import read_crds
+    from sightline_eks.operations.cost.prices import PRICES
+
+    console, name = Console.detect(), "json" if as_json else resolve_format(form)
+    with answering(name, console, silent=as_json):
+        chosen = select(folder, folder / RENDERED, names)
+        # kubeconform runs in another directory.
+        places = [each if each == "default" or "://" in each else str(Path(each).absolute()) for each in locations]
+        prices = next((each for each in (folder / PRICES, folder / ".." / PRICES) if each.is_file()), None)
+        today = dt.datetime.now(dt.UTC).date()
+        answer = judge(chosen.folders, Options(today, read_crds(crds), places, require_tools, prices))
+    findings = ordered([*chosen.findings, *answer.findings])
+    cases = [
+        Case(f"{env.summary.name}: {each}", each.at()) for env in answer.environments for each in env.bundle.manifests
+    ]
+    data = _describe(answer)
+    summary = _summarise(data, clean=not findings)
+    report = Report(findings, {**chosen.sources, **answer.sources}, cases, data, summary, "sightline eks check")
+    broken = has_errors(findings) or (strict and any(each.severity is Severity.WARNING for each in findings))
+    return emit(report, name, console, ExitCode.NO if broken else ExitCode.OK)
+
+
+def _describe(answer: Judgement) -> dict[str, Any]:
+    environments = [
+        {
+            "name": env.summary.name,
+            "resources": len(env.template.resources) if env.template else 0,
+            "objects": len(env.bundle.manifests),
+            "releases": len(env.values),
+            "unresolved": env.summary.unresolved,
+        }
+        for env in answer.environments
+    ]
+    tools = [{"name": each.tool, "state": each.state, "note": each.note} for each in answer.tools]
+    return {"environments": environments, "tools": tools}
+
+
+def _summarise(data: dict[str, Any], *, clean: bool) -> str:
+    lines = [f"{each['name']}: {each['state']}: {each['note']}" for each in data["tools"] if each["note"]]
+    counts = [
+        count_of(sum(env[f"{word}s"] for env in data["environments"]), word)
+        for word in ("resource", "object", "release")
+    ]
+    names = ", ".join(env["name"] for env in data["environments"]) or "no environment"
+    ran = ", ".join(each["name"] for each in data["tools"] if each["state"] == "ran")
+    return "\n".join([*lines, f"{', '.join(counts)} of {names} checked by {ran}{', no findings' if clean else ''}"])
