@@ -11,7 +11,7 @@ from sightline_eks.components import datadog
 from sightline_eks.components.datadog.checks import list_checks
 from sightline_eks.components.datadog.monitors import list_monitors
 from sightline_eks.model.component import Pods
-from sightline_vault.model.cluster import VaultClusterSpec
+from sightline_eks.vault.completion import complete
 from sightline_vault.observability.agent import operator_patch
 from tests.eks.addons.charts import find_charts, list_unknown_values, render
 from tests.eks.fleets import ENVIRONMENTS, copy_specs, environment, fleet_of, sample, write_test_lock
@@ -58,8 +58,7 @@ def test_the_key_comes_from_the_environments_own_path(name):
 
 def test_the_hub_has_what_vault_asks_for():
     """All of the patch that `sightline vault render` writes for the operator."""
-    spec = VaultClusterSpec.__new__(VaultClusterSpec)
-    object.__setattr__(spec, "network", VaultClusterSpec.__dataclass_fields__["network"].default_factory())
+    spec, _ = complete(sample(), declared_parts(sample()))
     ours = list_leaves(read_agent(environment("hub")))
     assert [each for each in list_leaves(operator_patch(spec)["spec"]) if each not in ours] == []
 

@@ -116,8 +116,8 @@ def _list_features() -> Json:
 
 def _override_node_agent(env: Environment) -> Json:
     variables = {
-        # These images would get checks without a password or a flow.
-        "DD_IGNORE_AUTOCONF": "external_dns redisdb",
+        # This replaces the operator's list, `kubernetes_state`. The others would have neither a password nor a flow.
+        "DD_IGNORE_AUTOCONF": "kubernetes_state external_dns redisdb",
         "DD_CONTAINER_EXCLUDE_LOGS": f"kube_namespace:^{NAME}$",
     }
     containers = {
