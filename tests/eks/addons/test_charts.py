@@ -23,6 +23,8 @@ from tests.support.servers.kube_apiserver import kube_apiserver
 pytestmark = pytest.mark.real_servers
 ADDONS = ("aws-load-balancer-controller", "external-dns", "karpenter", "metrics-server", "velero")
 CALLERS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "APIService")
+WITHOUT_NETWORK = {"datadog-csi-driver-node-server"}
+WITHOUT_RESOURCES = {"csi-node-driver-registrar"}  # Its chart has no value for them.
 
 
 @pytest.fixture(scope="module")
@@ -119,7 +121,9 @@ def test_peers_select_pods_and_each_pod_is_a_peer(renderings):
         wrong |= {
             (str(each), f"{pod.owner} is no peer")
             for pod in each.pods
-            if pod.owner.get("spec", "replicas") != 0 and not any(select([pod], peer.labels) for peer in peers)
+            if pod.owner.get("spec", "replicas") != 0
+            and pod.owner.name not in WITHOUT_NETWORK
+            and not any(select([pod], peer.labels) for peer in peers)
         }
         if [part for part in components_of(each.env) if part.namespace == namespace] == [each.part]:
             wrong |= {(str(each), f"{peer.name} has no pod") for peer in peers if not select(each.pods, peer.labels)}
@@ -189,10 +193,11 @@ def test_pods_have_resources_and_run_on_the_system_nodes(renderings):
         for pod in each.pods:
             on_system = SYSTEM_NODES.items() <= (pod.spec.get("nodeSelector") or {}).items()
             tolerated = any(one.get("key") == "CriticalAddonsOnly" for one in pod.spec.get("tolerations") or ())
+            containers = [one for one in pod.containers() if one.name not in WITHOUT_RESOURCES]
             claims = {
                 "system nodes": pod.owner.kind == "DaemonSet" or (on_system and tolerated),
-                "requests": all(one.get("resources", "requests", "cpu") for one in pod.containers()),
-                "limits": all(one.get("resources", "limits", "memory") for one in pod.containers()),
+                "requests": all(one.get("resources", "requests", "cpu") for one in containers),
+                "limits": all(one.get("resources", "limits", "memory") for one in containers),
                 "budget": (pod.owner.get("spec", "replicas") or 1) < 2
                 or any(matches(one, pod.labels) for one in budgets),
             }

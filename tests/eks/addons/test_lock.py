@@ -52,6 +52,7 @@ def _only_this_machine(monkeypatch, tmp_path):
     monkeypatch.setattr(locking, "look_up", look_up_here)
 
 
+@pytest.mark.slow
 def test_a_digest_is_added_once_and_reaches_the_values(tmp_path, capsys):
     """The names are sorted, an unused one is removed, and a second run asks nothing."""
     with ScriptedServer(FOUND) as server:
@@ -75,6 +76,7 @@ def test_an_update_replaces_a_digest_and_never_loses_one(tmp_path, capsys):
     assert folder.read()[folder.name] == DIGEST
 
 
+@pytest.mark.slow
 def test_without_an_answer_an_image_is_unresolved(tmp_path, capsys):
     """The reason is in the JSON."""
     with refusing() as url:

@@ -3,6 +3,7 @@
 import base64
 import hashlib
 import json
+import ssl
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
@@ -12,6 +13,7 @@ from sightline_eks.images.locking import look_up
 from sightline_eks.images.logins import Login, find_login
 from sightline_eks.images.references import DOCKER_HUB, parse_reference
 from tests.core.http_server import ScriptedServer
+from tests.support.servers.tls import Authority
 
 INDEX = b'{"schemaVersion": 2, "manifests": []}'
 DIGEST = f"sha256:{hashlib.sha256(INDEX).hexdigest()}"
@@ -133,6 +135,20 @@ def test_a_wrong_answer_gives_a_reason_and_no_digest(answers, message, tmp_path)
     """Nothing is guessed."""
     with ScriptedServer(*answers) as server:
         assert message in ask(server, configure(tmp_path)).message
+
+
+def test_tls_is_not_given_up_on_the_way(tmp_path, monkeypatch):
+    """A server with TLS cannot send the client to one without."""
+    authority, context = Authority(tmp_path), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(*authority.issue("registry", ["127.0.0.1"]))
+    monkeypatch.setenv("SSL_CERT_FILE", str(authority.ca))
+    with (
+        ScriptedServer(TOKEN) as plain,
+        ScriptedServer((401, {"WWW-Authenticate": f'Bearer realm="{plain.url}"'}, b""), tls=context) as secure,
+        ScriptedServer((307, {"Location": secure.url}, b"")) as server,
+    ):
+        assert "without TLS" in ask(server, configure(tmp_path)).message
+    assert plain.asked == []
 
 
 def test_a_helper_comes_before_the_store_and_the_file(tmp_path):
