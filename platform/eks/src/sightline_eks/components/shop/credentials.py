@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 Template = tuple[str | tuple[Secret, str], ...]
 """The parts of a file: texts, and secrets with the functions that their value passes through."""
 
-TRAFFIC_KEY = Secret("shop/traffic", ("key",), "a random key that signs forms and marks journeys and load tests")
+TRAFFIC_KEY = Secret("shop/traffic", ("key",), "signs forms, and marks journeys and load tests", random=True)
 REDIS_USERS = "users.acl"
 # `urlquery` writes a space as +, which is itself in the user information of a URL.
 _IN_URL = ' | urlquery | replaceAll "+" "%20"'
@@ -61,7 +61,7 @@ def annotate(env: Environment, name: str) -> dict[str, str]:
 
 
 def _describe_password(store: str, client: str) -> Secret:
-    return Secret(f"shop/{store}/{client}", ("password",), f"a random password for the user {client} of {store}")
+    return Secret(f"shop/{store}/{client}", ("password",), f"the password of the user {client} in {store}", random=True)
 
 
 def _build_url(scheme: str, client: str, store: str, database: str) -> Template:
