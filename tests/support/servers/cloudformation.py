@@ -5,12 +5,15 @@ moto still has the API, the parameters, conditions, functions and outputs. Added
 - Each resource is made by `cloudformation_types`. A type or a property that is not handled fails the deployment, and
   so do a cycle, a parameter that its pattern refuses, a rule that does not hold, and the replacement of a resource.
 - Updates follow parameters and conditions, and keep what is to be retained. There is no rollback.
-- EKS has Pod Identity associations. Their cluster must exist: see `Account.create_cluster`.
+- Networks, node groups, add-ons and other resources without data are updated by creating them again.
+- EKS has add-ons, access entries and Pod Identity associations (`cloudformation_eks`).
+- The access key `ACCOUNT0` + 12 digits belongs to that account, and any other key to `ACCOUNT`.
 - Multi-Region keys decrypt, and replication rules are read back whole. No object is copied.
 - Bucket policies are stored but not enforced, as moto would deny every request for which a condition is not met.
 
 `in_process()` is for boto3 in this process. `serving(folder)` is a server, also for `aws cloudformation deploy`; so is
-`python -m tests.support.servers.cloudformation HOST PORT`.
+`python -m tests.support.servers.cloudformation 127.0.0.1 PORT`. For the aws CLI, give each account a profile with such
+a key, any secret, and `endpoint_url = http://127.0.0.1:PORT`.
 """
 
 from __future__ import annotations
@@ -24,12 +27,17 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from functools import cache, partial
 from pathlib import Path
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 from unittest.mock import patch
 
+import yaml
+
 from . import ports
 from .asking import ask
-from .cloudformation_types import FIXED, HANDLERS, Call, Json, Made
+from .cloudformation_calls import Call, Json, Made
+from .cloudformation_eks import list_patches
+from .cloudformation_types import FIXED, HANDLERS
 from .moto import CREDENTIALS, Moto
 from .process import Server
 
@@ -37,7 +45,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
 ACCOUNT = "123456789012"
-_ATTRIBUTES = {"Type", "Properties", "Condition", "DeletionPolicy", "UpdateReplacePolicy"}
+KEY_PREFIX = "ACCOUNT0"
+_ATTRIBUTES = {"Type", "Properties", "Condition", "DependsOn", "DeletionPolicy", "UpdateReplacePolicy"}
 
 
 @dataclass(frozen=True)
@@ -45,13 +54,14 @@ class Account:
     """The account of a moto with this CloudFormation: at a URL, or in this process."""
 
     url: str | None
+    number: str = ACCOUNT
 
     def client(self, service: str, region: str) -> Any:
-        return _client(self.url, service, region)
+        return _client(self.url, service, region, self.number)
 
     def create_cluster(self, name: str, region: str) -> None:
         """Make an EKS cluster for the associations."""
-        role = f"arn:aws:iam::{ACCOUNT}:role/eks"
+        role = f"arn:aws:iam::{self.number}:role/eks"
         self.client("eks", region).create_cluster(name=name, roleArn=role, resourcesVpcConfig={})
 
     def deploy(self, template: str, stack: str, region: str, **parameters: str) -> dict[str, str]:
@@ -65,7 +75,7 @@ class Account:
             ChangeSetName=f"deploy-{uuid.uuid4().hex}",
             ChangeSetType="UPDATE" if old else "CREATE",
             TemplateBody=template,
-            Capabilities=["CAPABILITY_IAM"],
+            Capabilities=["CAPABILITY_NAMED_IAM"],
             Parameters=[{"ParameterKey": key, "ParameterValue": value} for key, value in parameters.items()]
             + [{"ParameterKey": key, "UsePreviousValue": True} for key in kept],
         )
@@ -110,23 +120,21 @@ def serving(folder: Path, within: float = 60, *, host: str = "127.0.0.1") -> Ite
 
 
 @cache
-def _client(url: str | None, service: str, region: str) -> Any:
+def _client(url: str | None, service: str, region: str, account: str) -> Any:
     import boto3  # type: ignore[import-untyped]  # boto3 ships none
 
-    return boto3.client(service, region, endpoint_url=url, aws_access_key_id="testing", aws_secret_access_key="testing")
+    key = KEY_PREFIX + account
+    return boto3.client(service, region, endpoint_url=url, aws_access_key_id=key, aws_secret_access_key="testing")
 
 
 @contextmanager
 def _adapted(url: str | None) -> Iterator[None]:
     from moto.cloudformation import models, parsing
-    from moto.eks import urls
-    from moto.eks.responses import EKSResponse
+    from moto.iam import models as iam
     from moto.iam.access_control import PermissionResult
     from moto.s3.models import FakeBucket
 
-    paths = "{0}/clusters/(?P<name>[^/]+)/pod-identity-associations"
-    operations = [f"{each}_pod_identity_association" for each in ("create", "describe", "delete")]
-    operations.append("list_pod_identity_associations")
+    find_account = iam.get_account_id_from
     patches: list[Any] = [
         patch.object(parsing, "parse_and_create_resource", partial(_make, url)),
         patch.object(parsing.ResourceMap, "validate_outputs", lambda _: None),
@@ -135,17 +143,44 @@ def _adapted(url: str | None) -> Iterator[None]:
         patch.object(parsing.ResourceMap, "delete", lambda self: _converge(self, {"Resources": {}}, None)),
         patch.object(models.ChangeSet, "apply", lambda self: self.stack.update(self.template, None, self.parameters)),
         patch.object(models.Stack, "stack_resources", property(lambda self: _made(self.resource_map).values())),
+        patch.object(models.Stack, "stack_parameters", property(_list_parameters)),
+        patch.object(models.Stack, "has_parameters", lambda self, other: self.stack_parameters == other),
+        # moto parses a template several times for each call, and as YAML that takes a second.
+        patch.object(models, "yaml", SimpleNamespace(**vars(yaml) | {"load": _parse_template})),
         patch("moto.kms.models.decrypt", _decrypt),
         patch("moto.s3.responses.S3Response.get_bucket_replication", _get_replication),
         patch("moto.cloudformation.responses.CloudFormationResponse._validate_different_update", lambda *_: None),
         patch.object(FakeBucket, "get_permission", lambda *_: PermissionResult.NEUTRAL),
-        patch.dict(urls.url_paths, dict.fromkeys((f"{paths}$", paths + "/(?P<id>[^/]+)$"), EKSResponse.dispatch)),
-        *(patch.object(EKSResponse, each, _associate, create=True) for each in operations),
+        patch("moto.cloudformation.responses.get_stack_from_s3_url", _read_template),
+        patch.object(iam, "get_account_id_from", lambda key: key.partition(KEY_PREFIX)[2] or find_account(key)),
+        *list_patches(),
     ]
     with ExitStack() as stack:
         for each in patches:
             stack.enter_context(each)
         yield
+
+
+def _parse_template(text: str, **options: Any) -> Any:
+    return json.loads(text) if text.startswith("{") else yaml.load(text, **options)  # noqa: S506 - moto's own loader
+
+
+def _list_parameters(stack: Any) -> Json:
+    """Return the parameters as CloudFormation does: for one from SSM, its name there and not its value."""
+    resources = stack.resource_map
+    names = {
+        name: resources.input_parameters.get(name, declared.get("Default"))
+        for name, declared in resources._template.get("Parameters", {}).items()
+        if declared["Type"].startswith("AWS::SSM::Parameter::")
+    }
+    return {**resources.resolved_parameters, **names}
+
+
+def _read_template(url: str, account_id: str, partition: str) -> str:
+    """Read a template that the aws CLI has uploaded; moto knows its URL only with the host `localhost`."""
+    from moto.cloudformation.utils import get_stack_from_s3_url
+
+    return get_stack_from_s3_url(url.replace("//127.0.0.1:", "//localhost:"), account_id, partition)
 
 
 def _decrypt(master_keys: Mapping[str, Any], **arguments: Any) -> tuple[bytes, str]:
@@ -217,8 +252,8 @@ def _check_parameters(stack: Any, template: Json) -> None:
                 )
     for rule in template.get("Rules", {}).values():
         for assertion in rule["Assertions"]:
-            values, value = clean_json(assertion["Assert"]["Fn::Contains"], stack)
-            if value not in values:
+            ((function, (first, second)),) = clean_json(assertion["Assert"], stack).items()
+            if second not in {"Fn::Contains": first, "Fn::Equals": [first]}[function]:
                 raise _refusal(assertion["AssertDescription"])
 
 
@@ -227,7 +262,6 @@ def _make(url: str | None, name: str, declared: Json, stack: Any, *, account_id:
     from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[import-untyped]  # botocore ships none
     from moto.cloudformation.parsing import clean_json
 
-    assert account_id == ACCOUNT
     if "Condition" in declared and not stack.lazy_condition_map[declared["Condition"]]:
         if stack.making:
             raise _refusal(f"Unresolved resource dependencies [{name}]")
@@ -235,6 +269,7 @@ def _make(url: str | None, name: str, declared: Json, stack: Any, *, account_id:
     if name in stack.making:
         raise _refusal(f"Circular dependency between resources: {sorted(stack.making)}")
     stack.making.add(name)
+    clean_json([{"Ref": other} for other in declared.get("DependsOn", ())], stack)
     resolved = clean_json(declared, stack)
     stack.making.remove(name)
     kind, old = resolved["Type"], stack.previous.get(name)
@@ -246,10 +281,12 @@ def _make(url: str | None, name: str, declared: Json, stack: Any, *, account_id:
     if old and (old.cf_resource_type != kind or any(old.resolved["Properties"].get(e) != given.get(e) for e in FIXED)):
         raise _refusal(f"{name} would be replaced")
     generated = f"{stack['AWS::StackName'][:25]}-{name[:25]}-{uuid.uuid4().hex[:12]}"
+
+    def connect(service: str, region: str = region_name, account: str = account_id) -> Any:
+        return _client(url, service, region, account)
+
     try:
-        made = HANDLERS[kind](
-            Call(lambda service, region=region_name: _client(url, service, region), region_name, generated, given, old)
-        )
+        made = HANDLERS[kind](Call(connect, account_id, region_name, generated, given, old))
     except (AssertionError, BotoCoreError, ClientError) as error:
         raise _refusal(f"{name}: {error}") from error
     if skipped := [*given, *(resolved.keys() - _ATTRIBUTES)]:
@@ -262,25 +299,6 @@ def _refusal(message: str) -> Exception:
     from moto.cloudformation.exceptions import ValidationError
 
     return ValidationError(message=message)
-
-
-def _associate(response: Any) -> str:
-    """Answer the four operations of EKS on Pod Identity associations."""
-    from moto.core.exceptions import JsonRESTError
-
-    _, _, name, _, *ids = response.path.split("/")
-    cluster = response.eks_backend.describe_cluster(name)
-    known = vars(cluster).setdefault("associations", {})
-    if response.method == "POST":
-        asked, new = json.loads(response.body), f"a-{uuid.uuid4().hex[:17]}"
-        if any(all(each[key] == asked[key] for key in ("namespace", "serviceAccount")) for each in known.values()):
-            raise JsonRESTError("ResourceInUseException", "Association already exists")
-        arn = f"{cluster.arn.replace(':cluster/', ':podidentityassociation/')}/{new}"
-        known[new] = {**asked, "clusterName": name, "associationId": new, "associationArn": arn}
-        return json.dumps({"association": known[new]})
-    if not ids:
-        return json.dumps({"associations": list(known.values())})
-    return json.dumps({"association": known.pop(ids[0]) if response.method == "DELETE" else known[ids[0]]})
 
 
 def _serve(host: str, port: str) -> None:

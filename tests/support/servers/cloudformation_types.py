@@ -7,41 +7,14 @@ resource of an earlier deployment. boto3 checks the parameters, and moto what th
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass, field
+from functools import cache
 from typing import TYPE_CHECKING, Any
+
+from . import cloudformation_ec2, cloudformation_eks, cloudformation_services
+from .cloudformation_calls import Call, Json, Made
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-
-Json = dict[str, Any]
-
-
-@dataclass
-class Made:
-    """A resource of a stack, with the attributes that moto reads. `remove` deletes it."""
-
-    physical_resource_id: str
-    arn: str = ""
-    remove: Callable[[], object] | None = None
-    logical_resource_id: str = ""
-    cf_resource_type: str = ""
-    resolved: Json = field(default_factory=dict)
-
-    def get_cfn_attribute(self, name: str) -> str:
-        assert name == "Arn", name
-        assert self.arn, f"{self.cf_resource_type} has no Arn"
-        return self.arn
-
-
-@dataclass(frozen=True)
-class Call:
-    """One creation or update; `name` is for a resource that has none."""
-
-    client: Callable[..., Any]
-    region: str
-    name: str
-    given: Json
-    old: Made | None
 
 
 def _key(call: Call) -> Made:
@@ -71,6 +44,8 @@ def _configure_key(call: Call, metadata: Json) -> Made:
     kms, given, key = call.client("kms"), call.given, metadata["KeyId"]
     kms.put_key_policy(KeyId=key, PolicyName="default", Policy=json.dumps(given.pop("KeyPolicy")))
     kms.update_key_description(KeyId=key, Description=given.pop("Description", ""))
+    if tags := given.pop("Tags", None):
+        kms.tag_resource(KeyId=key, Tags=[{"TagKey": each["Key"], "TagValue": each["Value"]} for each in tags])
     days = given.pop("PendingWindowInDays", 30)
     return Made(key, metadata["Arn"], lambda: kms.schedule_key_deletion(KeyId=key, PendingWindowInDays=days))
 
@@ -104,6 +79,8 @@ def _bucket(call: Call) -> Made:
             if "ExpiredObjectDeleteMarker" in rule:
                 rule["Expiration"] = {"ExpiredObjectDeleteMarker": rule.pop("ExpiredObjectDeleteMarker")}
         s3.put_bucket_lifecycle_configuration(Bucket=name, LifecycleConfiguration=lifecycle)
+    if tags := given.pop("Tags", None):
+        s3.put_bucket_tagging(Bucket=name, Tagging={"TagSet": tags})
     _replicate(call, name)
     return Made(name, f"arn:{s3.meta.partition}:s3:::{name}", lambda: s3.delete_bucket(Bucket=name))
 
@@ -136,13 +113,51 @@ def _bucket_policy(call: Call) -> Made:
 def _role(call: Call) -> Made:
     iam, given = call.client("iam"), call.given
     trust, path = json.dumps(given.pop("AssumeRolePolicyDocument")), given.pop("Path", "/")
-    name = call.old.physical_resource_id if call.old else call.name
+    name = given.pop("RoleName", call.old.physical_resource_id if call.old else call.name)
     if call.old:
+        _empty_role(iam, name, call.old.resolved["Properties"])
         iam.update_assume_role_policy(RoleName=name, PolicyDocument=trust)
     else:
         iam.create_role(RoleName=name, Path=path, AssumeRolePolicyDocument=trust)
     role = iam.update_role_description(RoleName=name, Description=given.pop("Description", ""))["Role"]
-    return Made(name, role["Arn"], lambda: iam.delete_role(RoleName=name))
+    if tags := given.pop("Tags", None):
+        iam.tag_role(RoleName=name, Tags=tags)
+    policies = call.take("Policies", "ManagedPolicyArns")
+    for each in policies.get("Policies", ()):
+        iam.put_role_policy(RoleName=name, **each | {"PolicyDocument": json.dumps(each["PolicyDocument"])})
+    for arn in policies.get("ManagedPolicyArns", ()):
+        _load_managed_policy(call, arn)
+        iam.attach_role_policy(RoleName=name, PolicyArn=arn)
+
+    def remove() -> None:
+        _empty_role(iam, name, policies)
+        iam.delete_role(RoleName=name)
+
+    return Made(name, role["Arn"], remove)
+
+
+def _empty_role(iam: Any, name: str, properties: Json) -> None:
+    for each in properties.get("Policies", ()):
+        iam.delete_role_policy(RoleName=name, PolicyName=each["PolicyName"])
+    for arn in properties.get("ManagedPolicyArns", ()):
+        iam.detach_role_policy(RoleName=name, PolicyArn=arn)
+
+
+def _load_managed_policy(call: Call, arn: str) -> None:
+    """Give the account one of AWS's policies, if moto's list has it. Loading all takes seconds for each account."""
+    from moto.iam.models import AWSManagedPolicy, iam_backends
+
+    name = arn.rpartition("/")[2]
+    assert name in _read_managed_policies(), f"AWS has no policy {name}"
+    policy = AWSManagedPolicy.from_data(name, call.account, call.region, _read_managed_policies()[name])
+    iam_backends[call.account]["aws"].managed_policies.setdefault(policy.arn, policy)
+
+
+@cache
+def _read_managed_policies() -> Json:
+    from moto.iam.aws_managed_policies import aws_managed_policies_data
+
+    return dict(json.loads(aws_managed_policies_data))
 
 
 def _policy(call: Call) -> Made:
@@ -150,21 +165,6 @@ def _policy(call: Call) -> Made:
     (role,), name = given.pop("Roles"), given.pop("PolicyName")
     iam.put_role_policy(RoleName=role, PolicyName=name, PolicyDocument=json.dumps(given.pop("PolicyDocument")))
     return Made(f"{name}|{role}", remove=lambda: iam.delete_role_policy(RoleName=role, PolicyName=name))
-
-
-def _association(call: Call) -> Made:
-    eks, given = call.client("eks"), call.given
-    if call.old and call.old.remove:
-        call.old.remove()
-    cluster = given.pop("ClusterName")
-    made = eks.create_pod_identity_association(
-        clusterName=cluster,
-        namespace=given.pop("Namespace"),
-        serviceAccount=given.pop("ServiceAccount"),
-        roleArn=given.pop("RoleArn"),
-    )["association"]
-    where = {"clusterName": cluster, "associationId": made["associationId"]}
-    return Made(made["associationArn"], remove=lambda: eks.delete_pod_identity_association(**where))
 
 
 HANDLERS: dict[str, Callable[[Call], Made]] = {
@@ -175,7 +175,9 @@ HANDLERS: dict[str, Callable[[Call], Made]] = {
     "AWS::S3::BucketPolicy": _bucket_policy,
     "AWS::IAM::Role": _role,
     "AWS::IAM::Policy": _policy,
-    "AWS::EKS::PodIdentityAssociation": _association,
+    **cloudformation_ec2.HANDLERS,
+    **cloudformation_eks.HANDLERS,
+    **cloudformation_services.HANDLERS,
 }
-FIXED = ("MultiRegion", "PrimaryKeyArn", "AliasName", "BucketName", "Bucket", "Path")
+FIXED = ("MultiRegion", "PrimaryKeyArn", "AliasName", "BucketName", "Bucket", "Path", "RoleName")
 """The properties whose change replaces a resource, or fails. Here it fails."""

@@ -1,7 +1,7 @@
 """Estimate the monthly cost of each environment, from what is rendered and a table of list prices.
 
-Exit code 1 if an estimate is above its budget, or cannot be compared with it because a price is unknown. Your own prices
-replace ours; they are for an hour, but `key`, `hosted_zone` and `gp3` (a GiB) for a month:
+Exit code 1 if an estimate is above its budget, or cannot be compared with it because a price is unknown. Your own
+prices replace ours; they are for an hour, but `key`, `hosted_zone` and `gp3` (a GiB) for a month:
 """
 
 from __future__ import annotations

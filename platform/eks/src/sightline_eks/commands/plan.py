@@ -41,7 +41,7 @@ def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offlin
         raise SightlineError(
             "one set of credentials cannot plan several environments",
             why=f"{', '.join(env.name for env in chosen)} have accounts of their own",
-            help=f"plan one at a time: --env {chosen[0].name} --profile PROFILE; or all against empty accounts: --offline",
+            help=f"plan one at a time: --env {chosen[0].name} --profile PROFILE; or all without AWS: --offline",
         )
     stacks = [Stack() if offline else read_stack(env, profile) for env in chosen]
     places = Places(folder, folder / RENDERED, profile)

@@ -57,8 +57,6 @@ class _Scope:
                 return self.fill(then if self.holds(condition) else otherwise)
             case {"Fn::Sub": str(text)}:
                 return {"Fn::Sub": re.sub(r"\$\{(\w+)\}", lambda found: self.parameters.get(found[1], found[0]), text)}
-            case {"Fn::Join": [str(between), {"Ref": str(name)}]} if name in self.parameters:
-                return between.join(self.parameters[name].split(","))
             case dict():
                 return {key: filled for key, each in value.items() if (filled := self.fill(each)) != _NO_VALUE}
             case list():

@@ -124,7 +124,9 @@ def _list_deployment(env: Environment, text: str, places: Places, known: Mapping
     values = [f"{name}={value}" for name, value in (dict.fromkeys(required, "UNKNOWN") | dict(known)).items()]
     yield shell.command(
         *("aws", "cloudformation", "deploy", *account, "--stack-name", env.prefix),
-        *("--template-file", places.rendered / path, *upload, "--capabilities", "CAPABILITY_NAMED_IAM"),
+        "--template-file",
+        places.rendered / path,
+        *(*upload, "--capabilities", "CAPABILITY_NAMED_IAM"),
         *(("--parameter-overrides", *values) if values else ()),
     )
 

@@ -23,12 +23,12 @@ class Schema:
 @cache
 def find_schema(kind: str) -> Schema | None:
     """Return the schema of a resource type; None if cfn-lint has none."""
-    from cfnlint.schema import PROVIDER_SCHEMA_MANAGER, ResourceNotFoundError
+    from cfnlint import schema as schemas  # type: ignore[import-untyped]  # cfn-lint ships none
 
     try:
         # This region has every type, and cfn-lint may not know a new one.
-        schema = PROVIDER_SCHEMA_MANAGER.get_resource_schema("us-east-1", kind).schema
-    except ResourceNotFoundError:
+        schema = schemas.PROVIDER_SCHEMA_MANAGER.get_resource_schema("us-east-1", kind).schema
+    except schemas.ResourceNotFoundError:
         return None
     replacing, may_replace = (
         tuple(tuple(pointer.split("/")[2:]) for pointer in schema.get(key, ()))
@@ -40,7 +40,7 @@ def find_schema(kind: str) -> Schema | None:
 @cache
 def is_stateful(kind: str) -> bool:
     """Whether a resource of this type holds data that a new one would not have."""
-    from cfnlint.data import AdditionalSpecs
-    from cfnlint.helpers import load_resource
+    from cfnlint.data import AdditionalSpecs  # type: ignore[import-untyped]  # cfn-lint ships none
+    from cfnlint.helpers import load_resource  # type: ignore[import-untyped]  # cfn-lint ships none
 
     return kind in _ALSO_STATEFUL or kind in load_resource(AdditionalSpecs, "StatefulResources.json")["ResourceTypes"]

@@ -58,19 +58,25 @@ def _compare(name: str, old: Json | None, new: Json | None, replaced: Collection
     before, after = _flatten(old), _mark(_flatten(new), replaced)
     if before == after:
         return ObjectChange(Action.KEEP, kind, name)
-    fields, schema = diff_fields(before, after), find_schema(kind)
+    fields = diff_fields(before, after)
     if new["Type"] != kind:
         return ObjectChange(Action.UPDATE, kind, name, fields=fields, reason="will fail: a type cannot be changed")
+    action, reason = _judge_update(kind, before, after)
+    stateful = action is Action.REPLACE and is_stateful(kind)
+    return ObjectChange(action, kind, name, fields=fields, reason=reason, stateful=stateful)
+
+
+def _judge_update(kind: str, before: Json, after: Json) -> tuple[Action, str]:
+    schema = find_schema(kind)
     if schema is None:
-        return ObjectChange(Action.UPDATE, kind, name, fields=fields, reason="unknown type: it may be replaced")
+        return Action.UPDATE, "unknown type: it may be replaced"
     if causes := _list_changed(schema.replacing, before, after):
-        reasons = [f"replaced because of {causes}", _describe_loss(kind, new.get("UpdateReplacePolicy"))]
+        reasons = [f"replaced because of {causes}", _describe_loss(kind, after.get("(UpdateReplacePolicy)"))]
         if fixed := _find_fixed_name(kind, schema.replacing, before, after):
             reasons.append(f"will fail unless {fixed} changes too")
-        reason = "; ".join(filter(None, reasons))
-        return ObjectChange(Action.REPLACE, kind, name, fields=fields, reason=reason, stateful=is_stateful(kind))
+        return Action.REPLACE, "; ".join(filter(None, reasons))
     causes = _list_changed(schema.may_replace, before, after)
-    return ObjectChange(Action.UPDATE, kind, name, fields=fields, reason=causes and f"may be replaced: {causes}")
+    return Action.UPDATE, causes and f"may be replaced: {causes}"
 
 
 def _flatten(resource: Json) -> Json:

@@ -1,0 +1,134 @@
+"""Each reason of a verdict can block an upgrade, and none does so without cause."""
+
+import datetime as dt
+import json
+from dataclasses import replace
+
+import pytest
+
+from sightline_core.cli import run
+from sightline_core.located import load_all
+from sightline_eks.model.spec import NodeGroup
+from sightline_eks.operations.readiness import objects, versions
+from sightline_eks.operations.readiness.model import Step
+from sightline_kube.reading import read_bundle
+from tests.eks.fleets import copy_specs, environment
+from tests.eks.operations.aws import TODAY
+
+
+def step(current="1.36", target="1.36", today=TODAY, name="prod", **spec):
+    env = environment(name)
+    return Step(replace(env, spec=replace(env.spec, **spec)), current, target, today)
+
+
+def statuses(reasons):
+    return [each.status for each in reasons]
+
+
+@pytest.mark.parametrize(
+    ("current", "target", "today", "status"),
+    [
+        ("1.36", "1.36", dt.date(2027, 6, 3), "ok"),
+        ("1.36", "1.36", dt.date(2027, 6, 4), "fail"),
+        ("1.33", "1.33", TODAY, "fail"),
+        ("1.33", "1.34", TODAY, "warning"),
+        ("1.36", "1.99", TODAY, "fail"),
+    ],
+)
+def test_support(current, target, today, status):
+    """60 days are enough and 59 are not; a step on the way to a supported version is not blocked."""
+    assert statuses(versions.check_support(step(current, target, today))) == [status]
+
+
+@pytest.mark.parametrize(
+    ("current", "expected"), [("1.34", ["fail"]), ("1.35", ["ok"]), ("1.36", []), ("1.37", ["fail"])]
+)
+def test_one_minor_at_a_time(current, expected):
+    """Nor does it go back."""
+    assert statuses(versions.check_distance(step(current))) == expected
+
+
+def test_non_production_goes_first():
+    """The hub is production, too."""
+    assert statuses(versions.check_order(step())) == ["ok"]
+    found = [statuses(versions.check_order(step(target="1.37", name=name))) for name in ("hub", "nonprod", "prod")]
+    assert found == [["fail"], [], ["fail"]]
+
+
+@pytest.mark.parametrize(
+    ("nodes", "current", "target", "status"),
+    [
+        ("", "1.35", "1.36", "ok"),
+        ("1.35", "1.35", "1.36", "ok"),
+        ("1.34", "1.35", "1.36", "fail"),
+        ("1.33", "1.36", "1.36", "warning"),
+        ("1.32", "1.36", "1.36", "fail"),
+        ("1.36", "1.35", "1.35", "fail"),
+    ],
+)
+def test_skew_of_node_groups(nodes, current, target, status):
+    """Nodes may be three versions behind, but not before an upgrade, and never ahead."""
+    groups = (NodeGroup("system", version=nodes),)
+    assert statuses(versions.check_nodes(step(current, target, node_groups=groups))) == [status]
+
+
+def test_a_version_that_nothing_is_known_to_support():
+    """Charts with a stated range block it; add-ons without a pin and charts without a range are unknown."""
+    assert statuses(versions.check_addons(step(target="1.99"))) == ["unknown"]
+    assert set(statuses(versions.check_charts(step(target="1.99")))) == {"fail", "unknown"}
+    assert "fail" not in statuses(versions.check_charts(step()))
+
+
+@pytest.mark.parametrize(
+    ("api", "kind", "target", "status"),
+    [
+        ("policy/v1beta1", "PodDisruptionBudget", "1.36", "fail"),
+        ("networking.k8s.io/v1beta1", "Ingress", "1.36", "fail"),
+        ("networking.k8s.io/v1beta1", "ServiceCIDR", "1.36", "ok"),
+        ("networking.k8s.io/v1beta1", "ServiceCIDR", "1.37", "fail"),
+        ("networking.k8s.io/v1", "ServiceCIDR", "1.37", "ok"),
+        ("v1", "Pod", "1.38", "unknown"),
+    ],
+)
+def test_removed_apis(api, kind, target, status):
+    """A kind can outlive the others of its API."""
+    bundle, _ = read_bundle({"a.yaml": f"{{apiVersion: {api}, kind: {kind}, metadata: {{name: a}}}}"})
+    assert statuses(objects.check_apis(step(target=target), [bundle])) == [status]
+
+
+@pytest.mark.parametrize(
+    ("values", "status"),
+    [
+        ("{podDisruptionBudget: {maxUnavailable: 0}}", "fail"),
+        ("{podDisruptionBudget: {enabled: false, maxUnavailable: 0}}", "ok"),
+        ("{server: {replicas: 2, pdb: {minAvailable: 2}}}", "fail"),
+        ("{server: {replicas: 3, pdb: {minAvailable: 2}}}", "ok"),
+        ("{strategy: {maxUnavailable: 0}}", "ok"),
+    ],
+)
+def test_budgets_in_values(values, status):
+    """Only an enabled budget that allows no eviction blocks."""
+    ((document,), _) = load_all(values, "values.yaml")
+    assert statuses(objects.check_drain([], [("a", document)])) == [status]
+
+
+@pytest.mark.slow
+def test_the_command_reads_the_rendered_folder_and_the_applications(tmp_path, capsys):
+    """A jump in the spec is found by the rendered version, and a blocking budget in the repository at its line."""
+    applications = [{"name": name, "path": f"apps/{name}"} for name in ("billing", "elsewhere")]
+    folder = copy_specs(tmp_path / "platform/eks", nonprod={"applications": applications})
+    arguments = ["eks", "readiness", str(folder), "--env", "nonprod", "--today", str(TODAY)]
+    assert run(arguments) == 0
+    assert "aws eks list-insights --region eu-central-1 --cluster-name nonprod" in capsys.readouterr().out
+    budget = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: a}\nspec: {maxUnavailable: 0}\n"
+    for name, text in (
+        ("apps/billing/a.yaml", budget),
+        ("platform/eks/rendered/nonprod/environment.json", '{"kubernetes": "1.34"}'),
+    ):
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text(text)
+    assert run([*arguments, "--json"]) == 1
+    answer = json.loads(capsys.readouterr().out)
+    messages = [each["message"] for each in answer["diagnostics"]]
+    assert messages == ["1.34 to 1.36 skips a minor version", "PodDisruptionBudget/a allows no disruption"]
+    assert "no plain manifests were found for elsewhere" in str(answer["data"])
