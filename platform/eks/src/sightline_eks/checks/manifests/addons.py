@@ -26,9 +26,9 @@ def _count_hours(node: Node) -> int:
 @rule(
     "EKS240",
     "unsafe nodes of Karpenter",
-    "Karpenter's nodes must be as closed as the node groups: IMDSv2 with one hop, encrypted disks, no public address or "
-    "script, a pinned AMI, and the stack's role, subnets and group. A pool has the spec's limit, expires its nodes, and "
-    "replaces few at a time.",
+    "Karpenter's nodes must be as closed as the node groups: IMDSv2 with one hop, encrypted disks, no public address "
+    "or script, a pinned AMI, and the stack's role, subnets and group. A pool has the spec's limit, expires its "
+    "nodes, and replaces few at a time.",
     fix="Restore the setting. `karpenter` in the spec has the limit and the AMI.",
 )
 def check_karpenter(env: Rendered) -> Iterator[Finding]:
@@ -74,8 +74,9 @@ def check_karpenter(env: Rendered) -> Iterator[Finding]:
 @rule(
     "EKS241",
     "volumes are unencrypted or not backed up",
-    "Each StorageClass encrypts its volumes, and in production keeps them when their claim is deleted. Velero backs up all "
-    "applications with their volumes at least daily, into the stack's bucket, and keeps a backup for a week or longer.",
+    "Each StorageClass encrypts its volumes, and in production keeps them when their claim is deleted. Velero backs "
+    "up all applications with their volumes at least daily, into the stack's bucket, and keeps a backup for a week or "
+    "longer.",
     fix="Restore the setting.",
 )
 def check_storage(env: Rendered) -> Iterator[Finding]:
@@ -93,7 +94,7 @@ def check_storage(env: Rendered) -> Iterator[Finding]:
     claims = (each for owner in env.of("StatefulSet") for each in owner["spec.volumeClaimTemplates"])
     for claim in (*claims, *env.of("PersistentVolumeClaim")):
         yield from expect(claim["spec.storageClassName"], classes)
-    if not (values := env.values.get("velero")):
+    if (values := env.values.get("velero")) is None:
         return
     locations = values["configuration.backupStorageLocation"]
     yield from require(values, {"credentials.useSecret": False, "backupsEnabled": NOT_OFF, "snapshotsEnabled": NOT_OFF})

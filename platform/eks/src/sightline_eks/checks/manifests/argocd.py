@@ -92,8 +92,9 @@ def _read_options(arguments: Node) -> dict[str, tuple[str | None, Node]]:
 @rule(
     "EKS234",
     "Argo CD is open",
-    "Argo CD has no anonymous users, no default role beyond reading, no terminal and no plug-ins, and takes Applications "
-    "from its own namespace only. The user `admin` exists only in the hub, and only until single sign-on is set up.",
+    "Argo CD has no anonymous users, no default role beyond reading, no terminal and no plug-ins, and takes "
+    "Applications from its own namespace only. The user `admin` exists only in the hub, and only until single sign-on "
+    "is set up.",
     fix="Restore the value. With `oidc.config`, set `admin.enabled` to false in `addons.values`.",
 )
 def check_argocd(env: Rendered) -> Iterator[Finding]:
@@ -102,10 +103,13 @@ def check_argocd(env: Rendered) -> Iterator[Finding]:
         yield from require(binding["spec"], {"validationActions": ["Deny"], "matchResources": EMPTY})
     for policy in env.of("ValidatingAdmissionPolicy"):
         yield from expect(policy["spec.failurePolicy"], one_of(None, "Fail"))
-    if not (values := env.values.get(ARGOCD)):
-        return
+    if ARGOCD in env.values:
+        yield from _check_values(env.values[ARGOCD], env.summary)
+
+
+def _check_values(values: Node, summary: Summary) -> Iterator[Finding]:
     settings, off = values["configs.cm"], one_of(None, False, "false")  # noqa: FBT003 - a value
-    if not env.summary.is_hub or settings.child("oidc.config") or settings.child("dex.config"):
+    if not summary.is_hub or settings.child("oidc.config") or settings.child("dex.config"):
         yield from expect(settings.child("admin.enabled"), one_of(False, "false"))  # noqa: FBT003 - a value
     for key in ("users.anonymous.enabled", "exec.enabled", "statusbadge.enabled"):
         yield from expect(settings.child(key), off)

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, Want, between, expect, flag, one_of, require
-from sightline_eks.checks.manifests.secrets import find_vault
 from sightline_eks.checks.manifests.settings import list_options
+from sightline_eks.checks.manifests.vault import find_vault
 from sightline_eks.model.injection import KV_MOUNT
 
 if TYPE_CHECKING:

@@ -34,8 +34,9 @@ _PORT_VALUES = {
 @rule(
     "EKS216",
     "service is exposed",
-    "Only the hub's two services have a load balancer, which is internal. An Ingress faces the internet only for a host "
-    "that the spec makes public, redirects to TLS 1.2 or later, and has the stack's security group. Charts expose nothing.",
+    "Only the hub's two services have a load balancer, which is internal. An Ingress faces the internet only for a "
+    "host that the spec makes public, redirects to TLS 1.2 or later, and has the stack's security group. Charts "
+    "expose nothing.",
     fix="Restore the setting. `shop.public` in the spec makes the shop public.",
 )
 def check_exposure(env: Rendered) -> Iterator[Finding]:

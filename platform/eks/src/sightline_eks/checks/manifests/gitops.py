@@ -31,7 +31,8 @@ _FILLED_AT_RUN_TIME = re.compile(r'[\w.\[\]?]*\.caBundle|select\(\.type == "kube
     "EKS230",
     "project permits too much",
     "An AppProject lists its repositories, namespaces and kinds without wildcards, and deploys to its own environment "
-    "only. That of an application permits no RBAC and nothing outside of its namespace. It has the spec's sync windows.",
+    "only. That of an application permits no RBAC and nothing outside of its namespace. It has the spec's sync "
+    "windows.",
     fix="Restore the list. The project `default` permits nothing.",
 )
 def check_projects(env: Rendered) -> Iterator[Finding]:
@@ -58,17 +59,21 @@ def check_projects(env: Rendered) -> Iterator[Finding]:
             yield from require(each, {"name": cluster, "server": EMPTY})
             if each["namespace"].text not in namespaces:
                 yield flag(each["namespace"], "is not a namespace of this project", "remove it")
-        # An empty list permits all kinds.
-        yield from expect(spec["namespaceResourceWhitelist"], SET)
-        if own != PLATFORM:
-            yield from expect(spec["clusterResourceWhitelist"], EMPTY)
-            for each in spec["namespaceResourceWhitelist"]:
-                kind = f"{each['group'].text}/{each['kind'].text}"
-                if not (kind in APPLICATION_KINDS if own else kind.startswith("argoproj.io/")):
-                    yield flag(each, f"permits {each['kind'].text}", "remove it")
+        yield from _check_kinds(spec, own)
         windows = [each for each in spec["syncWindows"] if each["applications"] and each["duration"]]
         if own and len(windows) != summary.sync_windows:
             yield flag(spec["syncWindows"], f"has {len(windows)} of the spec's {summary.sync_windows}", "restore them")
+
+
+def _check_kinds(spec: Node, own: str) -> Iterator[Finding]:
+    # An empty list permits all kinds.
+    yield from expect(spec["namespaceResourceWhitelist"], SET)
+    if own != PLATFORM:
+        yield from expect(spec["clusterResourceWhitelist"], EMPTY)
+        for each in spec["namespaceResourceWhitelist"]:
+            kind = f"{each['group'].text}/{each['kind'].text}"
+            if not (kind in APPLICATION_KINDS if own else kind.startswith("argoproj.io/")):
+                yield flag(each, f"permits {each['kind'].text}", "remove it")
 
 
 def _list_applications(env: Rendered) -> Iterator[Node]:
@@ -88,8 +93,8 @@ def _read_descriptions(env: Rendered) -> Iterator[tuple[Node, str, Part]]:
 @rule(
     "EKS231",
     "Application deploys something else",
-    "Argo CD must deploy what was checked: the environment's own folder in the spec's repository at the spec's revision, "
-    "and each chart at its version with `values.yaml` alone. Production's revision is a tag or a commit.",
+    "Argo CD must deploy what was checked: the environment's own folder in the spec's repository at the spec's "
+    "revision, and each chart at its version with `values.yaml` alone. Production's revision is a tag or a commit.",
     fix="Change `revision` in the spec, or the table of versions, and run `sightline eks render`.",
 )
 def check_sources(env: Rendered) -> Iterator[Finding]:
@@ -172,8 +177,9 @@ def _compare(node: Node, wanted: object) -> Iterator[Finding]:
 @rule(
     "EKS232",
     "Application does not heal itself",
-    "Changes in a cluster must be undone: by automatic sync with `selfHeal` and `prune`, which `RollingSync` turns off, "
-    "and without ignored fields but for generated certificates. A mistake in a generator must not empty a cluster.",
+    "Changes in a cluster must be undone: by automatic sync with `selfHeal` and `prune`, which `RollingSync` turns "
+    "off, and without ignored fields but for generated certificates. A mistake in a generator must not empty a "
+    "cluster.",
     fix="Restore the setting. Promote a change by `revision` in the spec.",
 )
 def check_healing(env: Rendered) -> Iterator[Finding]:

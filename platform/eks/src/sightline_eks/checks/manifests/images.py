@@ -50,8 +50,8 @@ def list_unresolved(env: Rendered) -> Iterator[Diagnostic]:
 @rule(
     "EKS211",
     "image is not the locked one",
-    "An image in a manifest or in Helm values is not in the table of versions, or lacks the digest of the lock file. If "
-    "values do not set an image, the chart's default is used, which has no digest.",
+    "An image in a manifest or in Helm values is not in the table of versions, or lacks the digest of the lock file. "
+    "If values do not set an image, the chart's default is used, which has no digest.",
     fix="Change the table of versions instead, and run `sightline eks lock` and `sightline eks render`.",
 )
 def check_locked(env: Rendered) -> Iterator[Finding]:

@@ -9,12 +9,14 @@ from sightline_eks.checks.expecting import Want, expect, flag, one_of
 from sightline_eks.checks.reading.node import Node
 from sightline_eks.checks.stock.copies import CHECKOV_ANNOTATIONS
 from sightline_eks.model.component import INJECTION
+from sightline_kube.pods import TEMPLATES
 from sightline_kube.suppressing import PREFIX
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping
 
     from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_kube.manifests import Manifest
 
 _NAMESPACED = {
     "": "ConfigMap LimitRange PersistentVolumeClaim Pod ResourceQuota Secret Service ServiceAccount",
@@ -79,17 +81,22 @@ def check_objects(env: Rendered) -> Iterator[Finding]:
                 place = env.declared.child("components", name, "objects", index).span
                 yield Finding(f"{name} lacks {declared.replace('//', '/')}", place, help="run `sightline eks render`")
     for name, objects in env.objects.items():
+        declared_objects = parts[name].objects if name in parts else ()
         for each in objects:
-            if name in parts and f"{each.kind}/{each.namespace}/{each.name}" in parts[name].objects:
-                continue
-            if each.kind in _NAMESPACED.get(each.group, "").split():
-                if each.namespace not in env.summary.namespaces:
-                    where = (
-                        f"the namespace `{each.namespace}`, which is not declared" if each.namespace else "no namespace"
-                    )
-                    yield Finding(f"{each} is in {where}", each.head, help="use the namespace of its component")
-            elif each.kind not in _OF_CLUSTER.get(each.group, "").split():
-                yield Finding(f"no rule judges the kind of {each}", each.at("kind"), help="remove it")
+            if f"{each.kind}/{each.namespace}/{each.name}" not in declared_objects:
+                yield from _check_added(each, env.summary.namespaces)
+
+
+def _check_added(manifest: Manifest, namespaces: Mapping[str, str]) -> Iterator[Finding]:
+    level, fix = namespaces.get(manifest.namespace), "use the namespace of its component"
+    if manifest.kind not in _NAMESPACED.get(manifest.group, "").split():
+        if manifest.kind not in _OF_CLUSTER.get(manifest.group, "").split():
+            yield Finding(f"no rule judges the kind of {manifest}", manifest.at("kind"), help="remove it")
+    elif level is None:
+        where = f"the undeclared namespace `{manifest.namespace}`" if manifest.namespace else "no namespace"
+        yield Finding(f"{manifest} is in {where}", manifest.head, help=fix)
+    elif level != "restricted" and manifest.kind in TEMPLATES:
+        yield Finding(f"{manifest} was added to the {level} namespace `{manifest.namespace}`", manifest.head, help=fix)
 
 
 @rule(

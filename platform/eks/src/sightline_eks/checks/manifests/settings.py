@@ -116,8 +116,8 @@ def check_additions(env: Rendered) -> Iterator[Finding]:
 @rule(
     "EKS214",
     "TLS is off or not verified",
-    "A value, an argument, an environment variable or an annotation turns off TLS or the check of certificates. Whoever "
-    "is on the path can then read and change the traffic.",
+    "A value, an argument, an environment variable or an annotation turns off TLS or the check of certificates. "
+    "Whoever is on the path can then read and change the traffic.",
     fix="Remove the setting, and give the client the certificate of the CA.",
 )
 def check_tls(env: Rendered) -> Iterator[Finding]:

@@ -76,8 +76,8 @@ def check_availability(env: Rendered) -> Iterator[Finding]:
 @rule(
     "EKS219",
     "missing unified service tag",
-    "Monitors and SLOs find an application's metrics, traces and logs by the labels `tags.datadoghq.com/env`, `service` "
-    "and `version` of its pods. With another `env`, they count for another environment.",
+    "Monitors and SLOs find an application's metrics, traces and logs by the labels `tags.datadoghq.com/env`, "
+    "`service` and `version` of its pods. With another `env`, they count for another environment.",
     fix="Restore the label.",
 )
 def check_tags(env: Rendered) -> Iterator[Finding]:

@@ -59,7 +59,7 @@ def collect_sources(files: Files, folder: str, found: Sources) -> Sources:
         elif target in files.texts:
             found.texts[target] = files.texts[target]
             objects, findings = parse_objects(files.texts[target], files.locate(target))
-            into += objects
+            into.extend(objects)
             # A patch may also be a list of operations.
             found.findings += findings if into is found.objects else ()
         else:

@@ -19,6 +19,7 @@ from sightline_eks.checks.reading.parsing import find_start, parse_document, par
 from sightline_eks.checks.reading.patching import apply_patches
 from sightline_eks.checks.reading.summary import Summary
 from sightline_eks.checks.reading.template import read_template
+from sightline_eks.gitops.sources import DESCRIPTION
 from sightline_eks.render.files import SUMMARY, TEMPLATE
 from sightline_eks.render.summary import SUMMARY_VERSION
 from sightline_kube.manifests import Bundle
@@ -112,6 +113,7 @@ def read_rendered(files: Files, kubectl: str | None, helm: str | None) -> tuple[
         folder = f"{files.name}/kubernetes/{name}"
         if name in summary.components and (found := _read_document(files, f"{folder}/values.yaml", findings)):
             values[name] = Node.of(f"the values of {name}", found)
+        _read_document(files, f"{folder}/{DESCRIPTION}", findings)
         objects[name] = tuple(_read_objects(files, f"{folder}/manifests", kubectl, findings))
         if helm and name in values and summary.components[name].local:
             file = f"<helm template of {files.locate(f'{folder}/values.yaml')}>"

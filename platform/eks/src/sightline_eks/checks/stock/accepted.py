@@ -34,7 +34,11 @@ ACCEPTED = (
     Accepted(
         "CKV_K8S_8", ("CronJob/*", "Deployment/secret-sample", "StatefulSet/vault"), "A restart would not help them."
     ),
-    Accepted("CKV_K8S_9", ("CronJob/*", "Deployment/vault-kms-probe"), "No Service routes to them."),
+    Accepted(
+        "CKV_K8S_9",
+        ("CronJob/*", "Deployment/vault-kms-probe", "StatefulSet/vault"),
+        "Nothing routes to these containers; Vault's server has a probe.",
+    ),
     Accepted("CKV_K8S_11", ("*",), "A limit for the CPU throttles without need; requests share it."),
     Accepted("CKV_K8S_15", ("*",), "An image with a digest cannot change."),
     Accepted("CKV_K8S_35", ("Deployment/argocd-*",), "Argo CD reads the password of Redis from a variable."),

@@ -39,28 +39,23 @@ def run_kubeconform(
             why = f"no schemas of Kubernetes {minor}: install kubernetes-validate, or give --schema-location"
             return Outcome("kubeconform", "not run", why)
         copies: Copies[tuple[int, Manifest]] = Copies()
-        schemas: dict[Kind, Any] = {}
-        for index, env in members:
-            for manifest in env.bundle.manifests:
-                kind = (manifest.api_version, manifest.kind)
-                if built_in and kind in built_in.names:
-                    schemas[kind] = schemas.get(kind) or built_in.build_schema(kind)
-                elif kind in crds:
-                    schemas[kind] = crds[kind]
-                elif built_in and built_in.has_group(manifest.group):
-                    message = f"Kubernetes {minor} does not serve {manifest.kind} in {manifest.api_version}"
-                    findings[index].append(report(KUBECONFORM, message, manifest.at("apiVersion")))
-                    continue
-                if kind in schemas or locations:
-                    copies.add(copy_object(manifest), (index, manifest))
-                else:
-                    skipped.add(manifest.kind)
+        objects = [(index, each) for index, env in members for each in env.bundle.manifests]
+        kinds = {(each.api_version, each.kind) for _, each in objects}
+        schemas = {kind: crds[kind] for kind in kinds & crds.keys()}
+        schemas |= {kind: built_in.build_schema(kind) for kind in kinds & built_in.names.keys()} if built_in else {}
+        for index, manifest in objects:
+            known = (manifest.api_version, manifest.kind) in schemas
+            if not known and built_in and built_in.has_group(manifest.group):
+                message = f"Kubernetes {minor} does not serve {manifest.kind} in {manifest.api_version}"
+                findings[index].append(report(KUBECONFORM, message, manifest.at("apiVersion")))
+            elif known or locations:
+                copies.add(copy_object(manifest), (index, manifest))
+            else:
+                skipped.add(manifest.kind)
         for result in _validate(program, minor, copies.files, schemas, locations):
             for index, manifest in copies.owners[result["filename"]]:
-                if result["status"] == "statusSkipped":
-                    skipped.add(manifest.kind)
-                elif result["status"] != "statusValid":
-                    findings[index] += _convert(result, manifest)
+                skipped |= {manifest.kind} if result["status"] == "statusSkipped" else set()
+                findings[index] += _convert(result, manifest)
     note = f"no schema for {', '.join(sorted(skipped))}: give --crds" if skipped else ""
     return Outcome("kubeconform", "ran", note, findings)
 
@@ -89,6 +84,8 @@ def _validate(
 
 
 def _convert(result: Mapping[str, Any], manifest: Manifest) -> Iterator[Diagnostic]:
+    if result["status"] in {"statusValid", "statusSkipped"}:
+        return
     for each in result.get("validationErrors") or [{"path": "", "msg": result["msg"]}]:
         steps = (int(step) if step.isdecimal() else step for step in each["path"].split("/")[1:])
         node = Node.of_object(manifest).child(*steps)

@@ -72,9 +72,9 @@ def check_logs(template: Template, _env: Rendered) -> Iterator[Finding]:
 
 @rule(
     "EKS112",
-    "cluster differs from its spec",
-    "The name, the version and the networks of a cluster must be those of the spec. Another name or network replaces "
-    "the cluster, and EKS cannot downgrade. Nodes may be up to three minor versions older, and never newer.",
+    "stack differs from its spec",
+    "The account, the budget, and the cluster's name, version and networks must be those of the spec. Another name "
+    "or network replaces the cluster, and EKS cannot downgrade. Nodes may be three minor versions older, never newer.",
     fix="Change the spec instead, and run `sightline eks readiness` before an upgrade.",
 )
 def check_identity(template: Template, env: Rendered) -> Iterator[Finding]:
@@ -95,6 +95,15 @@ def check_identity(template: Template, env: Rendered) -> Iterator[Finding]:
     for vpc in template.properties("EC2::VPC"):
         cidr = str(summary.networks[summary.name])
         yield from require(vpc, {"CidrBlock": cidr, "EnableDnsHostnames": True, "EnableDnsSupport": NOT_OFF})
+    for budget in template.properties("Budgets::Budget"):
+        yield from expect(budget["Budget.BudgetLimit.Amount"], env.declared["budget_usd"].number)
+    assertions = [
+        each["Assert"].child("Fn::Equals").texts
+        for one in template.root["Rules"].entries()
+        for each in one["Assertions"]
+    ]
+    if [summary.account] * 2 not in assertions:
+        yield flag(template.root["Rules"], f"does not limit the stack to the account {summary.account}", "restore it")
     minor = int(summary.kubernetes.partition(".")[2])
     for group in template.properties("EKS::Nodegroup"):
         yield from expect(group["Version"], one_of(*(f"1.{minor - behind}" for behind in range(_SKEW + 1))))

@@ -139,6 +139,10 @@ def check_escalation(template: Template, env: Rendered) -> Iterator[Finding]:
                 yield flag(
                     action, "passes more than the nodes' role to EC2", "restore `Resource` and `iam:PassedToService`"
                 )
+    yield from _check_attached(template)
+
+
+def _check_attached(template: Template) -> Iterator[Finding]:
     for role in template.properties("IAM::Role"):
         allowed = {f"arn:aws:iam::aws:policy/{name}" for name in _MANAGED.get(_name_user(role), ())}
         for policy in role["ManagedPolicyArns"]:

@@ -31,9 +31,9 @@ _KEY_USE = re.compile(
 @rule(
     "EKS143",
     "principal is too wide or foreign",
-    "Roles are assumed by AWS's services for this account; only the hub's roles for the peering trust named roles of a "
-    "spoke. Keys, buckets and the queue admit the stack's roles and the key administrators. A service needs a condition "
-    "on its source, or other accounts can use it as a confused deputy.",
+    "Roles are assumed by AWS's services for this account; only the hub's roles for the peering trust named roles of "
+    "a spoke. Keys, buckets and the queue admit the stack's roles and the key administrators. A service needs a "
+    "condition on its source, or other accounts can use it as a confused deputy.",
     fix="Remove the principal, or restore the condition.",
 )
 def check_principals(template: Template, env: Rendered) -> Iterator[Finding]:
@@ -137,7 +137,8 @@ def check_pod_roles(template: Template, env: Rendered) -> Iterator[Finding]:
                 wanted and services == [_PODS] and wanted.items() <= bound.items()
             ):
                 yield flag(statement, "does not trust just the associated service account", "restore its conditions")
+    profiles = template.properties("IAM::InstanceProfile")
     instances = [each["NodeRole"] for each in template.properties("EKS::Nodegroup")]
-    for each in (*instances, *(one for each in template.properties("IAM::InstanceProfile") for one in each["Roles"])):
+    for each in (*instances, *(one for profile in profiles for one in profile["Roles"])):
         if refers_to(each) not in roles.keys() - users.keys():
             yield flag(each, "is no role of the stack for instances", "restore it")

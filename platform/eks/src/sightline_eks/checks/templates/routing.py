@@ -90,8 +90,8 @@ def _check_gateways(template: Template, summary: Summary, purposes: dict[str, st
 @rule(
     "EKS133",
     "traffic is sent elsewhere",
-    "Endpoints lead to AWS's own services and have private DNS, the names of Vault and of the Argo CD principal lead to "
-    "the hub's load balancers in a private zone, and the events for Karpenter go to its queue.",
+    "Endpoints lead to AWS's own services and have private DNS, the names of Vault and of the Argo CD principal lead "
+    "to the hub's load balancers in a private zone, and the events for Karpenter go to its queue.",
     fix="Restore the setting. Add endpoints by `network.endpoints` in the spec.",
 )
 def check_targets(template: Template, env: Rendered) -> Iterator[Finding]:

@@ -34,8 +34,8 @@ _OUTSIDER = "arn:aws:iam::000000000000:role/outsider"
 @rule(
     "EKS150",
     "data is not encrypted",
-    "Secrets, logs and buckets are encrypted with keys of the stack, which are enabled and rotated. Disks and the queue "
-    "are encrypted with AWS's keys.",
+    "Secrets, logs and buckets are encrypted with keys of the stack, which are enabled and rotated. Disks and the "
+    "queue are encrypted with AWS's keys.",
     fix="Restore the setting.",
 )
 def check_encrypted(template: Template, _env: Rendered) -> Iterator[Finding]:
@@ -95,8 +95,8 @@ def check_retained(template: Template, env: Rendered) -> Iterator[Finding]:
 @rule(
     "EKS152",
     "bucket, key or queue is not sealed off",
-    "A bucket blocks public access, and its policy denies plain HTTP, other roles and the deletion of versions. Then no "
-    "IAM policy can open it. The same holds for the keys of components, and for plain HTTP to the queue.",
+    "A bucket blocks public access, and its policy denies plain HTTP, other roles and the deletion of versions. Then "
+    "no IAM policy can open it. The same holds for the keys of components, and for plain HTTP to the queue.",
     fix="Restore the setting or the `Deny` statement.",
 )
 def check_sealed(template: Template, env: Rendered) -> Iterator[Finding]:

@@ -61,7 +61,7 @@ def check_injector(env: Rendered) -> Iterator[Finding]:
         "injector.webhook.timeoutSeconds": between(1, 10),
         "injector.logLevel": one_of(None, "info", "warn", "error"),
     }
-    if values := env.values.get("vault-injector"):
+    if (values := env.values.get("vault-injector")) is not None:
         yield from require(values, wanted)
         for each in values["injector.extraEnvironmentVars"].entries():
             yield from expect(each, EMPTY) if "CACERT" not in each.key else ()
@@ -120,8 +120,8 @@ def _check_annotation(annotation: Node, summary: Summary) -> Iterator[Finding]:
 @rule(
     "EKS222",
     "weak certificate",
-    "A certificate has a short key or is valid for more than a year. Or the platform's CA, which the agents trust, signs "
-    "another CA or a client certificate that no component declares: its holder could act as an environment.",
+    "A certificate has a short key or is valid for more than a year. Or the platform's CA, which the agents trust, "
+    "signs another CA or a client certificate that no component declares: its holder could act as an environment.",
     fix="Restore the setting.",
 )
 def check_certificates(env: Rendered) -> Iterator[Finding]:
