@@ -54,7 +54,8 @@ def describe_host(env: Environment) -> Host:
 
 def make_resources(env: Environment) -> Json:
     """Return the resources by their logical IDs."""
-    host, resources = describe_host(env), {}
+    host = describe_host(env)
+    resources: Json = {}
     for needs in list_needs(env):
         resources |= Stack(needs, env.spec.region, host=host).resources()
     existing = {name_account(role): role.name for needs in list_needs(env) for role in needs.roles}
