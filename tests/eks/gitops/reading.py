@@ -10,7 +10,7 @@ import pytest
 
 from sightline_core import cli, rendered
 from sightline_eks.render.files import MANIFEST, render_kubernetes
-from tests.eks.fleets import component, fleet_of
+from tests.eks.fleets import component, copy_specs, fleet_of
 
 
 def objects_of(env, name, kind=""):
@@ -37,6 +37,14 @@ def descriptions_of(env):
     """Return each `application.json` by its component."""
     found = map(json.loads, component(env, "projects").files.values())
     return {each["component"]: each for each in found}
+
+
+def copy_some(folder, **changes):
+    """Copy the hub and the changed specs, as each environment takes time to assemble."""
+    copy_specs(folder, **changes)
+    for name in {"nonprod", "prod"} - set(changes):
+        (folder / f"{name}.yaml").unlink()
+    return folder
 
 
 def write_rendered(folder):

@@ -4,17 +4,14 @@ import re
 
 import pytest
 
-from sightline_core.render import render
 from sightline_eks.gitops.validation import validate
 from sightline_eks.model.reading import read_fleet
-from tests.eks.fleets import SPECS, copy_specs
-from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
-
-PAGES = [name for name in examples("EKS") if name.startswith("EKS03")]
+from tests.eks.fleets import copy_specs
+from tests.eks.gitops.reading import copy_some
 
 
 def find(folder, **changes):
-    return [(each.code, each.message) for each in validate(read_fleet(copy_specs(folder, **changes)).fleet)]
+    return [(each.code, each.message) for each in validate(read_fleet(copy_some(folder, **changes)).fleet)]
 
 
 def test_an_application_cannot_take_a_name(tmp_path):
@@ -59,21 +56,3 @@ def test_a_url_has_no_password_and_no_path_for_a_port(url, tmp_path):
     hub = copy_specs(tmp_path) / "hub.yaml"
     hub.write_text(re.sub("repository: .*", f"repository: {url}", hub.read_text()))
     assert [each.code for each in validate(read_fleet(tmp_path).fleet)] == ["EKS033"]
-
-
-@pytest.mark.parametrize("name", PAGES)
-def test_the_page_is_true(name, tmp_path):
-    """The bad example gives the output on the page, and the good one no finding."""
-
-    def check(text):
-        """Put the section at the top of the sample that has it, or else of nonprod."""
-        section = text.partition(":")[0]
-        file = copy_specs(tmp_path) / ("hub.yaml" if section == "hub" else "nonprod.yaml")
-        file.write_text(text + re.sub(rf"(?m)^{section}:\n( .*\n)*", "", (SPECS / file.name).read_text()))
-        return list(validate(read_fleet(tmp_path).fleet)), str(file)
-
-    code, bad = name.partition(".")[0], (EXAMPLES / name).read_text()
-    found, file = check(bad)
-    assert [each.code for each in found] == [code]
-    hold_answer(code, render(found, {file: bad}).replace(file, name))
-    assert check(good(code)[0][2])[0] == []

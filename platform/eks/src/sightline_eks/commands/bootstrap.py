@@ -38,7 +38,7 @@ _FOLDER = click.Path(file_okay=False, path_type=Path)
 @click.option("--charts", type=_FOLDER, help="Take the charts from this directory, as `helm pull` saves them.")
 @click.option(
     "--repository-credentials",
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
     help="YAML with `username` and `password`, or `sshPrivateKey`, for Git. Default for a spoke: the hub's.",
 )
 @click.option(

@@ -14,6 +14,8 @@ from sightline_core.exit_codes import ExitCode
 from sightline_eks.commands._environment import context_option, one_env_option
 from sightline_eks.commands._options import folder_argument, json_option, load_fleet
 
+_STDERR = 2
+
 
 @click.command("connect", help=__doc__)
 @folder_argument
@@ -30,7 +32,6 @@ def command(
 ) -> int:
     """Write the context, and run the session."""
     import subprocess
-    import sys
 
     from sightline_core.envelope import dumps, envelope
     from sightline_core.errors import SightlineError
@@ -47,7 +48,7 @@ def command(
         write_context(env, tunnel)
         console.note(f"in another terminal: {shell.command('kubectl', '--context', tunnel.context, 'get', 'nodes')}")
         # The plugin's messages are not the result.
-        if subprocess.run(tunnel.session, stdout=sys.stderr, check=False).returncode:  # noqa: S603 - validated outputs
+        if subprocess.run(tunnel.session, stdout=_STDERR, check=False).returncode:  # noqa: S603 - validated outputs
             fix = f"use a profile of the account {env.spec.account} that may start sessions, and a free --port"
             raise SightlineError("the session failed", where=shell.command(*tunnel.session), help=fix)
     if as_json:
