@@ -9,6 +9,9 @@ from sightline_eks.model.reading import read_fleet
 from tests.eks.fleets import copy_specs
 from tests.eks.gitops.reading import copy_some
 
+# Each test assembles a fleet.
+pytestmark = pytest.mark.slow
+
 
 def find(folder, **changes):
     return [(each.code, each.message) for each in validate(read_fleet(copy_some(folder, **changes)).fleet)]
