@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 # https://docs.aws.amazon.com/service-authorization/latest/reference/reference.html lists the resources of each action.
 _WITHOUT_RESOURCE = re.compile(
     r"(ec2|elasticloadbalancing):Describe(?!InstanceAttribute|LaunchTemplateVersions)\w+|acm:ListCertificates"
+    r"|arc-zonal-shift:GetManagedResource|iam:ListInstanceProfiles"
     r"|logs:DescribeLogGroups|pricing:GetProducts|route53:ListHostedZones|ssmmessages:(Create|Open)(Control|Data)Channel",
     re.IGNORECASE,
 )
@@ -28,7 +29,7 @@ _WITHOUT_TAGS = {
     r"acm:DescribeCertificate": r"certificate/\*",
     r"ec2:(CreateFleet|RunInstances)": r"(image|snapshot)/\*",
     r"elasticloadbalancing:\w+": r"listener(-rule)?/\*",
-    r"iam:(GetInstanceProfile|ListInstanceProfiles)": r"instance-profile/\*",
+    r"iam:GetInstanceProfile": r"instance-profile/\*",
     r"ssm:GetParameter": r"parameter/aws/service/.+",
     r"ssm:UpdateInstanceInformation": r"instance/\*",
 }
@@ -36,6 +37,7 @@ _WITHOUT_TAGS = {
 _NARROWING = re.compile(r"aws:(resource|request)tag/.+|\w+:createaction|ec2:acceptervpc|kms:encryptioncontext:.+")
 _SAFE_ACTIONS = {
     "acm": r"(Describe|List)\w+",
+    "arc-zonal-shift": r"GetManagedResource",
     "ec2": r"Describe\w+|GetSecurityGroupsForVpc|AcceptVpcPeeringConnection|(Create|Delete)(Tags|Snapshot|SecurityGroup"
     r"|LaunchTemplate)|CreateFleet|CreateVolume|(Run|Terminate)Instances|(Authorize|Revoke)SecurityGroupIngress",
     "eks": r"(Describe|List)\w+",
