@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from importlib import import_module
-from importlib.util import find_spec
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import has_errors, ordered
+from sightline_eks.access import validation as access
+from sightline_eks.assembly import assemble
+from sightline_eks.gitops import validation as gitops
+from sightline_eks.infrastructure import validation as infrastructure
 from sightline_eks.model.reading import Reading, read_fleet
+from sightline_eks.vault import validation as vault
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -20,12 +23,15 @@ def load(folder: Path) -> Reading:
         SightlineError: A file cannot be read, or the folder has no spec.
     """
     reading = read_fleet(folder)
-    if reading.fleet is None:
+    fleet = reading.fleet
+    if fleet is None:
         return reading
-    findings = list(reading.findings)
-    for part in ("vault", "access", "gitops", "infrastructure"):
-        if find_spec(f"sightline_eks.{part}") and find_spec(f"sightline_eks.{part}.validation"):
-            findings += import_module(f"sightline_eks.{part}.validation").validate(reading.fleet)
-        if has_errors(findings):
-            break
-    return Reading(None if has_errors(findings) else reading.fleet, ordered(findings), reading.sources)
+    # Each step builds components, which needs the specs to have passed the steps before it.
+    findings = [*reading.findings, *vault.validate(fleet)]
+    if not has_errors(findings):
+        findings += access.validate(fleet)
+    if not has_errors(findings):
+        findings += gitops.validate(fleet, assemble(fleet))
+    if not has_errors(findings):
+        findings += infrastructure.validate(fleet)
+    return Reading(None if has_errors(findings) else fleet, ordered(findings), reading.sources)

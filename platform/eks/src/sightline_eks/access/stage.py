@@ -9,8 +9,7 @@ from sightline_eks.access.entries import list_entries
 from sightline_eks.access.matrix import compute_matrix
 from sightline_eks.access.objects import build_objects, note_waivers
 from sightline_eks.access.printing import format_markdown
-from sightline_eks.model.component import Component
-from sightline_eks.render.files import HEADER
+from sightline_eks.model.component import HEADER, Component
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping

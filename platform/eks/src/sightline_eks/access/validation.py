@@ -13,7 +13,7 @@ from sightline_eks.access.escalations import ESCALATIONS
 from sightline_eks.access.personas import collect_further_rights, list_included, merge_personas, read_builtin_personas
 from sightline_eks.access.resources import CLUSTER_SCOPED, KNOWN, VERBS, is_built_in, split
 from sightline_eks.access.waivers import check_unused, list_escalations, list_waived
-from sightline_eks.assembly import declared_parts
+from sightline_eks.components import declared_parts
 from sightline_eks.vault import stage as vault
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from sightline_core.outputs import shell
 from sightline_core.rendered import compare
 from sightline_eks.assembly import components_of
 from sightline_eks.bootstrap.endpoints import read_endpoint
-from sightline_eks.gitops.names import NAMESPACE
+from sightline_eks.model.argocd import NAMESPACE
 from sightline_eks.model.reading import CA
 from sightline_eks.render.files import MANIFEST, render_kubernetes
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_eks.gitops.names import CERT_MANAGER
+from sightline_eks.model.argocd import CERT_MANAGER
 from sightline_eks.model.component import (
     CA_ISSUER,
     SYSTEM_NODES,

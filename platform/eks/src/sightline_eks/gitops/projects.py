@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_eks.gitops.names import build_object, label_for, name_destination
 from sightline_eks.gitops.sources import PLATFORM, describe, name_project
+from sightline_eks.model.argocd import build_object, label_for, name_destination
 from sightline_kube.manifests import CLUSTER_SCOPED
 
 if TYPE_CHECKING:

@@ -9,7 +9,9 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
-from sightline_eks.gitops.names import (
+from sightline_eks.gitops.projects import list_kinds
+from sightline_eks.gitops.sources import DESCRIPTION, find_folder
+from sightline_eks.model.argocd import (
     IN_CLUSTER,
     NAMESPACE,
     PROJECTS,
@@ -18,8 +20,6 @@ from sightline_eks.gitops.names import (
     label_for,
     name_destination,
 )
-from sightline_eks.gitops.projects import list_kinds
-from sightline_eks.gitops.sources import DESCRIPTION, find_folder
 from sightline_eks.model.component import Component, Namespace
 
 if TYPE_CHECKING:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.envelope import dumps
-from sightline_eks.gitops.names import NAMESPACE, PROJECTS
 from sightline_eks.gitops.projects import build_projects
 from sightline_eks.gitops.root import build_root
 from sightline_eks.gitops.sources import DESCRIPTION, describe, is_installed
+from sightline_eks.model.argocd import NAMESPACE, PROJECTS
 from sightline_eks.model.component import Component, Namespace
 
 if TYPE_CHECKING:

@@ -10,13 +10,13 @@ from zoneinfo import available_timezones
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.suggest import suggestion
-from sightline_eks.assembly import components_of
 from sightline_eks.gitops.sources import PLATFORM
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_core.diagnostics import Span
+    from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment, Fleet
 
 TAKEN_NAME = Code(
@@ -54,7 +54,7 @@ _FIELDS = (
 )
 
 
-def validate(fleet: Fleet) -> Iterator[Diagnostic]:
+def validate(fleet: Fleet, components: Mapping[str, Sequence[Component]]) -> Iterator[Diagnostic]:
     """Yield the mistakes of all environments."""
     problems = list(_check_repository(fleet.hub))
     yield from problems
@@ -62,10 +62,10 @@ def validate(fleet: Fleet) -> Iterator[Diagnostic]:
         return
     owners: dict[str, Environment] = {}
     for env in fleet.environments:
-        yield from _check_applications(env)
-        yield from _check_values(env)
+        yield from _check_applications(env, components)
+        yield from _check_values(env, components[env.name])
         yield from _check_windows(env)
-        for name in sorted({PLATFORM, *(part.name for part in components_of(env))}):
+        for name in sorted({PLATFORM, *(part.name for part in components[env.name])}):
             owner = owners.setdefault(f"{env.name}-{name}", env)
             if owner is not env:
                 message = f"`{owner.name}` and `{env.name}` would both have `{env.name}-{name}` in Argo CD"
@@ -90,9 +90,9 @@ def _check_repository(hub: Environment) -> Iterator[Diagnostic]:
         yield _report(INVALID_REPOSITORY, f"invalid port `{port}`", span, fix)
 
 
-def _check_applications(env: Environment) -> Iterator[Diagnostic]:
-    ours = [part for each in env.fleet.environments for part in components_of(each) if not part.source]
-    here = [part for part in components_of(env) if not part.source]
+def _check_applications(env: Environment, components: Mapping[str, Sequence[Component]]) -> Iterator[Diagnostic]:
+    ours = [part for each in env.fleet.environments for part in components[each.name] if not part.source]
+    here = [part for part in components[env.name] if not part.source]
     # The hub's names are taken everywhere, and the shop's only where it runs.
     parts = here + [part for part in ours if not (part.namespace and part.namespace.application)]
     taken = {"default": "a namespace", PLATFORM: "a project"}
@@ -109,8 +109,8 @@ def _check_applications(env: Environment) -> Iterator[Diagnostic]:
             yield _report(TAKEN_NAME, f"`{name}` is the name of {owner}", span, "choose another name")
 
 
-def _check_values(env: Environment) -> Iterator[Diagnostic]:
-    parts = {part.name: part for part in components_of(env)}
+def _check_values(env: Environment, components: Sequence[Component]) -> Iterator[Diagnostic]:
+    parts = {part.name: part for part in components}
     charts = [name for name, part in parts.items() if part.release]
     for name in env.spec.addons.values:
         if name not in charts:

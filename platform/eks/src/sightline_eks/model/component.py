@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 
 Json = dict[str, Any]
 
+HEADER = "# Rendered by `sightline eks render`: edit the specs instead.\n"
+"""The first line of rendered YAML."""
 SYSTEM_NODES = {"sightline.dev/node-group": "system"}
 """The label of the system node group. Each managed group has this label with its name."""
 SYSTEM_TOLERATION = {"key": "CriticalAddonsOnly", "operator": "Exists", "effect": "NoSchedule"}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core import yaml_text
-from sightline_eks.model.component import Component, Namespace
+from sightline_eks.model.component import HEADER, Component, Namespace
 from sightline_eks.network.declaration import declare
 from sightline_eks.network.flows import list_flows
 from sightline_eks.network.namespaces import build_namespace
@@ -34,5 +34,5 @@ def derive(env: Environment, parts: Mapping[str, Sequence[Component]]) -> Iterat
     yield Component(
         "network-policies",
         manifests={f"{name}.yaml": build_policies(name, flows) for name in sorted(denied)},
-        files={f"{env.name}/flows.yaml": yaml_text.dump(declare(flows, subjects))},
+        files={f"{env.name}/flows.yaml": HEADER + yaml_text.dump(declare(flows, subjects))},
     )

@@ -15,6 +15,7 @@ from sightline_core import yaml_text
 from sightline_core.envelope import dumps
 from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure.replicas import render_replicas
+from sightline_eks.model.component import HEADER
 from sightline_eks.render.summary import summarise
 
 if TYPE_CHECKING:
@@ -27,7 +28,6 @@ MANIFEST = ".sightline-eks"
 """The list of the written files."""
 SUMMARY = "environment.json"
 TEMPLATE = "aws/template.json"
-HEADER = "# Rendered by `sightline eks render`: edit the specs instead.\n"
 
 
 def render_environment(env: Environment) -> dict[str, str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_eks.assembly import declared_parts
+from sightline_eks.components import declared_parts
 from sightline_eks.vault.completion import complete
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from sightline_eks.access.escalations import ESCALATIONS, find_escalations
 from sightline_eks.access.evaluator import Evaluator
 from sightline_eks.access.objects import build_objects
 from sightline_eks.access.waivers import list_waived
-from sightline_eks.gitops.names import AGENT, NAMESPACE, PRINCIPAL
+from sightline_eks.model.argocd import AGENT, NAMESPACE, PRINCIPAL
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator

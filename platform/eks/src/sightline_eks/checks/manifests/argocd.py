@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, expect, flag, one_of, require
 from sightline_eks.checks.manifests.workloads import find_pod
-from sightline_eks.gitops.names import AGENT, ARGOCD, FOR_AGENTS, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
+from sightline_eks.model.argocd import AGENT, ARGOCD, FOR_AGENTS, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:

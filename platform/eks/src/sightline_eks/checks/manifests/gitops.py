@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, expect, flag, one_of, require
 from sightline_eks.checks.reading.node import Node
-from sightline_eks.gitops.names import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
 from sightline_eks.gitops.projects import APPLICATION_KINDS
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM
+from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

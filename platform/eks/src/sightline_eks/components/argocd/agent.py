@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.objects import REDIS_PORT, Workload, build_roles, build_workload, select
 from sightline_eks.components.argocd.values import SHOWN
-from sightline_eks.gitops.names import AGENT, ARGOCD_AGENT, CLIENT_TLS, FOR_AGENTS, NAMESPACE, REDIS
+from sightline_eks.model.argocd import AGENT, ARGOCD_AGENT, CLIENT_TLS, FOR_AGENTS, NAMESPACE, REDIS
 from sightline_eks.model.component import Component, Flow, Namespace
 from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
 

@@ -14,7 +14,7 @@ from sightline_eks.components.argocd.objects import (
     select,
 )
 from sightline_eks.components.argocd.values import build_values
-from sightline_eks.gitops.names import ARGOCD, NAMESPACE, REDIS, REDIS_TLS, build_object
+from sightline_eks.model.argocd import ARGOCD, NAMESPACE, REDIS, REDIS_TLS, build_object
 from sightline_eks.model.component import Component, Flow, Namespace, Release
 from sightline_eks.model.peers import HTTPS, Peers
 

@@ -16,8 +16,8 @@ from sightline_eks.components.argocd.objects import (
     build_workload,
     select,
 )
-from sightline_eks.gitops import names
-from sightline_eks.gitops.names import NAMESPACE, PRINCIPAL, REDIS, REDIS_PROXY, RESOURCE_PROXY
+from sightline_eks.model import argocd
+from sightline_eks.model.argocd import NAMESPACE, PRINCIPAL, REDIS, REDIS_PROXY, RESOURCE_PROXY
 from sightline_eks.model.component import Component, Flow, Namespace
 from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
 
@@ -60,7 +60,7 @@ def build_principal(hub: Environment) -> Component:
         build_server_certificate(_SECRETS["jwt"], "jwt.argocd-agent.invalid"),
     )
     return Component(
-        names.ARGOCD_AGENT,
+        argocd.ARGOCD_AGENT,
         Namespace(NAMESPACE),
         manifests={
             "certificates.yaml": certificates,
@@ -83,7 +83,7 @@ def _build_command(hub: Environment) -> list[str]:
         "namespace": NAMESPACE,
         "allowed-namespaces": NAMESPACE,
         "destination-based-mapping": "true",
-        "label-selector": "=".join(names.FOR_AGENTS),
+        "label-selector": "=".join(argocd.FOR_AGENTS),
         "listen-host": "0.0.0.0",
         "listen-port": _PORTS["grpc"],
         # The CA has no revocation list: an environment is locked out when its spec is removed.
@@ -141,16 +141,16 @@ def _build_load_balancer(hub: Environment) -> Json:
 
 def _build_identity(spoke: Environment) -> Iterator[Json]:
     """Yield a spoke's certificates and cluster secret. `sightline eks bootstrap` adds the latter's key `config`."""
-    for secret, unit in ((names.CLIENT_TLS, AGENTS_UNIT), (names.PROXY_CLIENT_TLS, "argocd-server")):
+    for secret, unit in ((argocd.CLIENT_TLS, AGENTS_UNIT), (argocd.PROXY_CLIENT_TLS, "argocd-server")):
         subject = {"commonName": spoke.name, "subject": {"organizationalUnits": [unit]}}
-        yield build_certificate(names.name_issued(spoke, secret), subject, "client auth")
-    yield build_server_certificate(names.name_issued(spoke, names.REDIS_TLS), REDIS)
+        yield build_certificate(argocd.name_issued(spoke, secret), subject, "client auth")
+    yield build_server_certificate(argocd.name_issued(spoke, argocd.REDIS_TLS), REDIS)
     labels = {"argocd.argoproj.io/secret-type": "cluster", "argocd-agent.argoproj-labs.io/agent-name": spoke.name}
     address = {
         "name": spoke.name,
         "server": f"https://{RESOURCE_PROXY}:{_PORTS['resource-proxy']}?agentName={spoke.name}",
     }
-    cluster = names.build_object("v1", "Secret", names.name_cluster_secret(spoke), labels, stringData=address)
+    cluster = argocd.build_object("v1", "Secret", argocd.name_cluster_secret(spoke), labels, stringData=address)
     # The hub's application controller leaves this cluster to the spoke's.
     cluster["metadata"]["annotations"] = {"argocd.argoproj.io/skip-reconcile": "true"}
     yield cluster

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.objects import READ, REDIS_PORT, build_rule
-from sightline_eks.gitops.names import REDIS, REDIS_PROXY, REDIS_TLS
+from sightline_eks.model.argocd import REDIS, REDIS_PROXY, REDIS_TLS
 from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core import yaml_text
 from sightline_eks.components.datadog.pods import AGENTS
-from sightline_eks.gitops import names
+from sightline_eks.model import argocd
 from sightline_eks.model.component import Flow, Pods
 from sightline_eks.model.peers import Peers
 
@@ -67,7 +67,7 @@ _EVERYWHERE = (
     ),
     Check(
         "cert_manager",
-        _select(names.CERT_MANAGER),
+        _select(argocd.CERT_MANAGER),
         "cert-manager-controller",
         9402,
         {
@@ -87,7 +87,7 @@ _EVERYWHERE = (
     ),
     Check(
         "argocd",
-        _select("argocd-application-controller", names.NAMESPACE),
+        _select("argocd-application-controller", argocd.NAMESPACE),
         "application-controller",
         8082,
         {"rename_labels": {"name": "application"}},
@@ -105,8 +105,8 @@ _EVERYWHERE = (
 # A spoke has copies of the hub's certificates, which no cert-manager sees. This one is copied with the agent's.
 _COPIED_CERTIFICATE = Check(
     "tls",
-    _select(names.REDIS, names.NAMESPACE),
-    names.REDIS,
+    _select(argocd.REDIS, argocd.NAMESPACE),
+    argocd.REDIS,
     6379,
     {"server": "%%host%%", "port": 6379, "tls_verify": False, "tls_validate_hostname": False},
     endpoint="",

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from sightline_datadog.documents import Document, Kind
 from sightline_eks.components.datadog.pods import AGENTS, NAME
 from sightline_eks.components.datadog.runbooks import link_runbook
-from sightline_eks.gitops import names
+from sightline_eks.model import argocd
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -131,8 +131,8 @@ def _watch_capacity(env: Environment, at: str) -> Iterator[Monitor]:
 
 def _watch_gitops(env: Environment, at: str) -> Iterator[Monitor]:
     # An agent is ready only while it is connected with the principal.
-    deployment = names.PRINCIPAL if env.spec.is_hub else names.AGENT
-    where = f"{at},kube_namespace:{names.NAMESPACE},kube_deployment:{deployment}"
+    deployment = argocd.PRINCIPAL if env.spec.is_hub else argocd.AGENT
+    where = f"{at},kube_namespace:{argocd.NAMESPACE},kube_deployment:{deployment}"
     yield Monitor(
         "argocd-agent",
         "Argo CD's principal is down" if env.spec.is_hub else "Argo CD's agent is disconnected",
@@ -167,7 +167,7 @@ def _watch_expiry(env: Environment, at: str) -> Iterator[Monitor]:
         yield Monitor(
             "copied-certificates",
             "the certificates of Argo CD's agent will expire",
-            f"max(last_1h):min:tls.days_left{{{at},kube_namespace:{names.NAMESPACE}}} < 60",
+            f"max(last_1h):min:tls.days_left{{{at},kube_namespace:{argocd.NAMESPACE}}} < 60",
             "They are valid for {{value}} more days. The hub renews them, but they must be copied to this cluster.",
             "certificate-rotation",
         )
