@@ -1,7 +1,7 @@
 """How long the templates of all sample environments take to synthesize, in a new process with warm caches.
 
 Prints the best of several runs: the synthesis with the start of the CDK, and the whole of `sightline eks render`.
-CPU seconds include Node's. Limit: 15 s of wall time for the synthesis.
+Limit: 15 s of wall time for the synthesis.
 
     python benchmarks/eks.py --rounds 3
 """
