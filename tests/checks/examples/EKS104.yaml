@@ -1,0 +1,5 @@
+change: No Pod Identity agent
+caught: EKS104
+in: EksPodIdentityAgentAddon
+delete:
+- ''

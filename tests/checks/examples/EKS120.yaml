@@ -1,0 +1,5 @@
+change: Pods reach the instance metadata
+caught: EKS120
+in: SystemLaunchTemplate
+set:
+  Properties LaunchTemplateData MetadataOptions HttpPutResponseHopLimit: 2

@@ -1,0 +1,5 @@
+change: Karpenter terminates any instance
+caught: EKS141
+in: KarpenterRolePolicy
+delete:
+- Properties PolicyDocument Statement Sid=DeleteOwn Condition

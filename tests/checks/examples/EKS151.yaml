@@ -1,0 +1,5 @@
+change: No deletion protection
+caught: EKS151
+in: Cluster
+set:
+  Properties DeletionProtection: false

@@ -1,0 +1,3 @@
+change: No checkov, with --require-tools
+caught: EKS203
+without: checkov

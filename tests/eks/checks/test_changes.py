@@ -1,0 +1,29 @@
+"""Each dangerous change is caught by the rule or the checker that is recorded for it, without any program."""
+
+import pytest
+
+from tests.eks.checks.changing import CHANGES, PROGRAMS, RULES, find_own, sample_files, subtract
+
+OWN = [each for each in CHANGES if each.code not in {*PROGRAMS, "EKS203"}]
+_clean = {}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("change", OWN, ids=str)
+def test_a_change_is_caught_at_a_place_in_a_file(change):
+    """The finding is new, and its place exists."""
+    key = (change.code, change.environment)
+    if key not in _clean:
+        _clean[key] = find_own(change, sample_files(change.environment))
+    found = change.select(subtract(find_own(change, change.files), _clean[key]))
+    assert found
+    assert all(each.is_error or change.code == "EKS210" for each in found)
+    texts = {change.files.locate(path): text for path, text in change.files.texts.items()}
+    assert all(each.span.line <= texts[each.span.file].count("\n") + 1 for each in found)
+
+
+def test_there_are_enough_changes_and_one_for_each_rule():
+    """They cover templates, manifests and Helm values."""
+    assert RULES.keys() <= {each.code for each in CHANGES}
+    for suffix, least in {"template.json": 60, "values.yaml": 25, ".yaml": 60}.items():
+        assert sum(each.file.endswith(suffix) for each in CHANGES) >= least
