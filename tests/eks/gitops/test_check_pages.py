@@ -5,8 +5,7 @@ import re
 import pytest
 
 from sightline_core.render import render
-from sightline_eks.gitops.validation import validate
-from sightline_eks.model.reading import read_fleet
+from sightline_eks.loading import load
 from tests.eks.fleets import SPECS
 from tests.eks.gitops.reading import copy_some
 from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
@@ -25,7 +24,7 @@ def test_the_page_is_true(name, tmp_path):
         section = text.partition(":")[0]
         file = copy_some(tmp_path) / ("hub.yaml" if section == "hub" else "nonprod.yaml")
         file.write_text(text + re.sub(rf"(?m)^{section}:\n( .*\n)*", "", (SPECS / file.name).read_text()))
-        return list(validate(read_fleet(tmp_path).fleet)), str(file)
+        return list(load(tmp_path).findings), str(file)
 
     code, bad = name.partition(".")[0], (EXAMPLES / name).read_text()
     found, file = check(bad)

@@ -4,8 +4,7 @@ import re
 
 import pytest
 
-from sightline_eks.gitops.validation import validate
-from sightline_eks.model.reading import read_fleet
+from sightline_eks.loading import load
 from tests.eks.fleets import copy_specs
 from tests.eks.gitops.reading import copy_some
 
@@ -14,7 +13,7 @@ pytestmark = pytest.mark.slow
 
 
 def find(folder, **changes):
-    return [(each.code, each.message) for each in validate(read_fleet(copy_some(folder, **changes)).fleet)]
+    return [(each.code, each.message) for each in load(copy_some(folder, **changes)).findings]
 
 
 def test_an_application_cannot_take_a_name(tmp_path):
@@ -47,8 +46,8 @@ def test_a_window_is_read_as_argo_cd_reads_it(tmp_path):
     assert [message for _, message in find(tmp_path, prod={"sync_windows": windows})] == [
         "invalid weekday `7`",
         "invalid hour `22-2`",
-        "invalid minute `*/0`",
         "invalid day `0`",
+        "invalid minute `*/0`",
         "the window has no length",
     ]
 
@@ -58,4 +57,4 @@ def test_a_url_has_no_password_and_no_path_for_a_port(url, tmp_path):
     """The second would crash the flows."""
     hub = copy_specs(tmp_path) / "hub.yaml"
     hub.write_text(re.sub("repository: .*", f"repository: {url}", hub.read_text()))
-    assert [each.code for each in validate(read_fleet(tmp_path).fleet)] == ["EKS033"]
+    assert [each.code for each in load(tmp_path).findings] == ["EKS033"]

@@ -31,7 +31,11 @@ def test_the_commands_of_a_first_deployment(plan):
         (
             f"aws cloudformation deploy {account} --stack-name sightline-prod --template-file "
             "'my specs/rendered/prod/aws/template.json' --capabilities CAPABILITY_NAMED_IAM "
-            "--parameter-overrides HubVpcId=UNKNOWN"
+            "--disable-rollback --parameter-overrides HubVpcId=UNKNOWN"
+        ),
+        (
+            f"aws cloudformation update-termination-protection {account} --stack-name sightline-prod "
+            "--enable-termination-protection"
         ),
         "mkdir -p 'my specs/outputs'",
         (
@@ -47,6 +51,12 @@ def test_a_large_template_goes_through_a_bucket(plan):
     _, bucket, deploy, *_ = plan(Stack(), Description="x" * 51_200).commands
     assert bucket.endswith("s3://sightline-prod-stacks-333333333333")
     assert "--s3-bucket sightline-prod-stacks-333333333333" in deploy
+
+
+def test_an_update_may_roll_back(plan):
+    """CloudFormation replaces no resource in an update that cannot."""
+    (deploy,) = (each for each in plan(Stack("CREATE_COMPLETE")).commands if "cloudformation deploy" in each)
+    assert "--disable-rollback" not in deploy
 
 
 def test_a_failed_stack_is_named(plan):

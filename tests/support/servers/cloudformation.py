@@ -130,6 +130,7 @@ def _client(url: str | None, service: str, region: str, account: str) -> Any:
 @contextmanager
 def _adapted(url: str | None) -> Iterator[None]:
     from moto.cloudformation import models, parsing
+    from moto.cloudformation.responses import CloudFormationResponse
     from moto.iam import models as iam
     from moto.iam.access_control import PermissionResult
     from moto.s3.models import FakeBucket
@@ -150,6 +151,7 @@ def _adapted(url: str | None) -> Iterator[None]:
         patch("moto.kms.models.decrypt", _decrypt),
         patch("moto.s3.responses.S3Response.get_bucket_replication", _get_replication),
         patch("moto.cloudformation.responses.CloudFormationResponse._validate_different_update", lambda *_: None),
+        patch.object(CloudFormationResponse, "update_termination_protection", _protect_stack, create=True),
         patch.object(FakeBucket, "get_permission", lambda *_: PermissionResult.NEUTRAL),
         patch("moto.cloudformation.responses.get_stack_from_s3_url", _read_template),
         patch.object(iam, "get_account_id_from", lambda key: key.partition(KEY_PREFIX)[2] or find_account(key)),
@@ -159,6 +161,14 @@ def _adapted(url: str | None) -> Iterator[None]:
         for each in patches:
             stack.enter_context(each)
         yield
+
+
+def _protect_stack(response: Any) -> Any:
+    from moto.core.responses import ActionResult
+
+    stack = response.cloudformation_backend.get_stack(response._get_param("StackName"))
+    stack.enable_termination_protection = response._get_param("EnableTerminationProtection")
+    return ActionResult({"StackId": stack.stack_id})
 
 
 def _parse_template(text: str, **options: Any) -> Any:

@@ -139,8 +139,8 @@ def test_a_wrong_region_or_parameter_creates_nothing(
 @pytest.mark.parametrize(
     ("resource", "message"),
     [
-        ({"Type": "AWS::EC2::VPCEndpoint", "Properties": {}}, "the type AWS::EC2::VPCEndpoint would be skipped"),
-        ({"Type": "AWS::S3::Bucket", "Properties": {"BucketName": "one", "Tags": []}}, "Tags would be skipped"),
+        ({"Type": "AWS::RDS::DBInstance", "Properties": {}}, "the type AWS::RDS::DBInstance would be skipped"),
+        ({"Type": "AWS::S3::Bucket", "Properties": {"BucketName": "one", "Colour": []}}, "Colour would be skipped"),
         ({"Type": "AWS::S3::Bucket", "Properties": {"BucketName": {"Ref": "One"}}}, "Circular dependency"),
     ],
 )

@@ -27,7 +27,9 @@ def load(folder: Path) -> Reading:
     if fleet is None:
         return reading
     # Each step builds components, which needs the specs to have passed the steps before it.
-    findings = [*reading.findings, *vault.validate(fleet)]
+    findings = [*reading.findings, *gitops.validate_repository(fleet.hub)]
+    if not has_errors(findings):
+        findings += vault.validate(fleet)
     if not has_errors(findings):
         findings += access.validate(fleet)
     if not has_errors(findings):

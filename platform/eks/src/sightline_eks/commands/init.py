@@ -43,7 +43,7 @@ def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
     from sightline_core.envelope import dumps, envelope
     from sightline_core.errors import SightlineError
     from sightline_core.installation import version
-    from sightline_eks.model.versions import DATA, read_builtin_versions
+    from sightline_eks.model.versions import DATA
 
     values = {
         "company": yaml_text.format_string(company),
@@ -51,7 +51,6 @@ def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
         "region": region,
         "path": yaml_text.format_string(_find_path(folder)),
         "release": version().replace("+", "-"),
-        "version": read_builtin_versions().default_minor,
     }
     files = {folder / each.name: Template(each.read_text("utf-8")) for each in sorted(DATA.glob("starter/*.yaml"))}
     for file in files:

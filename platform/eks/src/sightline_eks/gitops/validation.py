@@ -56,10 +56,6 @@ _FIELDS = (
 
 def validate(fleet: Fleet, components: Mapping[str, Sequence[Component]]) -> Iterator[Diagnostic]:
     """Yield the mistakes of all environments."""
-    problems = list(_check_repository(fleet.hub))
-    yield from problems
-    if problems:
-        return
     owners: dict[str, Environment] = {}
     for env in fleet.environments:
         yield from _check_applications(env, components)
@@ -77,7 +73,8 @@ def _report(code: Code, message: str, span: Span, fix: str) -> Diagnostic:
     return Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code))
 
 
-def _check_repository(hub: Environment) -> Iterator[Diagnostic]:
+def validate_repository(hub: Environment) -> Iterator[Diagnostic]:
+    """Yield the mistakes in the URL of the repository, which components need."""
     scheme, _, rest = hub.fleet.shared.repository.partition("://")
     user, _, host = rest.partition("/")[0].rpartition("@")
     port, span = host.partition(":")[2], hub.document.span_of(("hub", "repository"))

@@ -76,13 +76,6 @@ class Versions:
     charts: Mapping[str, Chart] = field(default_factory=dict)
     images: Mapping[str, Image] = field(default_factory=dict)
 
-    @property
-    def default_minor(self) -> str:
-        """The minor of new clusters: the newest that all charts support."""
-        minors = sorted(self.kubernetes, key=_number)
-        limit = min((_number(chart.kubernetes[-1]) for chart in self.charts.values() if chart.kubernetes), default=None)
-        return [each for each in minors if limit is None or _number(each) <= limit][-1]
-
     def updated(self, other: Versions) -> Versions:
         """Return this table with the entries of another."""
         return Versions(
@@ -94,17 +87,11 @@ class Versions:
         )
 
 
-def _number(minor: str) -> int:
-    return int(minor.partition(".")[2])
-
-
 @cache
 def read_builtin_versions() -> Versions:
     """Return the table of this release."""
-    table = Versions()
-    for file in sorted(DATA.glob("versions.d/*.yaml")):
-        spec, findings = read_spec_text(Versions, file.read_text("utf-8"), str(file), Codes(INVALID), version=VERSION)
-        if spec is None:
-            raise ValueError(f"{findings[0].span}: {findings[0].message}")
-        table = table.updated(spec.value)
-    return table
+    file = DATA / "versions.yaml"
+    spec, findings = read_spec_text(Versions, file.read_text("utf-8"), str(file), Codes(INVALID), version=VERSION)
+    if spec is None:
+        raise ValueError(f"{findings[0].span}: {findings[0].message}")
+    return spec.value

@@ -12,7 +12,7 @@ hub:
   release: "$release"  # the tag of these images
   datadog_site: datadoghq.com
 network: {cidr: 10.0.0.0/16}
-cluster: {version: "$version"}
+cluster: {version: "1.36"}
 karpenter: {cpu_limit: 32, expected_cpus: 6}
 access:
   key_administrators:

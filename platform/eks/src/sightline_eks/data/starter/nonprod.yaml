@@ -5,7 +5,7 @@ account: "222222222222"  # replace it, here and in the roles below
 region: $region
 revision: main
 network: {cidr: 10.1.0.0/16, nat_gateways: 1, flow_log_days: 30}
-cluster: {version: "$version"}
+cluster: {version: "1.36"}
 karpenter: {cpu_limit: 32, expected_cpus: 4, spot: true}
 access:
   key_administrators:

@@ -6,7 +6,7 @@ region: $region
 production: true
 revision: v1.0.0  # a tag or a commit of your repository
 network: {cidr: 10.2.0.0/16}
-cluster: {version: "$version"}
+cluster: {version: "1.36"}
 karpenter: {cpu_limit: 128, expected_cpus: 12}
 access:
   key_administrators:

@@ -27,7 +27,8 @@ if TYPE_CHECKING:
 _LARGEST_BODY = 51_200
 """CloudFormation reads a larger template only from S3."""
 _FROM_SSM = "AWS::SSM::Parameter::"
-_DEPLOYABLE = {"", "REVIEW_IN_PROGRESS", "CREATE_COMPLETE", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE"}
+_NEW = {"", "REVIEW_IN_PROGRESS", "CREATE_FAILED"}
+_DEPLOYABLE = {*_NEW, "CREATE_COMPLETE", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +75,7 @@ def plan_deployment(env: Environment, text: str, stack: Stack, places: Places) -
     unknown = tuple(name for name in wanted if name not in known)
     before, after = resolve(stack.template, stack.parameters), resolve(template, {**stack.parameters, **known})
     plan = Plan(tuple(compare_templates(before, after)))
-    commands = [] if plan.empty else list(_list_deployment(env, text, places, known))
+    commands = [] if plan.empty else list(_list_deployment(env, text, places, known, is_new=stack.status in _NEW))
     if not plan.empty or not env.outputs:
         commands += _list_saving(env, places)
     notes = tuple(_list_notes(env, stack, template, unknown, places))
@@ -108,7 +109,9 @@ def _list_notes(
             yield f"A deployment reads {name} from SSM again; a new value replaces what uses it."
 
 
-def _list_deployment(env: Environment, text: str, places: Places, known: Mapping[str, str]) -> Iterator[str]:
+def _list_deployment(
+    env: Environment, text: str, places: Places, known: Mapping[str, str], *, is_new: bool
+) -> Iterator[str]:
     path, account = f"{env.name}/{TEMPLATE}", _name_account(env, places)
     differs = compare(places.rendered, {path: text}, MANIFEST)
     if differs.changed or differs.missing:
@@ -127,8 +130,13 @@ def _list_deployment(env: Environment, text: str, places: Places, known: Mapping
         "--template-file",
         places.rendered / path,
         *(*upload, "--capabilities", "CAPABILITY_NAMED_IAM"),
+        # The cluster's deletion protection would stop a rollback halfway.
+        *(("--disable-rollback",) if is_new else ()),
         *(("--parameter-overrides", *values) if values else ()),
     )
+    if is_new:
+        protect = ("aws", "cloudformation", "update-termination-protection", *account, "--stack-name", env.prefix)
+        yield shell.command(*protect, "--enable-termination-protection")
 
 
 def _list_saving(env: Environment, places: Places) -> Iterator[str]:

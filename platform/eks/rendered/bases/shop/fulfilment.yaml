@@ -1,0 +1,200 @@
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: fulfilment
+  namespace: shop
+  labels:
+    app.kubernetes.io/name: fulfilment
+    app.kubernetes.io/part-of: shop
+automountServiceAccountToken: false
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: fulfilment
+  namespace: shop
+  labels:
+    app.kubernetes.io/name: fulfilment
+    app.kubernetes.io/part-of: shop
+spec:
+  selector:
+    app.kubernetes.io/name: fulfilment
+  ports:
+  - name: http
+    port: 4305
+    targetPort: http
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: fulfilment
+  namespace: shop
+  labels:
+    app.kubernetes.io/name: fulfilment
+    app.kubernetes.io/part-of: shop
+  annotations:
+    argocd.argoproj.io/sync-wave: '1'
+spec:
+  replicas: 2
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: fulfilment
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: fulfilment
+        app.kubernetes.io/part-of: shop
+        tags.datadoghq.com/service: fulfilment
+        admission.datadoghq.com/enabled: 'false'
+    spec:
+      serviceAccountName: fulfilment
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 25
+      topologySpreadConstraints:
+      - topologyKey: topology.kubernetes.io/zone
+        maxSkew: 1
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: fulfilment
+        matchLabelKeys:
+        - pod-template-hash
+      - topologyKey: kubernetes.io/hostname
+        maxSkew: 1
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: fulfilment
+        matchLabelKeys:
+        - pod-template-hash
+      containers:
+      - name: fulfilment
+        image: sightline-fulfilment
+        ports:
+        - name: http
+          containerPort: 4305
+        env:
+        - name: SIGHTLINE_HOST
+          value: 0.0.0.0
+        - name: SIGHTLINE_PORT
+          value: '4305'
+        - name: SIGHTLINE_DATA
+          value: /tmp
+        - name: SIGHTLINE_TRAFFIC_KEY_FILE
+          value: /vault/secrets/traffic-key
+        - name: SIGHTLINE_DATABASE_URL_FILE
+          value: /vault/secrets/database-url
+        - name: SIGHTLINE_REDIS_URL_FILE
+          value: /vault/secrets/redis-url
+        - name: SIGHTLINE_TELEMETRY
+          value: ddtrace
+        - name: SIGHTLINE_KPI_HOST
+          value: shop
+        - name: DD_TRACE_AGENT_URL
+          value: unix:///var/run/datadog/apm.socket
+        - name: DD_DOGSTATSD_URL
+          value: unix:///var/run/datadog/dsd.socket
+        - name: DD_ENV
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['tags.datadoghq.com/env']
+        - name: DD_SERVICE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['tags.datadoghq.com/service']
+        - name: DD_VERSION
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['tags.datadoghq.com/version']
+        startupProbe:
+          httpGet:
+            path: /healthz
+            port: http
+          periodSeconds: 2
+          timeoutSeconds: 2
+          failureThreshold: 150
+        readinessProbe:
+          httpGet:
+            path: /readyz
+            port: http
+          periodSeconds: 5
+          timeoutSeconds: 3
+          failureThreshold: 3
+        livenessProbe:
+          httpGet:
+            path: /healthz
+            port: http
+          periodSeconds: 10
+          timeoutSeconds: 5
+          failureThreshold: 6
+        resources:
+          requests:
+            cpu: 100m
+            memory: 256Mi
+          limits:
+            cpu: '1'
+            memory: 256Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: datadog
+          mountPath: /var/run/datadog
+          readOnly: true
+        lifecycle:
+          preStop:
+            sleep:
+              seconds: 5
+      volumes:
+      - name: tmp
+        emptyDir:
+          sizeLimit: 64Mi
+      - name: datadog
+        csi:
+          driver: k8s.csi.datadoghq.com
+          readOnly: true
+          volumeAttributes:
+            type: APMSocketDirectory
+      - name: vault-token
+        projected:
+          sources:
+          - serviceAccountToken:
+              audience: vault
+              expirationSeconds: 600
+              path: token
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: fulfilment
+  namespace: shop
+  labels:
+    app.kubernetes.io/name: fulfilment
+    app.kubernetes.io/part-of: shop
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: fulfilment
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow

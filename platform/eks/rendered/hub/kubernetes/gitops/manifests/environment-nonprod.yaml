@@ -1,0 +1,85 @@
+# Rendered by `sightline eks render`: edit the specs instead.
+---
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata:
+  name: nonprod-projects
+  namespace: argocd
+spec:
+  project: projects
+  source:
+    repoURL: https://git.example.com/sightline.git
+    targetRevision: main
+    path: platform/eks/rendered/nonprod/kubernetes/projects/manifests
+  destination:
+    name: in-cluster
+    namespace: argocd
+  syncPolicy:
+    automated:
+      prune: true
+      selfHeal: true
+    syncOptions:
+    - ServerSideApply=true
+    - RespectIgnoreDifferences=true
+    - SkipDryRunOnMissingResource=true
+    - FailOnSharedResource=true
+    retry:
+      limit: 12
+      refresh: true
+      backoff:
+        duration: 10s
+        factor: 2
+        maxDuration: 3m
+---
+apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata:
+  name: nonprod
+  namespace: argocd
+spec:
+  goTemplate: true
+  goTemplateOptions:
+  - missingkey=error
+  generators:
+  - git:
+      repoURL: https://git.example.com/sightline.git
+      revision: main
+      files:
+      - path: platform/eks/rendered/nonprod/kubernetes/*/application.json
+  syncPolicy:
+    preserveResourcesOnDeletion: true
+  template:
+    metadata:
+      name: nonprod-{{ .component }}
+      labels:
+        sightline.dev/environment: nonprod
+        sightline.dev/argocd-agent: 'true'
+        sightline.dev/component: '{{ .component }}'
+    spec:
+      project: nonprod-{{ .project }}
+      destination:
+        name: nonprod
+        namespace: '{{ .namespace }}'
+      syncPolicy:
+        automated:
+          prune: true
+          selfHeal: true
+        syncOptions:
+        - ServerSideApply=true
+        - RespectIgnoreDifferences=true
+        - SkipDryRunOnMissingResource=true
+        - FailOnSharedResource=true
+        retry:
+          limit: 12
+          refresh: true
+          backoff:
+            duration: 10s
+            factor: 2
+            maxDuration: 3m
+  templatePatch: |
+    spec:
+      ignoreDifferences: {{ toJson .ignoreDifferences }}
+      sources:
+      {{- range .sources }}
+        - {{ merge (deepCopy .) (dict "targetRevision" "main") | toJson }}
+      {{- end }}

@@ -1,0 +1,91 @@
+# Rendered by `sightline eks render`: edit the specs instead.
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: default-deny
+  namespace: aws-load-balancer-controller
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false
+spec:
+  podSelector: {}
+  policyTypes:
+  - Ingress
+  - Egress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: allow-aws-load-balancer-controller
+  namespace: aws-load-balancer-controller
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: aws-load-balancer-controller
+  policyTypes:
+  - Ingress
+  - Egress
+  ingress:
+  - from:
+    - ipBlock:
+        cidr: 10.0.216.0/27
+    - ipBlock:
+        cidr: 10.0.216.32/27
+    - ipBlock:
+        cidr: 10.0.216.64/27
+    ports:
+    - protocol: TCP
+      port: 9443
+  egress:
+  - to:
+    - ipBlock:
+        cidr: 172.20.0.1/32
+    - ipBlock:
+        cidr: 10.0.216.0/27
+    - ipBlock:
+        cidr: 10.0.216.32/27
+    - ipBlock:
+        cidr: 10.0.216.64/27
+    ports:
+    - protocol: TCP
+      port: 443
+  - to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: kube-system
+      podSelector:
+        matchLabels:
+          k8s-app: kube-dns
+    ports:
+    - protocol: TCP
+      port: 53
+    - protocol: UDP
+      port: 53
+  - to:
+    - ipBlock:
+        cidr: 0.0.0.0/0
+        except:
+        - 10.0.0.0/8
+        - 100.64.0.0/10
+        - 169.254.0.0/16
+        - 172.16.0.0/12
+        - 192.168.0.0/16
+    ports:
+    - protocol: TCP
+      port: 443
+  - to:
+    - ipBlock:
+        cidr: 169.254.170.23/32
+    ports:
+    - protocol: TCP
+      port: 80
+  - to:
+    - ipBlock:
+        cidr: 10.0.208.0/23
+    - ipBlock:
+        cidr: 10.0.210.0/23
+    - ipBlock:
+        cidr: 10.0.212.0/23
+    ports:
+    - protocol: TCP
+      port: 443

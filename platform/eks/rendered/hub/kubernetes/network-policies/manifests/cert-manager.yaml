@@ -1,0 +1,149 @@
+# Rendered by `sightline eks render`: edit the specs instead.
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: default-deny
+  namespace: cert-manager
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false
+spec:
+  podSelector: {}
+  policyTypes:
+  - Ingress
+  - Egress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: allow-cert-manager
+  namespace: cert-manager
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: cert-manager
+  policyTypes:
+  - Ingress
+  - Egress
+  ingress:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: datadog
+      podSelector:
+        matchLabels:
+          agent.datadoghq.com/component: agent
+    ports:
+    - protocol: TCP
+      port: 9402
+  egress:
+  - to:
+    - ipBlock:
+        cidr: 172.20.0.1/32
+    - ipBlock:
+        cidr: 10.0.216.0/27
+    - ipBlock:
+        cidr: 10.0.216.32/27
+    - ipBlock:
+        cidr: 10.0.216.64/27
+    ports:
+    - protocol: TCP
+      port: 443
+  - to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: kube-system
+      podSelector:
+        matchLabels:
+          k8s-app: kube-dns
+    ports:
+    - protocol: TCP
+      port: 53
+    - protocol: UDP
+      port: 53
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: allow-cert-manager-cainjector
+  namespace: cert-manager
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: cainjector
+  policyTypes:
+  - Egress
+  egress:
+  - to:
+    - ipBlock:
+        cidr: 172.20.0.1/32
+    - ipBlock:
+        cidr: 10.0.216.0/27
+    - ipBlock:
+        cidr: 10.0.216.32/27
+    - ipBlock:
+        cidr: 10.0.216.64/27
+    ports:
+    - protocol: TCP
+      port: 443
+  - to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: kube-system
+      podSelector:
+        matchLabels:
+          k8s-app: kube-dns
+    ports:
+    - protocol: TCP
+      port: 53
+    - protocol: UDP
+      port: 53
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: allow-cert-manager-webhook
+  namespace: cert-manager
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: webhook
+  policyTypes:
+  - Ingress
+  - Egress
+  ingress:
+  - from:
+    - ipBlock:
+        cidr: 10.0.216.0/27
+    - ipBlock:
+        cidr: 10.0.216.32/27
+    - ipBlock:
+        cidr: 10.0.216.64/27
+    ports:
+    - protocol: TCP
+      port: 10260
+  egress:
+  - to:
+    - ipBlock:
+        cidr: 172.20.0.1/32
+    - ipBlock:
+        cidr: 10.0.216.0/27
+    - ipBlock:
+        cidr: 10.0.216.32/27
+    - ipBlock:
+        cidr: 10.0.216.64/27
+    ports:
+    - protocol: TCP
+      port: 443
+  - to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: kube-system
+      podSelector:
+        matchLabels:
+          k8s-app: kube-dns
+    ports:
+    - protocol: TCP
+      port: 53
+    - protocol: UDP
+      port: 53

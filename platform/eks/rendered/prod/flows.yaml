@@ -1,0 +1,838 @@
+# Rendered by `sightline eks render`: edit the specs instead.
+version: sightline/flows/v1
+subjects:
+- argocd
+- aws-load-balancer-controller
+- cert-manager
+- datadog
+- default
+- external-dns
+- karpenter
+- metrics-server
+- secret-sample
+- shop
+- vault
+- vault-injector
+- velero
+peers:
+  api-server:
+    cidrs:
+    - 172.20.0.1/32
+  api-server+control-plane:
+    cidrs:
+    - 10.2.216.0/27
+    - 10.2.216.32/27
+    - 10.2.216.64/27
+  argocd-agent-agent:
+    namespace: argocd
+    labels:
+      app.kubernetes.io/name: argocd-agent-agent
+  argocd-agent-load-balancer:
+    cidrs:
+    - 10.0.224.5/32
+    - 10.0.224.37/32
+    - 10.0.224.69/32
+  argocd-application-controller:
+    namespace: argocd
+    labels:
+      app.kubernetes.io/name: argocd-application-controller
+  argocd-redis:
+    namespace: argocd
+    labels:
+      app.kubernetes.io/name: argocd-redis
+  argocd-repo-server:
+    namespace: argocd
+    labels:
+      app.kubernetes.io/name: argocd-repo-server
+  aws-load-balancer-controller:
+    namespace: aws-load-balancer-controller
+    labels:
+      app.kubernetes.io/name: aws-load-balancer-controller
+  cert-manager:
+    namespace: cert-manager
+    labels:
+      app.kubernetes.io/name: cert-manager
+  cert-manager-cainjector:
+    namespace: cert-manager
+    labels:
+      app.kubernetes.io/name: cainjector
+  cert-manager-webhook:
+    namespace: cert-manager
+    labels:
+      app.kubernetes.io/name: webhook
+  datadog-agent:
+    namespace: datadog
+    labels:
+      agent.datadoghq.com/component: agent
+  datadog-cluster-agent:
+    namespace: datadog
+    labels:
+      agent.datadoghq.com/component: cluster-agent
+  datadog-cluster-checks-runner:
+    namespace: datadog
+    labels:
+      agent.datadoghq.com/component: cluster-checks-runner
+  datadog-operator:
+    namespace: datadog
+    labels:
+      app.kubernetes.io/name: datadog-operator
+  dns:
+    namespace: kube-system
+    labels:
+      k8s-app: kube-dns
+  external-dns:
+    namespace: external-dns
+    labels:
+      app.kubernetes.io/name: external-dns
+  internet:
+    cidrs:
+    - 0.0.0.0/5
+    - 8.0.0.0/7
+    - 11.0.0.0/8
+    - 12.0.0.0/6
+    - 16.0.0.0/4
+    - 32.0.0.0/3
+    - 64.0.0.0/3
+    - 96.0.0.0/6
+    - 100.0.0.0/10
+    - 100.128.0.0/9
+    - 101.0.0.0/8
+    - 102.0.0.0/7
+    - 104.0.0.0/5
+    - 112.0.0.0/4
+    - 128.0.0.0/3
+    - 160.0.0.0/5
+    - 168.0.0.0/8
+    - 169.0.0.0/9
+    - 169.128.0.0/10
+    - 169.192.0.0/11
+    - 169.224.0.0/12
+    - 169.240.0.0/13
+    - 169.248.0.0/14
+    - 169.252.0.0/15
+    - 169.255.0.0/16
+    - 170.0.0.0/7
+    - 172.0.0.0/12
+    - 172.32.0.0/11
+    - 172.64.0.0/10
+    - 172.128.0.0/9
+    - 173.0.0.0/8
+    - 174.0.0.0/7
+    - 176.0.0.0/4
+    - 192.0.0.0/9
+    - 192.128.0.0/11
+    - 192.160.0.0/13
+    - 192.169.0.0/16
+    - 192.170.0.0/15
+    - 192.172.0.0/14
+    - 192.176.0.0/12
+    - 192.192.0.0/10
+    - 193.0.0.0/8
+    - 194.0.0.0/7
+    - 196.0.0.0/6
+    - 200.0.0.0/5
+    - 208.0.0.0/4
+    - 224.0.0.0/3
+  karpenter:
+    namespace: karpenter
+    labels:
+      app.kubernetes.io/name: karpenter
+  metrics-server:
+    namespace: metrics-server
+    labels:
+      app.kubernetes.io/name: metrics-server
+  nodes:
+    cidrs:
+    - 10.2.0.0/18
+    - 10.2.64.0/18
+    - 10.2.128.0/18
+  pod-identity-agent:
+    cidrs:
+    - 169.254.170.23/32
+  public-load-balancers:
+    cidrs:
+    - 10.2.192.0/23
+    - 10.2.194.0/23
+    - 10.2.196.0/23
+  secret-sample:
+    namespace: secret-sample
+    labels:
+      app.kubernetes.io/name: secret-sample
+  shop-cart:
+    namespace: shop
+    labels:
+      app.kubernetes.io/name: cart
+  shop-catalog:
+    namespace: shop
+    labels:
+      app.kubernetes.io/name: catalog
+  shop-fulfilment:
+    namespace: shop
+    labels:
+      app.kubernetes.io/name: fulfilment
+  shop-orders:
+    namespace: shop
+    labels:
+      app.kubernetes.io/name: orders
+  shop-payments:
+    namespace: shop
+    labels:
+      app.kubernetes.io/name: payments
+  shop-postgres:
+    namespace: shop
+    labels:
+      app.kubernetes.io/name: postgres
+  shop-redis:
+    namespace: shop
+    labels:
+      app.kubernetes.io/name: redis
+  shop-storefront:
+    namespace: shop
+    labels:
+      app.kubernetes.io/name: storefront
+  vault-injector:
+    namespace: vault-injector
+    labels:
+      app.kubernetes.io/name: vault-agent-injector
+  vault-load-balancer:
+    cidrs:
+    - 10.0.224.4/32
+    - 10.0.224.36/32
+    - 10.0.224.68/32
+  velero:
+    namespace: velero
+    labels:
+      app.kubernetes.io/name: velero
+  vpc-endpoints:
+    cidrs:
+    - 10.2.208.0/23
+    - 10.2.210.0/23
+    - 10.2.212.0/23
+flows:
+- from: argocd-agent-agent
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Kubernetes API
+- from: argocd-agent-agent
+  to: argocd-agent-load-balancer
+  ports:
+  - 8443
+  why: Applications from the hub
+- from: argocd-agent-agent
+  to: argocd-redis
+  ports:
+  - 6379
+  why: cache
+- from: argocd-agent-agent
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: argocd-application-controller
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Kubernetes API
+- from: argocd-application-controller
+  to: argocd-redis
+  ports:
+  - 6379
+  why: cache
+- from: argocd-application-controller
+  to: argocd-repo-server
+  ports:
+  - 8081
+  why: manifests
+- from: argocd-application-controller
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: argocd-redis
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: argocd-repo-server
+  to: argocd-redis
+  ports:
+  - 6379
+  why: cache
+- from: argocd-repo-server
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: argocd-repo-server
+  to: internet
+  ports:
+  - 443
+  why: the Git repository and Helm charts
+- from: aws-load-balancer-controller
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: The controller watches Ingresses, Services and their endpoints.
+- from: aws-load-balancer-controller
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: aws-load-balancer-controller
+  to: internet
+  ports:
+  - 443
+  why: The controller calls Elastic Load Balancing and ACM.
+- from: aws-load-balancer-controller
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: aws-load-balancer-controller
+  to: vpc-endpoints
+  ports:
+  - 443
+  why: The controller finds subnets and security groups in EC2.
+- from: cert-manager
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Kubernetes API
+- from: cert-manager
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: cert-manager-cainjector
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Kubernetes API
+- from: cert-manager-cainjector
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: cert-manager-webhook
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Kubernetes API
+- from: cert-manager-webhook
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: api-server+control-plane
+  to: aws-load-balancer-controller
+  ports:
+  - 9443
+  why: webhook aws-load-balancer-controller
+- from: api-server+control-plane
+  to: cert-manager-webhook
+  ports:
+  - 10260
+  why: webhook cert-manager-webhook
+- from: api-server+control-plane
+  to: datadog-cluster-agent
+  ports:
+  - 8000
+  why: webhook datadog-webhook
+- from: api-server+control-plane
+  to: metrics-server
+  ports:
+  - 10250
+  why: webhook metrics-server
+- from: api-server+control-plane
+  to: vault-injector
+  ports:
+  - 8080
+  why: webhook vault.hashicorp.com
+- from: datadog-agent
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: the objects of the cluster, and the API server's metrics
+- from: datadog-agent
+  to: argocd-application-controller
+  ports:
+  - 8082
+  why: the check argocd of argocd-application-controller
+- from: datadog-agent
+  to: argocd-redis
+  ports:
+  - 6379
+  why: the check tls of argocd-redis
+- from: datadog-agent
+  to: cert-manager
+  ports:
+  - 9402
+  why: the check cert_manager of cert-manager
+- from: datadog-agent
+  to: datadog-cluster-agent
+  ports:
+  - 5005
+  - 5000
+  why: tags, checks and metrics
+- from: datadog-agent
+  to: dns
+  ports:
+  - 9153
+  why: metrics of CoreDNS
+- from: datadog-agent
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: datadog-agent
+  to: internet
+  ports:
+  - 443
+  why: Datadog's intake
+- from: datadog-agent
+  to: karpenter
+  ports:
+  - 8080
+  why: the check karpenter of karpenter
+- from: datadog-agent
+  to: nodes
+  ports:
+  - 10250
+  why: the pods and metrics of its kubelet
+- from: datadog-agent
+  to: nodes
+  ports:
+  - 61678
+  why: the check openmetrics of aws-node
+- from: datadog-agent
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: datadog-agent
+  to: velero
+  ports:
+  - 8085
+  why: the check velero of velero
+- from: datadog-cluster-agent
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: the objects of the cluster, and the API server's metrics
+- from: datadog-cluster-agent
+  to: datadog-cluster-agent
+  ports:
+  - 5005
+  why: a follower forwards requests to the leader
+- from: datadog-cluster-agent
+  to: datadog-cluster-checks-runner
+  ports:
+  - 5005
+  why: the load of the runners
+- from: datadog-cluster-agent
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: datadog-cluster-agent
+  to: internet
+  ports:
+  - 443
+  why: Datadog's intake
+- from: datadog-cluster-agent
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: datadog-cluster-checks-runner
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: the objects of the cluster, and the API server's metrics
+- from: datadog-cluster-checks-runner
+  to: datadog-cluster-agent
+  ports:
+  - 5005
+  why: cluster checks
+- from: datadog-cluster-checks-runner
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: datadog-cluster-checks-runner
+  to: internet
+  ports:
+  - 443
+  why: Datadog's intake
+- from: datadog-cluster-checks-runner
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: datadog-operator
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: the DatadogAgent and the objects that it makes of it
+- from: datadog-operator
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: external-dns
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: ExternalDNS watches Ingresses and Services.
+- from: external-dns
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: external-dns
+  to: internet
+  ports:
+  - 443
+  why: ExternalDNS calls Route 53.
+- from: external-dns
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: karpenter
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Karpenter watches pods and manages nodes.
+- from: karpenter
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: karpenter
+  to: internet
+  ports:
+  - 443
+  why: Karpenter calls EKS, IAM, SQS, ARC and the price list.
+- from: karpenter
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: karpenter
+  to: vpc-endpoints
+  ports:
+  - 443
+  why: Karpenter starts instances, and reads the AMI's ID from SSM.
+- from: metrics-server
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Metrics Server lists nodes and pods, and authorises its callers.
+- from: metrics-server
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: metrics-server
+  to: nodes
+  ports:
+  - 10250
+  why: Metrics Server reads the kubelets' metrics.
+- from: public-load-balancers
+  to: shop-storefront
+  ports:
+  - 4300
+  why: the shop's customers
+- from: secret-sample
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: secret-sample
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: shop-cart
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: shop-cart
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: shop-cart
+  to: shop-catalog
+  ports:
+  - 4301
+  why: prices
+- from: shop-cart
+  to: shop-postgres
+  ports:
+  - 5432
+  why: its own database
+- from: shop-cart
+  to: shop-redis
+  ports:
+  - 6379
+  why: its outbox
+- from: shop-cart
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: shop-catalog
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: shop-catalog
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: shop-catalog
+  to: shop-postgres
+  ports:
+  - 5432
+  why: its own database
+- from: shop-catalog
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: shop-fulfilment
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: shop-fulfilment
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: shop-fulfilment
+  to: shop-postgres
+  ports:
+  - 5432
+  why: its own database
+- from: shop-fulfilment
+  to: shop-redis
+  ports:
+  - 6379
+  why: the stream of orders
+- from: shop-fulfilment
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: shop-orders
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: shop-orders
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: shop-orders
+  to: shop-cart
+  ports:
+  - 4302
+  why: the cart of a checkout
+- from: shop-orders
+  to: shop-payments
+  ports:
+  - 4304
+  why: payments
+- from: shop-orders
+  to: shop-postgres
+  ports:
+  - 5432
+  why: its own database
+- from: shop-orders
+  to: shop-redis
+  ports:
+  - 6379
+  why: its outbox
+- from: shop-orders
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: shop-payments
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: shop-payments
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: shop-payments
+  to: shop-postgres
+  ports:
+  - 5432
+  why: its own database
+- from: shop-payments
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: shop-postgres
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: shop-postgres
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: shop-postgres
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: shop-redis
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: shop-redis
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: shop-redis
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: shop-storefront
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: shop-storefront
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: shop-storefront
+  to: shop-cart
+  ports:
+  - 4302
+  why: carts
+- from: shop-storefront
+  to: shop-catalog
+  ports:
+  - 4301
+  why: products
+- from: shop-storefront
+  to: shop-orders
+  ports:
+  - 4303
+  why: checkouts and orders
+- from: shop-storefront
+  to: vault-load-balancer
+  ports:
+  - 8200
+  why: secrets from Vault
+- from: vault-injector
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: its Kubernetes client
+- from: vault-injector
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: velero
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Velero reads and restores all objects.
+- from: velero
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: velero
+  to: internet
+  ports:
+  - 443
+  why: Velero reaches S3, whose gateway endpoint has public addresses.
+- from: velero
+  to: pod-identity-agent
+  ports:
+  - 80
+  why: credentials from EKS Pod Identity
+- from: velero
+  to: vpc-endpoints
+  ports:
+  - 443
+  why: Velero takes snapshots through EC2.
