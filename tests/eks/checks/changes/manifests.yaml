@@ -299,7 +299,7 @@
 - change: Vault without TLS
   caught: VLT
   file: hub/kubernetes/vault/values.yaml
-  set: {servers 0 configuration listener 0 tcp tls_disable: true}
+  set: {servers 0 configuration listener tcp tls_disable: true}
 - change: A pod in the privileged namespace
   caught: EKS206
   file: prod/kubernetes/datadog/manifests/vault-ca.yaml
@@ -308,3 +308,7 @@
   caught: EKS200
   file: prod/kubernetes/velero/application.json
   write: '[]'
+- change: All of Vault may be evicted at once
+  caught: EKS202
+  file: hub/kubernetes/vault/values.yaml
+  set: {maxUnavailable: 3}

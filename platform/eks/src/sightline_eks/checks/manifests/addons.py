@@ -138,7 +138,7 @@ def check_controllers(env: Rendered) -> Iterator[Finding]:
     modern = Want(
         "a policy for TLS 1.2 or 1.3", lambda node: bool(re.match(r"ELBSecurityPolicy-TLS13-1-[23]", node.text))
     )
-    wanted = {
+    wanted: dict[str, dict[str, object]] = {
         "aws-load-balancer-controller": {
             "clusterName": summary.name,
             "defaultLoadBalancerScheme": one_of(None, "internal"),

@@ -88,7 +88,7 @@ def _run_kustomize(kubectl: str, folder: str, texts: tuple[tuple[str, str], ...]
 
 
 def place_object(value: dict[str, Any], sources: Sources) -> Manifest:
-    """Return a built object whose values have the places of the last files that set them."""
+    """Return a built object whose values have the places of the files that set them."""
     kind, name = value["kind"], str(value["metadata"].get("name"))
     origins = [
         Node.of_object(each) for each in (*sources.objects, *sources.patches) if (each.kind, each.name) == (kind, name)
@@ -100,7 +100,7 @@ def place_object(value: dict[str, Any], sources: Sources) -> Manifest:
     def visit(part: Any, path: Path, candidates: Sequence[Node]) -> None:
         if not candidates:
             return
-        origin = next((each for each in reversed(candidates) if each.value == part), candidates[0])
+        origin = next((each for each in candidates if each.value == part), candidates[0])
         where = (*origin.root, *origin.path)
         values[path], keys[path] = origin.document.span_of(where), origin.document.key_span(where)
         steps = part.items() if isinstance(part, dict) else enumerate(part) if isinstance(part, list) else ()

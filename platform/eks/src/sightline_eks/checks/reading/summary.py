@@ -89,7 +89,10 @@ class Summary:
         """Whether this environment is the hub."""
         return self.name == self.hub
 
-    is_pinned = EnvironmentSpec.is_pinned
+    @property
+    def is_pinned(self) -> bool:
+        """Whether `revision` is a commit or a tag, as the spec decides it."""
+        return bool(vars(EnvironmentSpec)["is_pinned"].fget(self))
 
     @property
     def addresses(self) -> AddressPlan:

@@ -84,7 +84,7 @@ def read_crds(folders: Sequence[Path]) -> dict[Kind, dict[str, Any]]:
             for version in items(dig(crd, ("spec", "versions"))):
                 if dig(version, ("served",)) and (schema := mapping(dig(version, ("schema", "openAPIV3Schema")))):
                     api = f"{dig(crd, ('spec', 'group'))}/{version.get('name')}"
-                    own = {"apiVersion": {}, "kind": {}, "metadata": {}}
+                    own: dict[str, Any] = {"apiVersion": {}, "kind": {}, "metadata": {}}
                     properties = {**mapping(schema.get("properties")), **own}
                     schemas[api, str(dig(crd, ("spec", "names", "kind")))] = _close(
                         {**schema, "properties": properties}

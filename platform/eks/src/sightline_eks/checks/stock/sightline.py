@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import re
+import json
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -18,18 +18,23 @@ from sightline_kube.judging import check_bundle
 from sightline_kube.manifests import Bundle
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_vault.lint import lint
+from sightline_vault.model import read_spec
 from sightline_vault.render.parts import read_chart
+from sightline_vault.render.values import values as build_values
 
 if TYPE_CHECKING:
     import datetime as dt
     from collections.abc import Iterable, Iterator
 
     from sightline_core.diagnostics import Diagnostic
+    from sightline_eks.checks.reading.node import Node
     from sightline_eks.checks.reading.rendered import Rendered
     from sightline_kube.manifests import Manifest
 
 _UNPINNED = "KUBE010"
 """EKS210 and EKS211 know which images could not be looked up."""
+_OF_THE_FLEET = frozenset({"image", "helperImage", "networkPolicies", "loadBalancer", "specification"})
+"""The values that also cover unresolved images, and clusters that are not deployed yet."""
 _NO_MATCH = "KUBE015"
 _ERRORS = frozenset({"KUBE011", "KUBE013", "KUBE014", "KUBE020", "KUBE023"})
 """Warnings elsewhere, but all of the platform's pods and roles meet them."""
@@ -77,11 +82,26 @@ def check_vault(env: Rendered, today: dt.date) -> Iterator[Diagnostic]:
         if env.files.texts.get(path, text) != text:
             yield report(STALE, f"{name} is not the file of Vault's chart", find_start(env.files.locate(path)))
     file = values.span.file
-    # VLT165 compares with `sightline vault render`, which knows neither unresolved images nor undeployed clusters.
+    # VLT165 compares with `sightline vault render`, which knows nothing of the fleet.
+    yield from _compare_with_spec(values)
     for texts in ({file: env.sources[file]}, env.expanded):
-        # Without a digest, the copy of Vault's spec would not be read.
-        pinned = {name: re.sub(r"digest: ''", f"digest: sha256:{'0' * 64}", text) for name, text in texts.items()}
+        pinned = {name: _pin(text) for name, text in texts.items()}
         yield from _adjust(lint(pinned, today).findings if texts else (), {_UNPINNED, "VLT165"})
+
+
+def _pin(text: str) -> str:
+    """Fill in missing digests, without which the copy of Vault's spec would not be read."""
+    return text.replace("digest: ''", f"digest: sha256:{'0' * 64}")
+
+
+def _compare_with_spec(values: Node) -> Iterator[Diagnostic]:
+    spec, _ = read_spec(_pin(values["specification"].text), values.span.file)
+    if spec is None:
+        yield report(STALE, f"{values['specification']} is no valid spec", values["specification"].span)
+        return
+    for key, wanted in json.loads(json.dumps(build_values(spec))).items():
+        if key not in _OF_THE_FLEET and values.child(key).value != wanted:
+            yield report(STALE, f"{values.child(key)} is not what Vault's spec gives", values.child(key).span)
 
 
 def _adjust(findings: Iterable[Diagnostic], left_out: set[str]) -> Iterator[Diagnostic]:

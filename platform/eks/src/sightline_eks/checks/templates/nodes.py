@@ -137,6 +137,6 @@ def _list_instance_types() -> frozenset[str]:
     """Return the types in the model of EC2's API, which is a file of botocore; none if that is not installed."""
     if find_spec("botocore") is None:
         return frozenset()
-    from botocore.loaders import Loader
+    from botocore.loaders import Loader  # type: ignore[import-untyped]  # botocore ships none
 
     return frozenset(Loader().load_service_model("ec2", "service-2")["shapes"]["InstanceType"]["enum"])

@@ -112,12 +112,10 @@ def check_pod_roles(template: Template, env: Rendered) -> Iterator[Finding]:
     own = template.properties("EKS::PodIdentityAssociation")
     of_addons = [each for addon in template.properties("EKS::Addon") for each in addon["PodIdentityAssociations"]]
     cluster = f"arn:aws:eks:{summary.region}:{summary.account}:cluster/{summary.name}"
-    for association in own:
-        yield from require(association, {"TargetRoleArn": EMPTY, "DisableSessionTags": OFF})
-        if (
-            account := f"{association['Namespace'].text}/{association['ServiceAccount'].text}"
-        ) not in summary.pod_identities:
-            yield flag(association["ServiceAccount"], f"gives a role to {account}", "declare it in `addons.needs`")
+    for each in own:
+        yield from require(each, {"TargetRoleArn": EMPTY, "DisableSessionTags": OFF})
+        if (account := f"{each['Namespace'].text}/{each['ServiceAccount'].text}") not in summary.pod_identities:
+            yield flag(each["ServiceAccount"], f"gives a role to {account}", "declare it in `addons.needs`")
     users = group_by([*own, *of_addons], lambda each: refers_to(each["RoleArn"]))
     roles = {each.owner: each for each in template.properties("IAM::Role")}
     for name, associations in users.items():
