@@ -36,6 +36,14 @@ def test_the_committed_folder_is_that_of_the_specs():
     assert compare(RENDERED, files, MANIFEST) == Difference((), (), ())
 
 
+def test_no_sync_waits_for_a_secret():
+    """Argo CD gives up a sync whose earlier wave is unhealthy for too long, and people write secrets at any time."""
+    folders = [file.parent for file in RENDERED.rglob("*.yaml") if "vault.hashicorp.com/role" in file.read_text()]
+    files = [file for folder in (*folders, RENDERED / "bases/shop") for file in folder.glob("*.yaml")]
+    assert len(folders) >= 4
+    assert [file for file in files if "sync-wave" in file.read_text()] == []
+
+
 def test_rendering_one_environment_keeps_the_files_of_the_others(tmp_path):
     """A later run for all still knows them, and deletes those that are gone."""
     write(tmp_path, {"a/old": "", "b/old": ""}, MANIFEST)

@@ -33,8 +33,6 @@ metadata:
   labels:
     app.kubernetes.io/name: storefront
     app.kubernetes.io/part-of: shop
-  annotations:
-    argocd.argoproj.io/sync-wave: '1'
 spec:
   replicas: 2
   revisionHistoryLimit: 3

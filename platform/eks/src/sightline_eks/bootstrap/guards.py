@@ -10,6 +10,7 @@ from sightline_core.outputs import shell
 from sightline_core.rendered import compare
 from sightline_eks.assembly import components_of
 from sightline_eks.bootstrap.endpoints import read_endpoint
+from sightline_eks.bootstrap.programs import run
 from sightline_eks.model.argocd import NAMESPACE
 from sightline_eks.model.reading import CA
 from sightline_eks.render.files import MANIFEST, render_kubernetes
@@ -58,6 +59,22 @@ def find_obstacles(env: Environment, folder: Path, rendered: Path) -> Iterator[S
     if not env.spec.is_hub and not env.fleet.ca:
         fix = f"first run `sightline eks bootstrap --env {env.fleet.hub.name}`, which writes it; then render"
         yield SightlineError("the certificate of the hub's CA is missing", where=str(folder / CA), help=fix)
+
+
+def doubt_revision(env: Environment, rendered: Path) -> str:
+    """Return a warning unless the local repository has an environment's rendered files at its revision.
+
+    Argo CD replaces what is installed by the files of that revision. It is no refusal, as only the remote repository counts.
+    """
+    revision, git = env.spec.revision, ("git", "-C", str(rendered))
+    try:
+        differing = run(*git, "diff", "--name-only", f"{revision}^{{commit}}", "--", env.name)
+        differing += run(*git, "ls-files", "--others", "--exclude-standard", "--", env.name)
+    except SightlineError:
+        return f"Argo CD deploys `{revision}`, which Git does not find here: check that it has these rendered files"
+    if differing:
+        return f"Argo CD deploys `{revision}`, which has other rendered files: commit these, and deploy that commit"
+    return ""
 
 
 def verify_cluster(env: Environment, cluster: Cluster, folder: Path) -> bool:

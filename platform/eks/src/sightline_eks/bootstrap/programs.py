@@ -39,7 +39,7 @@ def run(*command: str, stdin: str = "", timeout_s: float = _TIMEOUT_S, fix: str 
     """
     where = shell.command(*command)
     try:
-        done = subprocess.run(  # noqa: S603 - kubectl or helm, without a shell
+        done = subprocess.run(  # noqa: S603 - kubectl, helm or git, without a shell
             command,
             input=stdin,
             capture_output=True,

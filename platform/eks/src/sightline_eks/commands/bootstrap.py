@@ -51,14 +51,17 @@ _FOLDER = click.Path(file_okay=False, path_type=Path)
 def command(name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_json: bool, **options: Any) -> int:
     """Check the guards, ask, and perform the steps."""
     from sightline_core.plan.confirm import confirm
-    from sightline_eks.bootstrap.guards import find_obstacles
+    from sightline_eks.bootstrap.guards import doubt_revision, find_obstacles
     from sightline_eks.bootstrap.preparation import Settings, prepare
     from sightline_eks.bootstrap.steps import LABELS, plan_steps
 
     console, settings = Console.detect(), Settings(**options)
     (env,) = load_fleet(settings.folder, console, as_json=as_json).select([name])
-    obstacles = list(find_obstacles(env, settings.folder, rendered or settings.folder / RENDERED))
+    rendered = rendered or settings.folder / RENDERED
+    obstacles, doubt = list(find_obstacles(env, settings.folder, rendered)), doubt_revision(env, rendered)
     if dry_run:
+        if doubt:
+            console.warn(doubt)
         _print_steps(env, plan_steps(env), obstacles, console, as_json=as_json)
         return ExitCode.OK
     if len(obstacles) > 1:
@@ -67,6 +70,8 @@ def command(name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_js
         raise obstacles[0]
 
     plan, inputs = prepare(env, settings)
+    if doubt and any(step.component for step in plan.changes):
+        console.warn(doubt)
     if not yes:
         confirm(plan, f"{env.name} (account {env.spec.account}, context {inputs.cluster.context})", console, LABELS)
     for number, step in enumerate(plan.changes, 1):

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components.shop import objects
 from sightline_eks.components.shop.credentials import annotate
-from sightline_eks.components.shop.services import AFTER_STORES, DEREGISTRATION_S
+from sightline_eks.components.shop.services import DEREGISTRATION_S
 from sightline_eks.components.shop.stores import CONNECTIONS, count_connections
 from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, POSTGRES, SERVICES, STORE_PORTS, WORKLOADS
 
@@ -88,6 +88,6 @@ def _build_ingress(env: Environment, host: str, *, public: bool) -> Json:
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "Ingress",
-        "metadata": objects.build_metadata(ENTRANCE.name) | {"annotations": annotations | AFTER_STORES},
+        "metadata": objects.build_metadata(ENTRANCE.name) | {"annotations": annotations},
         "spec": {"ingressClassName": "alb", "tls": [{"hosts": [host]}], "rules": [rule]},
     }

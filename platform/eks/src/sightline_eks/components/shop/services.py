@@ -14,8 +14,6 @@ if TYPE_CHECKING:
     from sightline_eks.components.shop.topology import Service
     from sightline_eks.model.component import Json
 
-AFTER_STORES = {"argocd.argoproj.io/sync-wave": "1"}
-"""A service creates its tables at its start, and ends if the database is not there."""
 DEREGISTRATION_S = 15
 """How long the load balancer waits for the requests of a pod that is removed."""
 _USER = 10001  # of services/Dockerfile
@@ -55,7 +53,9 @@ def _build_deployment(service: Service) -> Json:
     return {
         "apiVersion": "apps/v1",
         "kind": "Deployment",
-        "metadata": objects.build_metadata(name) | {"annotations": AFTER_STORES},
+        # No sync wave after the stores: they wait for secrets that a person writes, and Argo CD never retries a sync
+        # that timed out. A service ends if its database is not there, and is started again.
+        "metadata": objects.build_metadata(name),
         "spec": {
             "replicas": 2,
             "revisionHistoryLimit": 3,

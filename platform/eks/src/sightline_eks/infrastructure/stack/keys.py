@@ -19,7 +19,15 @@ if TYPE_CHECKING:
     from sightline_eks.infrastructure.stack.base import Stack
     from sightline_eks.model.component import Json
 
-_USE = ("kms:Decrypt", "kms:DescribeKey", "kms:Encrypt", "kms:GenerateDataKey", "kms:ReEncryptFrom", "kms:ReEncryptTo")
+_USE = (
+    "kms:Decrypt",
+    "kms:DescribeKey",
+    "kms:Encrypt",
+    "kms:GenerateDataKey",
+    "kms:GenerateDataKeyWithoutPlaintext",
+    "kms:ReEncryptFrom",
+    "kms:ReEncryptTo",
+)
 
 
 def add_logs_key(stack: Stack) -> kms.CfnKey:
@@ -36,6 +44,12 @@ def add_logs_key(stack: Stack) -> kms.CfnKey:
         iam.allow("ThroughCloudWatchLogs", _USE, "*", format_arn(env, "iam", "root"), through),
     ]
     return _add_key(stack, "logs", f"The logs of the control plane and the VPC of {env.name}", statements)
+
+
+def allow_logging(stack: Stack, key: kms.CfnKey) -> Json:
+    """Return the statement for a role that writes to an encrypted log group."""
+    through = {"StringEquals": {"kms:ViaService": f"logs.{stack.source.spec.region}.amazonaws.com"}}
+    return iam.allow("Encrypt", _USE, key.attr_arn, condition=through)
 
 
 def add_secrets_key(stack: Stack, cluster_role: str) -> kms.CfnKey:

@@ -14,7 +14,7 @@ from sightline_eks.infrastructure.links import Purpose
 from sightline_eks.infrastructure.names import DISCOVERY, format_arn, name_resource
 from sightline_eks.infrastructure.ports import ANYWHERE
 from sightline_eks.infrastructure.stack.base import make_tags, name_role, trust_service, wait_for
-from sightline_eks.infrastructure.stack.keys import add_log_group
+from sightline_eks.infrastructure.stack.keys import add_log_group, allow_logging
 
 if TYPE_CHECKING:
     from aws_cdk import CfnResource
@@ -115,7 +115,11 @@ def add_flow_logs(stack: Stack, network: Network, key: CfnKey) -> None:
         name_role("flow-logs"),
         "Writes the flow logs",
         trust_service("vpc-flow-logs", ours),
-        statements=[iam.allow("Write", write, group.attr_arn), iam.allow("Find", ("logs:DescribeLogGroups",), "*")],
+        statements=[
+            iam.allow("Write", write, group.attr_arn),
+            iam.allow("Find", ("logs:DescribeLogGroups",), "*"),
+            allow_logging(stack, key),
+        ],
     )
     ec2.CfnFlowLog(
         stack,

@@ -18,7 +18,6 @@ metadata:
     alb.ingress.kubernetes.io/healthcheck-interval-seconds: '10'
     alb.ingress.kubernetes.io/load-balancer-attributes: routing.http.drop_invalid_header_fields.enabled=true
     alb.ingress.kubernetes.io/target-group-attributes: deregistration_delay.timeout_seconds=15
-    argocd.argoproj.io/sync-wave: '1'
 spec:
   ingressClassName: alb
   tls:
