@@ -1,5 +1,5 @@
-change: No Pod Identity agent
+change: No flow logs
 caught: EKS104
-in: EksPodIdentityAgentAddon
+in: FlowLog
 delete:
 - ''

@@ -23,9 +23,9 @@
 - change: An IAM user
   caught: EKS103
   set: {Resources User: {Type: 'AWS::IAM::User'}}
-- change: No flow logs
+- change: No Pod Identity agent
   caught: EKS104
-  in: FlowLog
+  in: EksPodIdentityAgentAddon
   delete: ['']
 - change: No endpoint for Session Manager
   caught: EKS104
