@@ -64,7 +64,7 @@ def find_obstacles(env: Environment, folder: Path, rendered: Path) -> Iterator[S
 def doubt_revision(env: Environment, rendered: Path) -> str:
     """Return a warning unless the local repository has an environment's rendered files at its revision.
 
-    Argo CD replaces what is installed by the files of that revision. It is no refusal, as only the remote repository counts.
+    Argo CD replaces what is installed by the files of that revision. It is no refusal, as only the remote one counts.
     """
     revision, git = env.spec.revision, ("git", "-C", str(rendered))
     try:

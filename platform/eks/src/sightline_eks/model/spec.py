@@ -29,6 +29,8 @@ def _parse_date(text: str) -> dt.date:
         raise ParseError(f"`{text}` is not a date") from error
 
 
+PINNED = re.compile(r"[0-9a-f]{40}|(.*[/-])?v?[0-9]+([.-][0-9]+)+([-.][\w.]+)?")
+"""A full commit hash, or a tag that ends with a version."""
 NAME = Pattern("[a-z]([-a-z0-9]{0,18}[a-z0-9])?", help="use up to 20 lower-case letters, digits and -, a letter first")
 REGION = Pattern("(?!cn-)[a-z]{2}-[a-z]+-[0-9]", help="write a commercial region, such as eu-central-1")
 FOLDER = Pattern(r"\w[\w.-]*(/\w[\w.-]*)*", help="write a path from the root of the repository, without ./ or ../")
@@ -251,8 +253,8 @@ class EnvironmentSpec:
 
     @property
     def is_pinned(self) -> bool:
-        """Whether `revision` is a full commit hash, or a tag that ends with a version."""
-        return re.fullmatch(r"[0-9a-f]{40}|(.*[/-])?v?[0-9]+([.-][0-9]+)+([-.][\w.]+)?", self.revision) is not None
+        """Whether `revision` cannot move."""
+        return PINNED.fullmatch(self.revision) is not None
 
     @property
     def zones(self) -> tuple[str, ...]:

@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 
 from sightline_core.spec import Pattern, spec_class
 from sightline_eks.model.addresses import AddressPlan, plan_addresses
-from sightline_eks.model.spec import Cidr, EnvironmentSpec, Name
+from sightline_eks.model.spec import PINNED, Cidr, Name
 
 UNRESOLVED = "unresolved"
 RelativePath = Annotated[
@@ -92,7 +92,7 @@ class Summary:
     @property
     def is_pinned(self) -> bool:
         """Whether `revision` is a commit or a tag, as the spec decides it."""
-        return bool(vars(EnvironmentSpec)["is_pinned"].fget(self))
+        return PINNED.fullmatch(self.revision) is not None
 
     @property
     def addresses(self) -> AddressPlan:
