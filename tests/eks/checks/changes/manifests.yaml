@@ -312,3 +312,19 @@
   caught: EKS202
   file: hub/kubernetes/vault/values.yaml
   set: {maxUnavailable: 3}
+- change: PostgreSQL trusts every client
+  caught: EKS216
+  file: bases/shop/postgres.yaml
+  replace: [host sameuser all all scram-sha-256, host all all all trust]
+- change: Redis's user for probes may do everything
+  caught: EKS216
+  file: prod/kubernetes/shop/manifests/patches.yaml
+  replace: [nopass +ping, nopass +@all]
+- change: The node's files for an added pod of the privileged namespace
+  caught: PSS
+  file: prod/kubernetes/datadog/manifests/vault-ca.yaml
+  add:
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: shell, namespace: datadog}
+    spec: {containers: [{name: shell}], volumes: [{name: root, hostPath: {path: /}}]}

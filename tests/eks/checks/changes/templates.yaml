@@ -276,3 +276,8 @@
   caught: EKS112
   in: Budget
   set: {Properties Budget BudgetLimit Amount: 20000}
+- change: The alias of Vault's seal names another key
+  caught: EKS150
+  file: hub/aws/template.json
+  in: SightlineHubVaultSealAlias
+  set: {Properties TargetKeyId: {Ref: LogsKey}}

@@ -32,7 +32,7 @@ def _equals(node: Node, value: Any) -> bool:
 
 def _show(value: Any) -> str:
     text = value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False, default=str)
-    if len(text) > _LONGEST and not isinstance(value, str):
+    if "\n" in text or (len(text) > _LONGEST and not isinstance(value, str)):
         return "set"
     return f"`{text}`"
 

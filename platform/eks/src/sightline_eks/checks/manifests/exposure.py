@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
@@ -22,6 +23,8 @@ if TYPE_CHECKING:
 
 _NLB, _ALB = "service.beta.kubernetes.io/aws-load-balancer-", "alb.ingress.kubernetes.io/"
 _CONTROL_PLANE = "control-plane"
+_NO_PASSWORD = re.compile(r"\bhost\w*( +\S+){3,4} +trust\b|^ *user .*\bnopass\b(?! +\+ping$)", re.MULTILINE)
+"""A line of PostgreSQL's pg_hba.conf or of Redis's ACL that admits clients from the network without a password."""
 _PORT_VALUES = {
     "aws-load-balancer-controller": ("webhookBindPort", 9443),
     "cert-manager": ("webhook.securePort", 10250),
@@ -36,7 +39,7 @@ _PORT_VALUES = {
     "service is exposed",
     "Only the hub's two services have a load balancer, which is internal. An Ingress faces the internet only for a "
     "host that the spec makes public, redirects to TLS 1.2 or later, and has the stack's security group. Charts "
-    "expose nothing.",
+    "expose nothing, and the shop's stores ask for passwords.",
     fix="Restore the setting. `shop.public` in the spec makes the shop public.",
 )
 def check_exposure(env: Rendered) -> Iterator[Finding]:
@@ -58,6 +61,7 @@ def check_exposure(env: Rendered) -> Iterator[Finding]:
             yield from _check_hub_service(values["annotations"], values["sourceRanges"], summary)
     for ingress in env.of("Ingress"):
         yield from _check_ingress(ingress, summary)
+    yield from _check_passwords(env)
     for node in env.settings:
         route = node.key.lower() in {"ingress", "ingressgrpc", "httproute", "grpcroute", "route"} and node["enabled"]
         if (
@@ -66,6 +70,12 @@ def check_exposure(env: Rendered) -> Iterator[Finding]:
             or (node.key == "externalIPs" and node)
         ):
             yield flag(node, "exposes a chart's pods", "remove it, and use `kubectl port-forward`")
+
+
+def _check_passwords(env: Rendered) -> Iterator[Finding]:
+    for node in env.everything:
+        if _NO_PASSWORD.search(node.text):
+            yield Finding(f"{node} admits clients without a password", node.span, help="restore the line")
 
 
 def _check_hub_service(annotations: Node, ranges: Node, summary: Summary) -> Iterator[Finding]:

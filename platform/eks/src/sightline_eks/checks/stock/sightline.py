@@ -44,12 +44,20 @@ def check_objects(env: Rendered, today: dt.date) -> Iterator[Diagnostic]:
     """Check all objects, and the pods of each namespace at its declared level; `restricted` if it has none."""
     # The pods of charts and operators are not in the files.
     hidden = {part.namespace for part in env.summary.components.values() if part.chart and not part.local}
+    declared = {name for part in env.summary.components.values() for name in part.objects}
     for namespace, objects in group_by(env.bundle.manifests, lambda each: each.effective_namespace).items():
         bundle = Bundle(tuple(each for each in objects if not _is_cluster_address(each)))
         left_out = {_UNPINNED, _NO_MATCH} if namespace in hidden else {_UNPINNED}
         yield from _adjust(check_bundle(bundle, today, profile=Profile.PRIVILEGED), left_out)
-        profile = Profile(env.summary.namespaces.get(namespace, "restricted"))
-        yield from (finding for _, finding in podsecurity.diagnostics(bundle, profile))
+        level = env.summary.namespaces.get(namespace, "restricted")
+        # A namespace's lower level is for the pods of its charts, not for those that someone adds.
+        for is_ours, some in group_by(bundle.manifests, lambda each: _name(each) in declared).items():
+            profile = Profile(level) if is_ours else Profile.RESTRICTED
+            yield from (finding for _, finding in podsecurity.diagnostics(Bundle(tuple(some)), profile))
+
+
+def _name(manifest: Manifest) -> str:
+    return f"{manifest.kind}/{manifest.namespace}/{manifest.name}"
 
 
 def _is_cluster_address(manifest: Manifest) -> bool:
@@ -69,7 +77,13 @@ def check_flows(env: Rendered) -> Iterator[Diagnostic]:
         declarations[f"{VAULT}/flows.json"] = Bundle(env.objects.get(VAULT, ()))
     for name, bundle in declarations.items():
         if (path := f"{env.files.name}/{name}") in env.files.texts:
-            yield from prove_bundle(bundle, env.files.texts[path], env.files.locate(path)).findings
+            yield from _condense(prove_bundle(bundle, env.files.texts[path], env.files.locate(path)).findings)
+
+
+def _condense(findings: Iterable[Diagnostic]) -> Iterator[Diagnostic]:
+    """Yield one finding for each place: a widened rule or a missing policy allows hundreds of flows."""
+    for first, *others in group_by(findings, lambda each: (each.code, each.span)).values():
+        yield replace(first, message=f"{first.message} (and {len(others)} more)") if others else first
 
 
 def check_vault(env: Rendered, today: dt.date) -> Iterator[Diagnostic]:

@@ -34,8 +34,8 @@ _OUTSIDER = "arn:aws:iam::000000000000:role/outsider"
 @rule(
     "EKS150",
     "data is not encrypted",
-    "Secrets, logs and buckets are encrypted with keys of the stack, which are enabled and rotated. Disks and the "
-    "queue are encrypted with AWS's keys.",
+    "Secrets, logs and buckets are encrypted with keys of the stack, which are enabled, rotated and named by their own "
+    "aliases. Disks and the queue are encrypted with AWS's keys.",
     fix="Restore the setting.",
 )
 def check_encrypted(template: Template, _env: Rendered) -> Iterator[Finding]:
@@ -50,6 +50,7 @@ def check_encrypted(template: Template, _env: Rendered) -> Iterator[Finding]:
         yield from require(default, {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": own_key})
     for key in template.properties("KMS::Key"):
         yield from require(key, {"EnableKeyRotation": True, "Enabled": NOT_OFF, "Origin": one_of(None, "AWS_KMS")})
+    yield from _check_aliases(template)
     for queue in template.properties("SQS::Queue"):
         yield from expect(queue["SqsManagedSseEnabled"], one_of(True))  # noqa: FBT003 - a value
     for machine in list_machines(template):
@@ -58,6 +59,14 @@ def check_encrypted(template: Template, _env: Rendered) -> Iterator[Finding]:
             yield flag(disks, "lacks the root volume", "add /dev/xvda with `Encrypted: true`")
         for disk in disks:
             yield from require(disk, {"Ebs.Encrypted": True, "Ebs.KmsKeyId": unless_unset(own_key)})
+
+
+def _check_aliases(template: Template) -> Iterator[Finding]:
+    for alias in template.properties("KMS::Alias"):
+        # Vault finds the key of its seal by the alias.
+        name, found = alias.owner.removesuffix("Alias") + "Key", template.follow(alias["TargetKeyId"], "KMS::Key")
+        if found is None or found.owner != name:
+            yield flag(alias["TargetKeyId"], f"is not {name}", "restore it: what that key encrypted needs it")
 
 
 @rule(
