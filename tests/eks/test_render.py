@@ -70,7 +70,7 @@ def test_a_further_environment_is_one_file(tmp_path):
     assert run("render", tmp_path, "--env", "staging", "--env", "hub").return_value == 0
     template = json.loads((tmp_path / "rendered/staging/aws/template.json").read_text())
     assert template["Resources"]["Cluster"]["Properties"]["Name"] == "staging"
-    assert "192.168.16.0/22" in (tmp_path / "rendered/hub/aws/template.json").read_text()
+    assert "192.168.24.0/22" in (tmp_path / "rendered/hub/aws/template.json").read_text()
     assert not (tmp_path / "rendered/prod").exists()
 
 

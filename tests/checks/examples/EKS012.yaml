@@ -5,5 +5,5 @@ roles:
   - name: billing
     cluster: nonprod
     service_accounts: [billing]
-    namespaces: [billing]
+    namespaces: [shop]
     policies: [billing]

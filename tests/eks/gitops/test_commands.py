@@ -14,7 +14,12 @@ from sightline_eks.bootstrap.tunnel import plan_tunnel
 from tests.eks.fleets import component, copy_specs, environment, fleet_of
 from tests.eks.gitops.reading import run, write_outputs, write_rendered
 
-OUTPUTS = {"ClusterEndpoint": "https://AB12.eks.invalid", "CertificateAuthorityData": "Y2E=", "AccessHostId": "i-0abc"}
+OUTPUTS = {
+    "ClusterEndpoint": "https://AB12.eks.invalid",
+    "CertificateAuthorityData": "Y2E=",
+    "AccessHostId": "i-0abc",
+    "OidcIssuer": "https://oidc.eks.invalid/id/AB12",
+}
 
 
 @pytest.fixture(autouse=True)

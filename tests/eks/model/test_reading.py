@@ -33,6 +33,7 @@ MISTAKES = [
     ("prod", {"shop": None, "network": {"cidr": "172.20.0.0/16"}}, "Kubernetes' Services"),
     ("prod", {"shop": None, "network": {"cidr": "10.2.0.0/16", "zones": ["eu-west-1a"]}}, "three different zones"),
     ("prod", {"shop": {"host": "shop.elsewhere.example"}}, "not in `network.dns_zone`"),
+    ("prod", {"shop": {"public": True}}, "a public shop needs a name"),
     ("prod", {"node_groups": [{"name": "batch"}]}, "no node group is called `system`"),
     ("prod", {"node_groups": [SYSTEM | {"min_size": 7}]}, "`min_size` is above `max_size`"),
     ("prod", {"karpenter": {"ami": "al2023@latest"}}, "invalid alias"),

@@ -5,9 +5,10 @@ from ipaddress import IPv4Network
 import pytest
 import yaml
 
+from sightline_eks.loading import load
 from sightline_eks.render.files import render_kubernetes
 from sightline_kube.flows.prove import prove
-from tests.eks.fleets import ENVIRONMENTS, copy_specs, environment, fleet_of
+from tests.eks.fleets import ENVIRONMENTS, SPECS, copy_specs, environment, fleet_of
 
 
 def prove_environment(env, *, mutate=False):
@@ -38,13 +39,27 @@ def test_no_pod_reaches_the_instance_metadata_or_another_environment(name):
     assert [each for each in networks if any(map(each.overlaps, (metadata, *others)))] == []
 
 
-def test_an_application_gets_dns_otlp_and_vault_only(tmp_path):
+def test_an_application_reaches_the_aws_resources_that_it_declares(tmp_path):
+    """With the README's example. Its role needs a namespace that exists."""
+    readme = (SPECS.parent / "aws/README.md").read_text()
+    copy_specs(tmp_path, nonprod={"addons": {"needs": ["billing.yaml"]}})
+    (tmp_path / "billing.yaml").write_text(readme.split("```yaml\n")[1].split("```")[0])
+    assert [each.help for each in load(tmp_path).findings] == ["add it to `applications`"]
+    with (tmp_path / "nonprod.yaml").open("a") as spec:
+        spec.write("applications: [{name: billing, path: apps/billing}]\n")
+    (env,) = fleet_of(tmp_path).select(["nonprod"])
+    _, allow = yaml.safe_load_all(render_kubernetes(env)["nonprod/kubernetes/network-policies/manifests/billing.yaml"])
+    blocks = {peer.get("ipBlock", {}).get("cidr") for rule in allow["spec"]["egress"] for peer in rule["to"]}
+    assert {"169.254.170.23/32", *map(str, env.addresses.endpoints)} <= blocks
+
+
+def test_an_application_gets_dns_otlp_vault_and_its_ingress(tmp_path):
     """Its own policies add the rest."""
     applications = [{"name": "billing", "path": "apps/billing", "vault": True}]
     (env,) = fleet_of(copy_specs(tmp_path, nonprod={"applications": applications})).select(["nonprod"])
     text = render_kubernetes(env)["nonprod/kubernetes/network-policies/manifests/billing.yaml"]
     deny, allow = (each["spec"] for each in yaml.safe_load_all(text))
     assert deny == {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]}
-    assert allow["policyTypes"] == ["Egress"]
+    assert {port["port"] for rule in allow["ingress"] for port in rule["ports"]} == {8080}
     assert {port["port"] for rule in allow["egress"] for port in rule["ports"]} == {53, 4317, 4318, 8200}
     assert prove_environment(env).findings == []

@@ -59,6 +59,14 @@ def test_an_update_may_roll_back(plan):
     assert "--disable-rollback" not in deploy
 
 
+def test_another_network_is_not_deployable(plan):
+    """A cluster cannot move to another VPC."""
+    old, new = ({"Vpc": {"Type": "AWS::EC2::VPC", "Properties": {"CidrBlock": f"10.{n}.0.0/16"}}} for n in (2, 3))
+    planned = plan(Stack("CREATE_COMPLETE", {"Resources": old}), Resources=new)
+    assert planned.commands == ()
+    assert planned.notes[0].startswith("Not deployable: it would replace Vpc.")
+
+
 def test_a_failed_stack_is_named(plan):
     """After a failed creation it must be deleted first."""
     assert "stack-failed.md" in plan(Stack("ROLLBACK_COMPLETE")).notes[0]

@@ -6,13 +6,18 @@ are stored here as they are asked for, with their cluster. Nothing runs.
 
 from __future__ import annotations
 
+import base64
 import json
+import tempfile
 import uuid
+from functools import cache
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from unittest.mock import patch
 from urllib.parse import unquote, urlsplit
 
 from .cloudformation_calls import Call, Json, Made, recreating
+from .tls import Authority
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -125,11 +130,18 @@ def _cluster(call: Call) -> Made:
         call.send("eks", "create_cluster", logging={"clusterLogging": [{"types": types, "enabled": True}]})
     made = eks.describe_cluster(name=name)["cluster"]
     attributes = {
-        "Endpoint": made["endpoint"],
-        "CertificateAuthorityData": made["certificateAuthority"]["data"],
+        # Unlike moto, EKS has no slash at the end of an endpoint, and a real certificate.
+        "Endpoint": made["endpoint"].rstrip("/"),
+        "CertificateAuthorityData": _make_authority(made["arn"]),
         "OpenIdConnectIssuerUrl": made["identity"]["oidc"]["issuer"],
     }
     return Made(name, made["arn"], lambda: eks.delete_cluster(name=name), attributes)
+
+
+@cache
+def _make_authority(cluster: str) -> str:
+    with tempfile.TemporaryDirectory() as folder:
+        return base64.b64encode(Authority(Path(folder), cluster.rpartition("/")[2]).ca.read_bytes()).decode()
 
 
 def _node_group(call: Call) -> Made:

@@ -61,6 +61,7 @@ def read_output(env: Environment, folder: Path, key: str) -> str:
         raise SightlineError(
             f"the output `{key}` of `{env.name}` is {'missing' if value is None else 'invalid'}",
             where=str(file),
+            why="" if value is None else f"`{value[:80]}` is not what EKS returns",
             help=f"deploy the stack, then: {describe} > {shell.command(file)}",
         )
     return value

@@ -42,7 +42,6 @@ def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
     from sightline_core import atomic, yaml_text
     from sightline_core.envelope import dumps, envelope
     from sightline_core.errors import SightlineError
-    from sightline_core.installation import version
     from sightline_eks.model.versions import DATA
 
     values = {
@@ -50,7 +49,6 @@ def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
         "name": company,
         "region": region,
         "path": yaml_text.format_string(_find_path(folder)),
-        "release": version().replace("+", "-"),
     }
     files = {folder / each.name: Template(each.read_text("utf-8")) for each in sorted(DATA.glob("starter/*.yaml"))}
     for file in files:

@@ -10,6 +10,8 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
 
+_SHOWN = 30
+
 
 @click.command("render", help=__doc__)
 @folder_argument
@@ -34,8 +36,11 @@ def command(folder: Path, names: tuple[str, ...], out: Path | None, *, check: bo
         data = {"files": sorted(files), "changed": differs.changed, "missing": differs.missing, "stale": differs.stale}
         console.out(dumps(envelope(data)), end="")
     else:
-        for line in differs.describe(written=not check):
+        lines = list(differs.describe(written=not check))
+        for line in lines[:_SHOWN]:
             console.note(line)
+        if len(lines) > _SHOWN:
+            console.note(f"and {len(lines) - _SHOWN} more; --json lists all")
         summary = f"{len(files)} files of {', '.join(env.name for env in chosen)} in {out}"
-        console.note(summary + ("" if differs else ", up to date"))
+        console.note(summary + (", up to date" if not differs else ", out of date: render them" if check else ""))
     return ExitCode.NO if check and differs else ExitCode.OK

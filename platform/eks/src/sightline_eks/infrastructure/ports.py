@@ -16,7 +16,7 @@ from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure.links import list_links, list_spokes
 from sightline_eks.model.addresses import SERVICE_CIDR
 from sightline_eks.model.component import Addresses
-from sightline_eks.model.peers import HTTPS, HUB_PORTS, KUBELET, Peers
+from sightline_eks.model.peers import APPLICATION_PORT, HTTPS, HUB_PORTS, KUBELET, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -42,8 +42,6 @@ GROUPS: dict[Group, str] = {
     "argocd-agent": "The load balancer of the Argo CD principal",
 }
 """The security groups; a stack has those with a rule. AWS replaces a group whose description changes."""
-APPLICATION_PORT = 8080
-"""Where the load balancer of an Ingress reaches the pods of the spec's `applications`."""
 _HTTP = 80
 ANYWHERE = IPv4Network("0.0.0.0/0")
 _UNFILTERED = (SERVICE_CIDR, IPv4Network("169.254.0.0/16"))

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_core.suggest import suggestion
+from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure import collisions
 from sightline_eks.infrastructure.endpoints import list_endpoints
 from sightline_eks.infrastructure.instances import find_ami_type, find_architecture, find_obstacle
@@ -67,7 +68,19 @@ def check_node_groups(env: Environment) -> Iterator[Problem]:
 )
 def check_needs(env: Environment) -> Iterator[Problem]:
     """Report the needs of the components and of the spec."""
-    return collisions.check_needs(env)
+    return iter(list(collisions.check_needs(env)) or _check_namespaces(env))
+
+
+def _check_namespaces(env: Environment) -> Iterator[Problem]:
+    known = {"kube-system", *(part.namespace.name for part in components_of(env) if part.namespace)}
+    for index, needs in enumerate(env.needs):
+        for name in sorted({role.namespace for role in needs.roles} - known):
+            fix = suggestion(name, sorted(known), "add it to `applications`")
+            yield (
+                ("addons", "needs", index),
+                f"a role of `{needs.component}` is for the unknown namespace `{name}`",
+                fix,
+            )
 
 
 @rule(

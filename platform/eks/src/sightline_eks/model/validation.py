@@ -96,6 +96,8 @@ def _check_workloads(spec: EnvironmentSpec) -> Iterator[Problem]:
     if spec.is_hub and (spec.shop or spec.applications):
         fix = "move them to another environment: the hub holds the keys to all"
         yield ("shop" if spec.shop else "applications",), "the hub runs no applications", fix
+    if spec.shop and spec.shop.public and not spec.shop.host:
+        yield ("shop", "public"), "a public shop needs a name", "set `shop.host`, and `network.dns_zone` to its zone"
     zone = spec.network.dns_zone
     if spec.shop and spec.shop.host and not (zone and f".{spec.shop.host}".endswith(f".{zone}")):
         yield ("shop", "host"), f"{spec.shop.host} is not in `network.dns_zone`", "set `network.dns_zone` to its zone"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import Flow, Pods
-from sightline_eks.model.peers import DNS, HUB_PORTS, POD_IDENTITY, Peers
+from sightline_eks.model.peers import APPLICATION_PORT, DNS, HTTPS, HUB_PORTS, POD_IDENTITY, Peers
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -16,16 +16,24 @@ if TYPE_CHECKING:
 
 def list_flows(env: Environment, parts: Sequence[Component]) -> list[Flow]:
     """Return all flows. Pods that components describe alike have one name, the first."""
-    control_plane = Peers(env).control_plane
+    peers = Peers(env)
     flows = [flow for part in parts for flow in part.flows]
     for part in parts:
-        flows += (Flow(control_plane, each.pods, (each.port,), f"webhook {each.name}") for each in part.webhooks)
+        flows += (Flow(peers.control_plane, each.pods, (each.port,), f"webhook {each.name}") for each in part.webhooks)
     flows += _list_vault_flows(env, parts, flows)
     known = _name_pods(end for flow in flows for end in (flow.source, flow.target))
     flows = [Flow(_find(flow.source, known), _find(flow.target, known), flow.ports, flow.why) for flow in flows]
     with_roles = _list_namespaces_with_roles(env, parts)
     everyone = [Pods(part.name, part.namespace.name) for part in parts if part.source and part.namespace]
+    # The stack's groups for Ingresses admit this port. `addons.needs` declares an endpoint for each of its services.
+    for pods in everyone:
+        flows += (
+            Flow(peers.load_balancers(public=each), pods, (APPLICATION_PORT,), "Ingress") for each in (False, True)
+        )
+    own_roles = {role.namespace for needs in env.needs for role in needs.roles}
     for pods in (*known.values(), *everyone):
+        if pods.namespace in own_roles:
+            flows.append(Flow(pods, peers.endpoints, (HTTPS,), "the AWS resources of `addons.needs`"))
         if pods.namespace != DNS.namespace:
             flows.append(Flow(pods, DNS, ("53/UDP", 53), "DNS"))
         if pods.namespace in with_roles:

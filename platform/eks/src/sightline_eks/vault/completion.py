@@ -8,6 +8,7 @@ from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
 from sightline_core.spec import read_spec
 from sightline_eks.vault.codes import UNSUPPORTED
 from sightline_eks.vault.derived import SHARED, derive_fields
+from sightline_eks.vault.ineffective import find_ineffective
 from sightline_eks.vault.isolation import find_crossings
 from sightline_eks.vault.merging import merge, name_origin
 from sightline_eks.vault.operators import read_operators
@@ -36,7 +37,9 @@ def complete(
     # An unresolved image is reported once for the whole platform, by `sightline eks check`.
     findings += (_place(fleet, each) for each in problems if each.path[-1] != "digest")
     findings += find_crossings(fleet, spec)
-    return (None if has_errors(findings) else spec), findings
+    if has_errors(findings):
+        return None, findings
+    return spec, [*findings, *find_ineffective(fleet, parts, spec)]
 
 
 def _place(fleet: Fleet, problem: Problem) -> Diagnostic:
@@ -54,4 +57,6 @@ def _place(fleet: Fleet, problem: Problem) -> Diagnostic:
         )
     path = ("operators",) if field == "recovery_threshold" and field not in written else problem.path
     span = fleet.vault.span_of(path)
-    return Diagnostic(BAD_SPEC, problem.severity, problem.message, span, help=problem.help, url=page(BAD_SPEC))
+    names = ", ".join(env.name for env in fleet.environments)
+    fix = f"use the name of an environment: {names}" if (field, path[-1]) == ("roles", "cluster") else problem.help
+    return Diagnostic(BAD_SPEC, problem.severity, problem.message, span, help=fix, url=page(BAD_SPEC))

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
+from sightline_core.counts import count_of
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.codes import report
@@ -40,11 +41,12 @@ class Use:
 
 
 def list_unresolved(env: Rendered) -> Iterator[Diagnostic]:
-    """Yield one finding for each image of an environment that has no digest."""
+    """Yield one finding that lists the images of an environment without a digest."""
     severity = Severity.ERROR if env.summary.production else Severity.WARNING
-    for name in env.summary.unresolved:
-        span = env.declared.document.key_span(("images", name))
-        yield report(NO_DIGEST, f"the digest of {name} is unresolved in `{env.summary.name}`", span, severity=severity)
+    if names := env.summary.unresolved:
+        message = f"`{env.summary.name}` has {count_of(len(names), 'unresolved image')}"
+        found = report(NO_DIGEST, message, env.declared.document.key_span(("images",)), severity=severity)
+        yield replace(found, note="\n".join(sorted(names)))
 
 
 @rule(

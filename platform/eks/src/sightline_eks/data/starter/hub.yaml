@@ -9,8 +9,9 @@ hub:
   repository: https://git.example.com/$name/platform.git  # replace it
   path: $path  # the rendered folder, from the root of that repository
   registry: registry.example.com/$name  # replace it with the one of `make images`
-  release: "$release"  # the tag of these images
+  release: 1.0.0  # replace it with their tag
   datadog_site: datadoghq.com
+  notify: []  # replace it with the recipients of the monitors, such as ["@pagerduty-platform"]
 network: {cidr: 10.0.0.0/16}
 cluster: {version: "1.36"}
 karpenter: {cpu_limit: 32, expected_cpus: 6}

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs import shell
-from sightline_core.plan.changes import Plan
+from sightline_core.plan.changes import Action, Plan
 from sightline_core.rendered import compare
 from sightline_eks.infrastructure.parameters import DELEGATED, HUB_VPC, NAME_SERVERS, list_parameters
 from sightline_eks.infrastructure.replicas import render_replicas
@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 _LARGEST_BODY = 51_200
 """CloudFormation reads a larger template only from S3."""
 _FROM_SSM = "AWS::SSM::Parameter::"
+_PERMANENT = {"AWS::EC2::VPC", "AWS::EKS::Cluster"}
 _NEW = {"", "REVIEW_IN_PROGRESS", "CREATE_FAILED"}
 _DEPLOYABLE = {*_NEW, "CREATE_COMPLETE", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE"}
 
@@ -75,6 +76,9 @@ def plan_deployment(env: Environment, text: str, stack: Stack, places: Places) -
     unknown = tuple(name for name in wanted if name not in known)
     before, after = resolve(stack.template, stack.parameters), resolve(template, {**stack.parameters, **known})
     plan = Plan(tuple(compare_templates(before, after)))
+    if fixed := [each.key for each in plan.changes if each.action is Action.REPLACE and each.kind in _PERMANENT]:
+        note = f"Not deployable: it would replace {' and '.join(fixed)}. Undo the change, or add a new environment."
+        return Deployment(env, stack.status, plan, known, unknown, (note,), ())
     commands = [] if plan.empty else list(_list_deployment(env, text, places, known, is_new=stack.status in _NEW))
     if not plan.empty or not env.outputs:
         commands += _list_saving(env, places)
