@@ -35,7 +35,9 @@ def test_missing_tools_are_named_and_fail_only_on_request(capsys):
     assert (code, {each["code"] for each in findings}) == (0, {"EKS210"})
     assert [each["name"] for each in data["tools"] if each["state"] == "ran"] == ["sightline"]
     assert run(["eks", "check", str(RENDERED), "--env", "nonprod", "--strict", "--format", "text"]) == 1
-    assert "checkov: not run: SIGHTLINE_CHECKOV names no program" in capsys.readouterr().err
+    lines = capsys.readouterr().err.splitlines()
+    assert "checkov: not run: SIGHTLINE_CHECKOV names no program" in lines
+    assert lines.count("unresolved: docker.io/hashicorp/vault:1.21.0") == 1
     code, _, findings = check(capsys, RENDERED / "nonprod", "--require-tools")
     assert (code, sum(each["code"] == "EKS203" for each in findings)) == (1, 5)
 

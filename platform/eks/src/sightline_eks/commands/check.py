@@ -99,7 +99,9 @@ def _describe(answer: Judgement) -> dict[str, Any]:
 
 
 def _summarise(data: dict[str, Any], *, clean: bool) -> str:
-    lines = [f"{each['name']}: {each['state']}: {each['note']}" for each in data["tools"] if each["note"]]
+    unresolved = sorted({name for env in data["environments"] for name in env["unresolved"]})
+    lines = [f"unresolved: {name}" for name in unresolved]
+    lines += [f"{each['name']}: {each['state']}: {each['note']}" for each in data["tools"] if each["note"]]
     counts = [
         count_of(sum(env[f"{word}s"] for env in data["environments"]), word)
         for word in ("resource", "object", "release")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
@@ -41,12 +41,11 @@ class Use:
 
 
 def list_unresolved(env: Rendered) -> Iterator[Diagnostic]:
-    """Yield one finding that lists the images of an environment without a digest."""
+    """Yield one finding if an environment has images without a digest; the summary lists them."""
     severity = Severity.ERROR if env.summary.production else Severity.WARNING
     if names := env.summary.unresolved:
         message = f"`{env.summary.name}` has {count_of(len(names), 'unresolved image')}"
-        found = report(NO_DIGEST, message, env.declared.document.key_span(("images",)), severity=severity)
-        yield replace(found, note="\n".join(sorted(names)))
+        yield report(NO_DIGEST, message, env.declared.document.key_span(("images",)), severity=severity)
 
 
 @rule(
