@@ -29,7 +29,7 @@ test-long: install browser ## the long forms of slow tests (minutes each)
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "long" -n 2 -q -rs --durations=10 $(ARGS)
 
 test-platform: install ## against real servers (Vault, kube-apiserver, helm, …), where `make tools` has built them
-	@$(CLEAN) $(PY) -m pytest -m real_servers -q -rs --durations=10 $(ARGS)
+	@$(CLEAN) $(PY) -m pytest -m "real_servers and not long" -q -rs --durations=10 $(ARGS)
 
 test-platform-next: install ## the tests of Vault against the newer Vault of `make tools`
 	@test -x .tools/bin/vault-next || { echo "no vault-next: run make tools, with micromamba on the PATH" >&2; exit 2; }
