@@ -36,11 +36,11 @@ def test_the_samples_have_no_finding_but_unresolved_images():
     """Each is listed once for each environment: as an error in production, else as a warning."""
     answer = judge([sample_files(name) for name in ENVIRONMENTS], make_options())
     assert [(each.code, each.message) for each in answer.findings if each.code != "EKS210"] == []
-    assert sorted((each.span.file, each.is_error) for each in answer.findings) == sorted(
-        (f"{env.summary.name}/environment.json", env.summary.production)
-        for env in answer.environments
-        for _ in env.summary.unresolved
-    )
+    assert sorted((each.span.file, each.is_error) for each in answer.findings) == [
+        ("hub/environment.json", True),
+        ("nonprod/environment.json", False),
+        ("prod/environment.json", True),
+    ]
     assert {each.state for each in answer.tools} == {"ran"}
 
 
