@@ -58,7 +58,11 @@ def document(statements: list[Statement]) -> dict[str, Any]:
 
 
 def allow(
-    sid: str, actions: Iterable[str], on: Text, principal: Any = None, condition: Mapping[str, Any] | None = None
+    sid: str,
+    actions: Iterable[str],
+    on: Text | list[str],
+    principal: Any = None,
+    condition: Mapping[str, Any] | None = None,
 ) -> Statement:
     """Return a statement that allows actions; `principal` is an ARN or several, and absent in a role's policy."""
     statement: Statement = {"Sid": sid, "Effect": "Allow"}

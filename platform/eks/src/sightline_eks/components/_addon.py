@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION, Flow, Pods
+from sightline_aws import iam
+from sightline_eks.model.component import Flow, Pods
 from sightline_eks.model.peers import HTTPS, Peers
 
 if TYPE_CHECKING:
@@ -15,7 +16,6 @@ CRD = "apiextensions.k8s.io/CustomResourceDefinition"
 CLUSTER_ROLE = "rbac.authorization.k8s.io/ClusterRole"
 CLUSTER_ROLE_BINDING = "rbac.authorization.k8s.io/ClusterRoleBinding"
 
-ON_SYSTEM_NODES: Json = {"nodeSelector": SYSTEM_NODES, "tolerations": [SYSTEM_TOLERATION]}
 RESTRICTED: Json = {
     "allowPrivilegeEscalation": False,
     "capabilities": {"drop": ["ALL"]},
@@ -64,13 +64,8 @@ def list_arns(env: Environment, service: str, *resources: str) -> list[str]:
 
 def allow(sid: str, service: str, actions: str, on: str | list[str] | Json, **condition: Json) -> Json:
     """Return a statement that allows a service's actions, which spaces separate. Keywords are condition operators."""
-    statement = {
-        "Sid": sid,
-        "Effect": "Allow",
-        "Action": [f"{service}:{each}" for each in sorted(actions.split())],
-        "Resource": on[0] if isinstance(on, list) and len(on) == 1 else on,
-    }
-    return statement | ({"Condition": condition} if condition else {})
+    resource = on[0] if isinstance(on, list) and len(on) == 1 else on
+    return iam.allow(sid, [f"{service}:{each}" for each in actions.split()], resource, condition=condition)
 
 
 def allow_in_region(env: Environment, sid: str, service: str, actions: str) -> Json:

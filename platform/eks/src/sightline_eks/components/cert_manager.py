@@ -10,8 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_eks.model.argocd import CERT_MANAGER
 from sightline_eks.model.component import (
     CA_ISSUER,
-    SYSTEM_NODES,
-    SYSTEM_TOLERATION,
+    ON_SYSTEM_NODES,
     Component,
     Flow,
     Namespace,
@@ -86,8 +85,7 @@ def _build_pod(image: ImageRef, memory: str) -> Json:
     return {
         "image": {"repository": image.repository, "tag": image.tag}
         | ({"digest": image.digest} if image.digest else {}),
-        "nodeSelector": SYSTEM_NODES,
-        "tolerations": [SYSTEM_TOLERATION],
+        **ON_SYSTEM_NODES,
         "resources": {"requests": {"cpu": "10m", "memory": "64Mi"}, "limits": {"memory": memory}},
     }
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
-from sightline_eks.model.component import Component, Flow, Namespace, PodRole, Release
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release
 from sightline_eks.model.peers import HTTPS, Peers
 
 if TYPE_CHECKING:
@@ -55,7 +55,7 @@ def _build_values(env: Environment, image: ImageRef, zone: str) -> Json:
     """Return the values. There is one replica, as ExternalDNS elects no leader; records stay while it is down."""
     return {
         "image": {"repository": image.repository, "tag": image.pinned_tag},
-        **_addon.ON_SYSTEM_NODES,
+        **ON_SYSTEM_NODES,
         "resources": _addon.reserve(cpu="20m", memory="64Mi", memory_limit="256Mi"),
         "serviceAccount": {"name": NAME},
         "provider": {"name": "aws"},

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
-from sightline_eks.model.component import Component, Flow, Namespace, Release, Webhook
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, Release, Webhook
 from sightline_eks.model.peers import KUBELET, Peers
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ def build(env: Environment) -> Iterator[Component]:
         # While an aggregated API is down, no namespace can be deleted.
         "replicas": 2,
         "podDisruptionBudget": {"enabled": True, "maxUnavailable": 1},
-        **_addon.ON_SYSTEM_NODES,
+        **ON_SYSTEM_NODES,
         "topologySpreadConstraints": _addon.spread(PODS),
         "resources": _addon.reserve(cpu="50m", memory="128Mi", memory_limit="512Mi"),
         "containerPort": PORT,

@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import (
     INJECTION,
-    SYSTEM_NODES,
-    SYSTEM_TOLERATION,
+    ON_SYSTEM_NODES,
     Component,
     Flow,
     Namespace,
@@ -78,8 +77,7 @@ def _configure_pods(env: Environment) -> Json:
         # The chart puts each pod on a node of its own, and two system nodes have none for a third.
         "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}},
         "topologySpreadConstraints": [spread],
-        "nodeSelector": SYSTEM_NODES,
-        "tolerations": [SYSTEM_TOLERATION],
+        **ON_SYSTEM_NODES,
         "priorityClassName": "system-cluster-critical",
         "resources": {"requests": {"cpu": "25m", "memory": "64Mi"}, "limits": {"memory": "128Mi"}},
         "securityContext": {

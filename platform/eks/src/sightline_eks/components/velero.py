@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from sightline_aws.needs import AwsNeeds, Bucket, Grant, Key, Role
 from sightline_eks.components import _addon
-from sightline_eks.model.component import Component, Flow, Namespace, PodRole, Release
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release
 from sightline_eks.model.peers import HTTPS, Peers
 
 if TYPE_CHECKING:
@@ -61,7 +61,7 @@ def _build_pod(server: ImageRef, plugin: ImageRef) -> Json:
     return {
         "image": {"repository": server.repository, "tag": server.pinned_tag},
         "initContainers": [copy_plugin],
-        **_addon.ON_SYSTEM_NODES,
+        **ON_SYSTEM_NODES,
         "resources": _addon.reserve(cpu="100m", memory="256Mi", memory_limit="1Gi"),
         "containerSecurityContext": _CONTEXT,
         "serviceAccount": {"server": {"name": NAME}},

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import Want, expect, flag, one_of
 from sightline_eks.checks.reading.node import Node
+from sightline_eks.checks.reading.summary import name_object
 from sightline_eks.checks.stock.copies import CHECKOV_ANNOTATIONS
 from sightline_eks.model.component import INJECTION
 from sightline_kube.pods import TEMPLATES
@@ -75,7 +76,7 @@ def check_objects(env: Rendered) -> Iterator[Finding]:
     """Compare the objects with those in `environment.json`."""
     parts = env.summary.components
     for name, part in parts.items():
-        found = {f"{each.kind}/{each.namespace}/{each.name}" for each in env.objects.get(name, ())}
+        found = {name_object(each) for each in env.objects.get(name, ())}
         for index, declared in enumerate(part.objects if found else ()):
             if declared not in found:
                 place = env.declared.child("components", name, "objects", index).span
@@ -83,7 +84,7 @@ def check_objects(env: Rendered) -> Iterator[Finding]:
     for name, objects in env.objects.items():
         declared_objects = parts[name].objects if name in parts else ()
         for each in objects:
-            if f"{each.kind}/{each.namespace}/{each.name}" not in declared_objects:
+            if name_object(each) not in declared_objects:
                 yield from _check_added(each, env.summary.namespaces)
 
 

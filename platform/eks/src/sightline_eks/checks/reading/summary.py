@@ -3,16 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Annotated, Literal
+from typing import TYPE_CHECKING, Annotated, Literal
 
 from sightline_core.spec import Pattern, spec_class
 from sightline_eks.model.addresses import AddressPlan, plan_addresses
 from sightline_eks.model.spec import PINNED, Cidr, Name
 
+if TYPE_CHECKING:
+    from sightline_kube.manifests import Manifest
+
 UNRESOLVED = "unresolved"
 RelativePath = Annotated[
     str, Pattern(r"(?!(.*/)?\.\.(/|$))[\w.-]+(/[\w.-]+)*", help="write a path below the rendered folder")
 ]
+
+
+def name_object(manifest: Manifest) -> str:
+    """Return an object's entry in `Part.objects`."""
+    return f"{manifest.kind}/{manifest.namespace}/{manifest.name}"
 
 
 @spec_class

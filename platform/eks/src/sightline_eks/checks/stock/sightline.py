@@ -11,6 +11,7 @@ from sightline_core.indexes import group_by
 from sightline_eks.checks.codes import STALE, report
 from sightline_eks.checks.reading.parsing import find_start
 from sightline_eks.checks.reading.rendered import FLOWS
+from sightline_eks.checks.reading.summary import name_object
 from sightline_eks.model.injection import VAULT
 from sightline_kube import podsecurity
 from sightline_kube.flows.prove import prove_bundle
@@ -51,13 +52,9 @@ def check_objects(env: Rendered, today: dt.date) -> Iterator[Diagnostic]:
         yield from _adjust(check_bundle(bundle, today, profile=Profile.PRIVILEGED), left_out)
         level = env.summary.namespaces.get(namespace, "restricted")
         # A namespace's lower level is for the pods of its charts, not for those that someone adds.
-        for is_ours, some in group_by(bundle.manifests, lambda each: _name(each) in declared).items():
+        for is_ours, some in group_by(bundle.manifests, lambda each: name_object(each) in declared).items():
             profile = Profile(level) if is_ours else Profile.RESTRICTED
             yield from (finding for _, finding in podsecurity.diagnostics(Bundle(tuple(some)), profile))
-
-
-def _name(manifest: Manifest) -> str:
-    return f"{manifest.kind}/{manifest.namespace}/{manifest.name}"
 
 
 def _is_cluster_address(manifest: Manifest) -> bool:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.argocd import NAMESPACE, REDIS, REDIS_KEY, build_object
-from sightline_eks.model.component import CA_ISSUER, SYSTEM_NODES, SYSTEM_TOLERATION, Pods
+from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Pods
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -75,8 +75,7 @@ def build_workload(workload: Workload) -> Iterator[Json]:
         "automountServiceAccountToken": workload.uses_api,
         "enableServiceLinks": False,
         "priorityClassName": "system-cluster-critical",
-        "nodeSelector": SYSTEM_NODES,
-        "tolerations": [SYSTEM_TOLERATION],
+        **ON_SYSTEM_NODES,
         "securityContext": identity | {"seccompProfile": {"type": "RuntimeDefault"}},
         "containers": [_build_container(workload)],
         "volumes": [*secrets, {"name": "checksums", "emptyDir": {"sizeLimit": "1Mi"}}],

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.objects import READ, REDIS_PORT, build_rule
 from sightline_eks.model.argocd import REDIS, REDIS_PROXY, REDIS_TLS
-from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
+from sightline_eks.model.component import ON_SYSTEM_NODES
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
@@ -33,8 +33,7 @@ def build_values(env: Environment) -> Json:
             "logging": {"format": "json"},
             "networkPolicy": {"create": False},
             "priorityClassName": "system-cluster-critical",
-            "nodeSelector": SYSTEM_NODES,
-            "tolerations": [SYSTEM_TOLERATION],
+            **ON_SYSTEM_NODES,
         },
         "crds": {"install": True, "keep": True},
         "configs": {

@@ -11,6 +11,7 @@ from sightline_eks.components import _addon
 from sightline_eks.components.datadog import checks, credentials
 from sightline_eks.components.datadog.pods import AGENTS, CLUSTER_AGENTS, NAME, OTLP_PORTS, RUNNERS
 from sightline_eks.components.datadog.sockets import APM_SOCKET, DOGSTATSD_SOCKET
+from sightline_eks.model.component import ON_SYSTEM_NODES
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json, Pods
@@ -159,7 +160,7 @@ def _replicate(pods: Pods) -> Json:
         "replicas": 2,
         "createPodDisruptionBudget": True,
         "topologySpreadConstraints": _addon.spread(pods),
-        **_addon.ON_SYSTEM_NODES,
+        **ON_SYSTEM_NODES,
     }
 
 

@@ -8,7 +8,7 @@ from sightline_eks.components import _addon
 from sightline_eks.components.datadog.agent import ON_ALL_NODES
 from sightline_eks.components.datadog.pods import NAME
 from sightline_eks.components.datadog.sockets import APM_SOCKET, DOGSTATSD_SOCKET
-from sightline_eks.model.component import Component, Namespace, Pods, Release
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Namespace, Pods, Release
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
@@ -25,7 +25,7 @@ def build_operator(env: Environment) -> Component:
     image, pods = env.fleet.image(_OPERATOR), Pods(_OPERATOR, NAME, {"app.kubernetes.io/name": _OPERATOR})
     values = {
         "image": _pin(image),
-        **_addon.ON_SYSTEM_NODES,
+        **ON_SYSTEM_NODES,
         "resources": _addon.reserve(cpu="25m", memory="128Mi", memory_limit="512Mi"),
         "containerSecurityContext": _addon.RESTRICTED,
         "clusterRole": {"kubeletFineGrainedAuthorization": True},

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_eks.components import _addon
 from sightline_eks.components.karpenter.nodes import build_node_class, build_node_pool
 from sightline_eks.components.karpenter.permissions import list_statements
-from sightline_eks.model.component import Component, Flow, Namespace, PodRole, Release
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release
 from sightline_eks.model.peers import HTTPS, Peers
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ def build(env: Environment) -> Iterator[Component]:
 def _build_values(env: Environment, image: ImageRef) -> Json:
     return {
         "replicas": 2,
-        **_addon.ON_SYSTEM_NODES,
+        **ON_SYSTEM_NODES,
         # The chart requires two zones, and would not replace a replica while one is lost.
         "topologySpreadConstraints": _addon.spread(PODS),
         "serviceAccount": {"name": NAME},

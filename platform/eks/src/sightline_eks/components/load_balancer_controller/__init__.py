@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
 from sightline_eks.components.load_balancer_controller.permissions import list_statements
-from sightline_eks.model.component import Component, Flow, Namespace, PodRole, Release, Webhook
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release, Webhook
 from sightline_eks.model.peers import HTTPS, Peers
 
 if TYPE_CHECKING:
@@ -61,7 +61,7 @@ def _build_values(env: Environment, image: ImageRef) -> Json:
         "image": {"repository": image.repository, "tag": image.pinned_tag},
         "replicaCount": 2,
         "podDisruptionBudget": {"maxUnavailable": 1},
-        **_addon.ON_SYSTEM_NODES,
+        **ON_SYSTEM_NODES,
         "topologySpreadConstraints": _addon.spread(PODS),
         "resources": _addon.reserve(cpu="50m", memory="128Mi", memory_limit="512Mi"),
         "securityContext": _addon.RESTRICTED,

@@ -11,7 +11,7 @@ from sightline_aws import iam
 from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, list_tags, name_resource
 from sightline_eks.infrastructure.needs import describe_host, name_account
 from sightline_eks.infrastructure.stack.base import name_role, wait_for
-from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
+from sightline_eks.model.component import ON_SYSTEM_NODES
 
 if TYPE_CHECKING:
     from aws_cdk import CfnResource
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from sightline_eks.infrastructure.stack.base import Stack
     from sightline_eks.model.component import Json, PodRole
 
-_ON_SYSTEM_NODES = {"nodeSelector": SYSTEM_NODES, "tolerations": [SYSTEM_TOLERATION]}
 _CNI = {
     # In the standard mode, because kube-system has no policies: the strict one would cut CoreDNS off.
     "enableNetworkPolicy": "true",
@@ -31,7 +30,7 @@ _SPREAD = {
     "whenUnsatisfiable": "ScheduleAnyway",
     "labelSelector": {"matchLabels": {"k8s-app": "kube-dns"}},
 }
-_DNS = {"replicaCount": 3, "topologySpreadConstraints": [_SPREAD], **_ON_SYSTEM_NODES}
+_DNS = {"replicaCount": 3, "topologySpreadConstraints": [_SPREAD], **ON_SYSTEM_NODES}
 
 
 def add_node_addons(stack: Stack, cluster: eks.CfnCluster) -> list[eks.CfnAddon]:
@@ -48,7 +47,7 @@ def add_cluster_addons(stack: Stack, cluster: eks.CfnCluster, *, after: CfnResou
     """Add CoreDNS and the EBS CSI driver, whose Deployments run on the system nodes."""
     dns = _add_addon(stack, cluster, "coredns", _DNS)
     wait_for(dns, [after])
-    controller = {**_ON_SYSTEM_NODES, "extraVolumeTags": list_tags(stack.source)}
+    controller = {**ON_SYSTEM_NODES, "extraVolumeTags": list_tags(stack.source)}
     volumes = _add_addon(stack, cluster, "aws-ebs-csi-driver", {"controller": controller})
     _give_role(stack, volumes, EBS_PODS, "service-role/AmazonEBSCSIDriverPolicy")
     # Its controller is only healthy when it resolves the name of EC2.
