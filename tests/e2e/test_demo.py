@@ -131,8 +131,8 @@ def test_without_a_fault_under_opentelemetry(tmp_path: Path) -> None:
     process = demo(folder, "--json", "--no-fault", "--telemetry", "otel", "--warm-up", "20s")
     output, _ = process.communicate(timeout=240)
     result = json.loads(output)["data"]
-    assert [step["step"] for step in result["steps"]] == [1, 2, 3, 4, 6]
     assert result["not_held"] == [], narrated(folder)
+    assert [step["step"] for step in result["steps"]] == [1, 2, 3, 4, 6]
     assert process.returncode == 0
     assert left(folder) == []
 

@@ -188,3 +188,10 @@ def test_series_beyond_the_limit_are_refused_and_known_ones_go_on(
     monkeypatch.setattr(store.index, "_limit", 2)
     assert [store.index.intern("hits", "count", (f"id:{number}",)) for number in range(4)] == [1, 2, None, None]
     assert store.index.intern("hits", "count", ("id:1",)) == 2
+
+
+def test_a_value_of_a_distribution_is_stored_if_nothing_else_arrives(store) -> None:
+    series = store.index.intern("took", "distribution", ())
+    for count in (1, 2, 3):
+        store.metrics.add_sample(series, NOW, 0.01)
+        assert total(store, "count:took{*}") == count

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import contextmanager
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
@@ -9,13 +10,16 @@ from sightline_datadog.evaluate.interface import Sources
 from sightline_local.corrections import find_corrections
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from sightline_local.backend import Backend
 
 
-def create_sources(backend: Backend) -> Sources:
-    """Return the stored telemetry and the current objects as sources of an evaluation."""
+@contextmanager
+def open_sources(backend: Backend) -> Iterator[Sources]:
+    """Yield the stored telemetry, as it is now, and the current objects as sources of an evaluation in this thread."""
     store, objects = backend.store, backend.objects
-    return Sources(
+    sources = Sources(
         store.source,
         cache(partial(objects.get, "slo")),
         store.checks,
@@ -24,3 +28,5 @@ def create_sources(backend: Backend) -> Sources:
         find_corrections=cache(partial(find_corrections, objects)),
         find_history=backend.group_states.history,
     )
+    with store.source.transaction():
+        yield sources

@@ -20,7 +20,7 @@ from sightline_local.api.query_lines import (
     query_values,
 )
 from sightline_local.api.slo_measures import PERCENTAGES
-from sightline_local.sources import create_sources
+from sightline_local.sources import open_sources
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -68,7 +68,7 @@ class Queries:
             raise Refusal(400, "The value provided for parameter 'from' is invalid: it is not before 'to'")
         window = QueryWindow(start, end, default_interval(end - start), now)
         try:
-            found = await run_in_threadpool(metric_lines, text, window, create_sources(self._backend))
+            found = await run_in_threadpool(self._compute_lines, text, window)
         except NotEvaluatedError as error:
             raise Refusal(400, f"The value provided for parameter 'query' is invalid: {error}") from None
         series = [
@@ -93,6 +93,10 @@ class Queries:
             }
         )
 
+    def _compute_lines(self, text: str, window: QueryWindow) -> list[tuple[tree.Expression, Lines]]:
+        with open_sources(self._backend) as sources:
+            return metric_lines(text, window, sources)
+
     async def timeseries(self, request: Request) -> Response:
         """Return lines of values over the seconds at which any of them has one."""
         given = _attributes(await json_body(request), "timeseries_request")
@@ -107,9 +111,9 @@ class Queries:
     def _timeseries(
         self, given: Mapping[str, Any], window: QueryWindow
     ) -> list[tuple[int, Group, dict[int, float], Any]]:
-        sources = create_sources(self._backend)
         queries = _queries(given)
-        lines = {name: query_lines(query, window, sources) for name, query in queries.items()}
+        with open_sources(self._backend) as sources:
+            lines = {name: query_lines(query, window, sources) for name, query in queries.items()}
         grid = sorted({moment for each in lines.values() for line in each.values() for moment in line})
         found = []
         for index, (formula, limit) in enumerate(_formulas(given, queries)):
@@ -126,9 +130,9 @@ class Queries:
         return answer({"data": {"id": "0", "type": "scalar_response", "attributes": {"columns": columns}}})
 
     def _scalar(self, given: Mapping[str, Any], window: QueryWindow) -> list[dict[str, Any]]:
-        sources = create_sources(self._backend)
         queries = _queries(given)
-        values = {name: query_values(query, window, sources) for name, query in queries.items()}
+        with open_sources(self._backend) as sources:
+            values = {name: query_values(query, window, sources) for name, query in queries.items()}
         lines: dict[str, Lines] = {
             name: {group: {0: value} for group, value in each.items()} for name, each in values.items()
         }

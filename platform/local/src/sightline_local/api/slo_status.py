@@ -12,7 +12,7 @@ from sightline_datadog.evaluate.slo import Count, Target, status
 from sightline_datadog.evaluate.slos import measure, read_slo
 from sightline_local.api.answers import Refusal, answer, integer, load_object
 from sightline_local.api.fields import LAST_EPOCH
-from sightline_local.sources import create_sources
+from sightline_local.sources import open_sources
 
 if TYPE_CHECKING:
     from starlette.requests import Request
@@ -47,7 +47,8 @@ def routes(backend: Backend) -> list[Route]:
 def _measured(backend: Backend, body: dict[str, Any], window: tuple[int, int]) -> tuple[Target, Count]:
     slo = read_slo(body)
     target = slo.target(str(body["timeframe"])) or slo.targets[0]
-    return target, measure([(slo, window)], create_sources(backend), backend.now_s())[0]
+    with open_sources(backend) as sources:
+        return target, measure([(slo, window)], sources, backend.now_s())[0]
 
 
 def _attributes(body: dict[str, Any], target: Target, count: Count) -> dict[str, Any]:

@@ -24,7 +24,7 @@ from sightline_local.api.slo_history import history
 from sightline_local.api.slo_search import result_attributes, result_page
 from sightline_local.config.objects import Index
 from sightline_local.corrections import CORRECTIONS_BY_SLO
-from sightline_local.sources import create_sources
+from sightline_local.sources import open_sources
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -125,10 +125,12 @@ class Slos:
         return answer({"data": body, "errors": None})
 
     def _overall(self, page: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
-        return overall(page, self._backend.now_s(), create_sources(self._backend))
+        with open_sources(self._backend) as sources:
+            return overall(page, self._backend.now_s(), sources)
 
     def _history(self, slo: Mapping[str, Any], window: tuple[int, int], corrections: Sequence[Any]) -> dict[str, Any]:
-        return history(slo, window, corrections, create_sources(self._backend))
+        with open_sources(self._backend) as sources:
+            return history(slo, window, corrections, sources)
 
     async def update(self, request: Request) -> Response:
         """Replace what may change; the type may not, and is not read."""

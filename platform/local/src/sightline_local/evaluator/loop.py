@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 import time
+from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -18,6 +19,7 @@ from sightline_local.evaluator.message import render_notification
 from sightline_local.evaluator.muting import ActiveDowntimes
 from sightline_local.evaluator.sources import Snapshot, read_part_values, sort_by_dependency
 from sightline_local.store.batching import batch_queries
+from sightline_local.store.source import StoreSource
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -99,8 +101,11 @@ class Evaluator:
             self.runs.last_ms = (time.perf_counter() - began) * 1000
 
     def run_once(self) -> list[Transition]:
-        """Evaluate every monitor that is due. Return the transitions."""
-        now = int(self.clock())
+        """Evaluate every monitor that is due, all on the same data. Return the transitions."""
+        with self.source.transaction() if isinstance(self.source, StoreSource) else nullcontext():
+            return self._run(int(self.clock()))
+
+    def _run(self, now: int) -> list[Transition]:
         checks, records = self.checks and self.checks.cached(), self.events and self.events.cached()
         snapshot = Snapshot(self.objects, self.group_states, self.source, checks, records)
         due = sort_by_dependency(

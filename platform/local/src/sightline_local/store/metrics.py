@@ -56,7 +56,7 @@ class Pending:
     bin_count: int = 0
 
     def __len__(self) -> int:
-        return len(self.adds) + len(self.sets) + len(self.gauges) + self.bin_count // 2 + len(self.totals)
+        return len(self.adds) + len(self.sets) + len(self.gauges) + (self.bin_count + 1) // 2 + len(self.totals)
 
 
 class MetricBuffer:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 import re
 from collections import defaultdict
+from contextlib import nullcontext
 from dataclasses import dataclass
 from itertools import groupby
 from operator import itemgetter
@@ -17,7 +18,8 @@ from sightline_datadog.evaluate.source import Series, SumRequest
 from sightline_local.store.scans import Aggregation, find_summand, read_percentile, scan_points, scan_sums
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
+    from contextlib import AbstractContextManager
 
     from sightline_datadog.evaluate.source import MetricKind
     from sightline_datadog.query.tree import MetricQuery
@@ -43,9 +45,16 @@ class SeriesPlan:
 
 
 class StoreSource:
-    """Implements `sightline_datadog.evaluate.source.MetricSource`."""
+    """Implements `sightline_datadog.evaluate.source.MetricSource`.
 
-    def __init__(self, index: SeriesIndex, rows: Rows) -> None:
+    Attributes:
+        transaction: returns a context within which all reads of a thread see the same data.
+    """
+
+    def __init__(
+        self, index: SeriesIndex, rows: Rows, transaction: Callable[[], AbstractContextManager[None]] = nullcontext
+    ) -> None:
+        self.transaction = transaction
         self._index = index
         self._rows = rows
 

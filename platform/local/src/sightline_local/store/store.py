@@ -17,6 +17,7 @@ from sightline_local.store.evidence import Evidence
 from sightline_local.store.lock import DirectoryLock
 from sightline_local.store.metrics import MetricBuffer
 from sightline_local.store.operations import OperationWriter
+from sightline_local.store.readers import Readers
 from sightline_local.store.records import Records
 from sightline_local.store.retention import Retention
 from sightline_local.store.series import SeriesIndex
@@ -57,8 +58,7 @@ class Store:
         self._lock = lock
         self._connection = connection
         self._retention = retention
-        self._readers: list[Any] = []
-        self._readers_lock = threading.Lock()
+        self._readers = Readers(connection)
         rows = connection.execute("SELECT id, name, kind, tags, interval_s FROM series ORDER BY id").fetchall()
         self.index = SeriesIndex(rows, clock=clock)
         self._prune_series_at = 0.0
@@ -73,7 +73,7 @@ class Store:
             connection.cursor(), self.index, self.metrics, SliceWriter(clock, sequence), OperationWriter(self.index)
         )
         self.units = Units(self.rows, self._writer)
-        self.source = StoreSource(self.index, self.rows)
+        self.source = StoreSource(self.index, self.rows, self._readers.transaction)
         self.events = StoreEvents(Records(self.rows))
         self.checks = StoreChecks(Records(self.rows))
         self.evidence = Evidence(directory / "evidence", retention.evidence_bytes, clock)
@@ -178,14 +178,7 @@ class Store:
 
     def rows(self, sql: str, parameters: Sequence[Any] = ()) -> list[tuple[Any, ...]]:
         """Return the rows of a query on committed data. Thread-safe."""
-        with self._readers_lock:
-            cursor = self._readers.pop() if self._readers else self._connection.cursor()
-        try:
-            found: list[tuple[Any, ...]] = cursor.execute(sql, parameters).fetchall()
-        finally:
-            with self._readers_lock:
-                self._readers.append(cursor)
-        return found
+        return self._readers.rows(sql, parameters)
 
     def flush(self, timeout_s: float = 30.0) -> None:
         """Wait until all queued data is committed and visible to readers."""

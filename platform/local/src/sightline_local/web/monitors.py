@@ -11,7 +11,7 @@ from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.query import canonical, parse_monitor_query, tree
 from sightline_local.api.answers import Refusal, answer
 from sightline_local.metadata import Metadata
-from sightline_local.sources import create_sources
+from sightline_local.sources import open_sources
 from sightline_local.web import PREFIX, arithmetic
 from sightline_local.web.explanation import FIRING, Explanation, evaluate_history
 from sightline_local.web.incidents import find_incidents
@@ -109,7 +109,8 @@ class MonitorPages:
         points = _POINTS if len(groups) <= MAX_GROUPS else _POINTS_OF_MANY_GROUPS
         step = -(-window // points // _SLICE_S) * _SLICE_S
         seconds = [*range(max(end - window, 0) // step * step + step, end, step), end]
-        lines = evaluate_history(groups[0].monitor, create_sources(self._backend), seconds)
+        with open_sources(self._backend) as sources:
+            lines = evaluate_history(groups[0].monitor, sources, seconds)
         ordered = [group for group in dict.fromkeys([*(known.group for known in groups), *lines]) if group in lines]
         shown = [{"group": group, "values": lines[group]} for group in ordered[:MAX_LINES]]
         return answer({"seconds": seconds, "lines": shown, "line_count": len(lines)})

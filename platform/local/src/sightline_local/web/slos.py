@@ -12,7 +12,7 @@ from sightline_datadog.evaluate.slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import read_slo
 from sightline_local.api.answers import Refusal, answer, integer
 from sightline_local.config.objects import Index
-from sightline_local.sources import create_sources
+from sightline_local.sources import open_sources
 from sightline_local.web import PREFIX, arithmetic
 from sightline_local.web.parameters import read_end_s
 
@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from starlette.requests import Request
     from starlette.responses import Response
 
+    from sightline_datadog.evaluate.interface import Sources
     from sightline_datadog.evaluate.slos import Slo
     from sightline_local.backend import Backend
 
@@ -66,19 +67,16 @@ class Pages:
     def rows(self) -> list[dict[str, Any]]:
         """Return the status of every SLO."""
         backend = self._backend
-        return arithmetic.list_slos(
-            backend.objects.all("slo"),
-            backend.objects.all("monitor"),
-            backend.group_states.all(),
-            backend.now_s(),
-            create_sources(backend),
-        )
+        slos, monitors = backend.objects.all("slo"), backend.objects.all("monitor")
+        with open_sources(backend) as sources:
+            return arithmetic.list_slos(slos, monitors, backend.group_states.all(), backend.now_s(), sources)
 
     def _row(self, body: Mapping[str, Any], now: int) -> dict[str, Any]:
         backend = self._backend
         monitors = backend.objects.find(MONITORS_BY_SLO, body["id"])
         group_states = backend.group_states.all(monitor["id"] for monitor in monitors)
-        return arithmetic.list_slos([body], monitors, group_states, now, create_sources(backend))[0]
+        with open_sources(backend) as sources:
+            return arithmetic.list_slos([body], monitors, group_states, now, sources)[0]
 
     def _slo(self, slo_id: str, now: int) -> dict[str, Any]:
         body = self._backend.objects.get("slo", slo_id)
@@ -88,12 +86,12 @@ class Pages:
         page: dict[str, Any] = {"slo": body, "row": row, "statuses": [], "burn": [], "budget_series": []}
         page |= {"series": {"interval_s": RECENT_INTERVAL_S, "points": []}, "evidence": None}
         try:
-            return page | self._measure(body, read_slo(body), now)
+            with open_sources(self._backend) as sources:
+                return page | self._measure(body, read_slo(body), now, sources)
         except NotEvaluatedError:
             return page  # the row has the reason
 
-    def _measure(self, body: Mapping[str, Any], slo: Slo, now: int) -> dict[str, Any]:
-        sources = create_sources(self._backend)
+    def _measure(self, body: Mapping[str, Any], slo: Slo, now: int, sources: Sources) -> dict[str, Any]:
         burns = [
             arithmetic.measure_burn_rate(slo, monitor, self._backend.group_states.of(str(monitor["id"])), now, sources)
             for monitor in self._backend.objects.find(MONITORS_BY_SLO, body["id"])
