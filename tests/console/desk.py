@@ -57,6 +57,8 @@ class Desk:
         return None if found is None else str(found)
 
     def close(self) -> None:
+        # An answer that is still being fetched would fail the next test.
+        self.page.unroute_all(behavior="ignoreErrors")
         self._context.close()
 
     def _note(self, message: ConsoleMessage) -> None:
