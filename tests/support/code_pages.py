@@ -23,6 +23,7 @@ FAMILIES = {
     "NEED": "AWS resources of a component",
     "PSS": "Pod Security Standards",
     "RUN": "Runbooks",
+    "SIG": "Signing and provenance",
     "SLO": "SLO specs",
     "SYN": "Journeys and probes",
     "VLT": "Vault",

@@ -42,8 +42,13 @@ COMMANDS = {
     "load": Command("sightline_synthetics.cli:load", "Run load tests.", "load"),
     "local": Command("sightline_local.cli:main", "Run the local Datadog-compatible backend.", "local"),
     "rule": Command("sightline_core.rule_command:main", "Explain the code of a finding."),
+    "sbom": Command("sightline_signing.cli:sbom", "Create, compare and scan software bills of materials.", "sbom"),
+    "sign": Command("sightline_signing.cli:sign", "Sign images and files, and attach attestations.", "signing"),
+    "signing": Command("sightline_signing.cli:signing", "Create, check and render a signing policy.", "signing"),
     "slo": Command("sightline_slo.cli:main", "Compile, test, plan and push SLOs."),
+    "slsa": Command("sightline_signing.cli:slsa", "Write provenance, and find the SLSA level.", "signing"),
     "vault": Command("sightline_vault.cli:main", "Deploy, configure, back up and restore a Vault cluster.", "vault"),
+    "verify": Command("sightline_signing.cli:verify", "Verify images, files and releases against a policy.", "signing"),
 }
 
 

@@ -22,7 +22,9 @@ EXTRAS = {
     "local": ("arro3", "duckdb", "google", "httptools", "msgspec", "orjson", "starlette", "uvicorn", "uvloop"),
     "otel": ("opentelemetry",),
     "postgres": ("psycopg",),
+    "sbom": ("cyclonedx", "cyclonedx_py", "packageurl"),
     "service": ("flask", "gunicorn", "redis", "sqlalchemy", "structlog", "werkzeug"),
+    "signing": ("securesystemslib", "sigstore"),
     "vault": ("boto3", "botocore", "cryptography", "pysequoia"),
 }
 """The modules of each extra."""

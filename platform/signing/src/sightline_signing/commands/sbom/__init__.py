@@ -1,0 +1,1 @@
+"""The commands of `sightline sbom`, one in each module."""

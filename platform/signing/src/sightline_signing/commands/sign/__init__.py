@@ -1,0 +1,1 @@
+"""The commands of `sightline sign`, one in each module."""

@@ -1,0 +1,1 @@
+"""The commands of `sightline signing`, one in each module."""

@@ -1,0 +1,1 @@
+"""The commands of `sightline slsa`, one in each module."""

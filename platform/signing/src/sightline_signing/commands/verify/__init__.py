@@ -1,0 +1,1 @@
+"""The commands of `sightline verify`, one in each module."""

@@ -1,0 +1,1 @@
+"""The policy file: who may sign what, and what a cluster admits."""

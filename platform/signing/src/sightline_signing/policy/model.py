@@ -1,0 +1,78 @@
+"""A policy with the content of the files that it names."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from sightline_signing.policy.patterns import matches
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from datetime import datetime
+    from pathlib import Path
+
+    from sightline_core.located import Located
+    from sightline_signing.policy.spec import PolicySpec, Rule
+
+GITHUB_ISSUER = "https://token.actions.githubusercontent.com"
+
+
+@dataclass(frozen=True, slots=True)
+class IdentitySigner:
+    """A signer without a key of its own: Fulcio certifies its token for ten minutes."""
+
+    name: str
+    issuer: str
+    identity: str
+    """A pattern for the subject alternative name of the certificate."""
+    repository: str = ""
+    """For GitHub, a pattern for the OWNER/NAME in which the job ran: any repository can call a reusable workflow."""
+    not_after: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class KeySigner:
+    """A signer with a key pair."""
+
+    name: str
+    pem: str = field(repr=False)
+    fingerprint: str
+    """The SHA-256 of the public key's DER encoding."""
+    private: str = ""
+    """A URI for cosign, or the path of a file; empty if the policy only verifies."""
+    log: bool = False
+    not_after: datetime | None = None
+
+
+TrustedSigner = IdentitySigner | KeySigner
+
+
+@dataclass(frozen=True, slots=True)
+class Trust:
+    """A Sigstore instance, as the two parts of a `ClientTrustConfig`."""
+
+    file: Path
+    trusted_root: Mapping[str, Any] = field(repr=False)
+    signing_config: Mapping[str, Any] | None = field(repr=False)
+    """None if the file is only a trusted root, which is enough to verify."""
+
+
+@dataclass(frozen=True, slots=True)
+class Policy:
+    """A valid policy. `document` has the positions of its fields, for findings."""
+
+    spec: PolicySpec
+    file: Path
+    document: Located = field(repr=False)
+    signers: Mapping[str, TrustedSigner]
+    trust: Trust | None
+    """None for public Sigstore, whose trusted root comes by TUF."""
+
+    def find_image_rules(self, repository: str) -> tuple[Rule, ...]:
+        """Return the rules for a repository with its registry, such as `docker.io/library/nginx`."""
+        return tuple(rule for rule in self.spec.rules if any(matches(each, repository) for each in rule.images))
+
+    def find_file_rules(self, name: str) -> tuple[Rule, ...]:
+        """Return the rules for the name of a file."""
+        return tuple(rule for rule in self.spec.rules if any(matches(each, name) for each in rule.files))

@@ -1,0 +1,157 @@
+"""The fields of a policy file."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import field
+from datetime import UTC, datetime
+from typing import Annotated, Literal
+
+from sightline_core.durations import parse_seconds
+from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
+from sightline_signing.policy.admission import Admission
+from sightline_signing.policy.instance import Instance
+from sightline_signing.policy.patterns import parse_repositories
+from sightline_signing.predicates import parse_predicate_type
+
+VERSION = "sightline/signing/v1"
+
+
+def _parse_age(text: str) -> int:
+    seconds = parse_seconds(text)
+    if seconds is None:
+        raise ParseError("not a duration", help="write it like 12h or 90d")
+    return seconds
+
+
+def _parse_time(text: str) -> datetime:
+    try:
+        time = datetime.fromisoformat(text)
+    except ValueError:
+        raise ParseError("not a time", help="write it like 2027-03-01 or 2027-03-01T12:00:00Z") from None
+    return time if time.tzinfo else time.replace(tzinfo=UTC)
+
+
+Name = Annotated[
+    str, Pattern("[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?", help="use up to 40 lower-case letters, digits and -")
+]
+Issuer = Annotated[str, Pattern(r"https?://[^\s*]+", help="write the issuer's URL as in its tokens, without wildcards")]
+Word = Annotated[str, Pattern(r"[!-~]+", help="use ASCII without spaces")]
+Age = Annotated[int | None, Parsed(_parse_age, help="write it like 12h or 90d")]
+Time = Annotated[datetime | None, Parsed(_parse_time)]
+Repositories = Annotated[str, Parsed(parse_repositories)]
+Digest = Annotated[str, Pattern("sha256:[0-9a-f]{64}", help="write sha256: and 64 hexadecimal digits")]
+
+
+@spec_class
+class GitHub:
+    """A workflow of GitHub Actions."""
+
+    repository: Annotated[str, Pattern(r"[\w.*-]+/[\w.*-]+", help="write OWNER/NAME"), Doc("Where the workflow runs.")]
+    workflow: Annotated[
+        str,
+        Pattern(r"([\w.-]+/[\w.-]+/\.github/workflows/)?[\w.*-]+", help="write the file's name, such as release.yml"),
+        Doc("The file in .github/workflows, or OWNER/NAME/.github/workflows/FILE for a reusable workflow."),
+    ]
+    ref: Annotated[
+        str,
+        Pattern(r"refs/[!-~]+|[0-9a-f]{40}", help="write the whole ref, such as refs/heads/main or refs/tags/v*"),
+        Doc("The branch, tag or commit of the workflow's file."),
+    ]
+
+
+@spec_class
+class Kubernetes:
+    """A service account of a cluster."""
+
+    issuer: Annotated[Issuer, Doc("The issuer of the cluster's tokens.")]
+    namespace: Annotated[str, Pattern("[a-z0-9*-]+", help="use the name of a namespace")]
+    service_account: Annotated[str, Pattern("[a-z0-9.*-]+", help="use the name of a service account")]
+
+
+@spec_class
+class Keyless:
+    """Any other identity of OpenID Connect."""
+
+    issuer: Issuer
+    identity: Annotated[Word, Doc("The e-mail address or URI in the certificate; a pattern.")]
+
+
+@spec_class
+class Key:
+    """A key pair."""
+
+    public: Annotated[str, Doc("The PEM file of the public key.")]
+    private: Annotated[str, Doc("For signing: awskms://…, hashivault://NAME, or the encrypted file.")] = ""
+    log: Annotated[bool, Doc("Whether signatures must be in the transparency log of `sigstore`.")] = False
+
+
+@spec_class
+class SignerSpec:
+    """Somebody who may sign."""
+
+    ONE_OF = (("github", "kubernetes", "keyless", "key"),)
+
+    github: GitHub | None = None
+    kubernetes: Kubernetes | None = None
+    keyless: Keyless | None = None
+    key: Key | None = None
+    not_after: Annotated[Time, Doc("Only signatures with a verified time before this count.")] = None
+
+
+@spec_class
+class Attestation:
+    """An attestation that an artifact must have."""
+
+    type: Annotated[
+        str, Parsed(parse_predicate_type), Doc("provenance, sbom, spdx, vex, vulnerabilities, vsa or a URI.")
+    ]
+    signers: Annotated[tuple[Name, ...], Doc("One of them must have signed it. Default: those of the rule.")] = ()
+    max_age: Age = None
+    source: Annotated[Word, Doc("For provenance: the repository, such as https://github.com/acme/*.")] = ""
+
+
+@spec_class
+class Rule:
+    """What some artifacts need. An artifact must satisfy every rule that matches it, and at least one must match."""
+
+    ANY_OF = (("images", "files"),)
+
+    name: Name
+    signers: Annotated[tuple[Name, ...], Range(least=1)]
+    images: Annotated[tuple[Repositories, ...], Doc("Patterns for repositories.")] = ()
+    files: Annotated[
+        tuple[Annotated[str, Pattern("[^/]+", help="write the name without a folder, such as '*.whl'")], ...],
+        Doc("Patterns for file names."),
+    ] = ()
+    threshold: Annotated[int, Range(least=1), Doc("How many different signers must have signed.")] = 1
+    max_age: Annotated[Age, Doc("The maximum age of signatures.")] = None
+    attestations: tuple[Attestation, ...] = ()
+    legacy: Annotated[bool, Doc("Whether the `.sig` tag of cosign 2 counts as a signature.")] = True
+    signed_as: Annotated[
+        tuple[Repositories, ...], Doc("For mirrors: other repositories that a signature may name.")
+    ] = ()
+    min_version: Annotated[Word, Doc("For releases: the oldest version that is accepted.")] = ""
+
+
+@spec_class
+class Builder:
+    """A build platform, or a source control system, and the highest SLSA level that it is trusted for."""
+
+    id: Annotated[Word, Doc("`builder.id` of its provenance, or `verifier.id` of its summaries; a pattern.")]
+    signers: Annotated[tuple[Name, ...], Range(least=1)]
+    max_level: Literal[1, 2, 3, 4]
+
+
+@spec_class
+class PolicySpec:
+    """A policy file."""
+
+    signers: Mapping[str, SignerSpec]
+    rules: Annotated[tuple[Rule, ...], Range(least=1)]
+    sigstore: Annotated[str, Doc("`public`, or the file with the trusted root and the URLs of an instance.")] = "public"
+    revoked: Annotated[tuple[Digest, ...], Doc("Artifacts that are refused, whoever signed them.")] = ()
+    builders: tuple[Builder, ...] = ()
+    source_systems: tuple[Builder, ...] = ()
+    admission: Admission = field(default_factory=Admission)
+    instance: Instance | None = None

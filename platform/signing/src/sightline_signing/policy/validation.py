@@ -1,0 +1,77 @@
+"""Checks what concerns several fields of a policy."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.suggest import suggestion
+from sightline_signing.policy import codes
+from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, KeySigner
+from sightline_signing.predicates import PROVENANCE
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_core.spec import Spec
+    from sightline_signing.policy.model import TrustedSigner
+    from sightline_signing.policy.spec import Attestation, Builder, PolicySpec, Rule
+
+_OWNED = re.compile(r"[a-z]+://[^/*]+/[^/*]+/.*|[^/]*@[^/*@]+|[^*]+")
+"""A URI whose host and first segment are fixed, an address whose domain is, or no pattern at all."""
+_OWNED_BY_ISSUER = re.compile(r"(https://kubernetes\.io|spiffe://[^/*]+)/.*")
+
+
+def validate(spec: Spec[PolicySpec], signers: Mapping[str, TrustedSigner]) -> None:
+    """Add the findings to the spec. `signers` lacks those whose key cannot be read."""
+    policy = spec.value
+    for signer in signers.values():
+        if isinstance(signer, IdentitySigner) and not _names_owner(signer):
+            span, fix = spec.key_span(policy, "signers", signer.name), codes.ANYBODY.fix
+            spec.report(codes.ANYBODY, f"anybody can sign as `{signer.name}`", span, label=signer.identity, help=fix)
+    names = set()
+    for rule in policy.rules:
+        if rule.name in names:
+            spec.report(
+                codes.INVALID, f"two rules are called `{rule.name}`", spec.span(rule, "name"), help="rename one"
+            )
+        names.add(rule.name)
+        _check_rule(spec, rule, signers)
+    for builder in (*policy.builders, *policy.source_systems):
+        _check_names(spec, builder)
+    for builder in policy.builders:
+        if builder.max_level > 3:
+            spec.report(codes.INVALID, "there is no Build L4", spec.span(builder, "max_level"), help="use 1, 2 or 3")
+
+
+def _names_owner(signer: IdentitySigner) -> bool:
+    if signer.issuer == GITHUB_ISSUER and "*" in signer.repository.partition("/")[0]:
+        return False
+    return bool(_OWNED.fullmatch(signer.identity) or _OWNED_BY_ISSUER.fullmatch(signer.identity))
+
+
+def _check_rule(spec: Spec[PolicySpec], rule: Rule, signers: Mapping[str, TrustedSigner]) -> None:
+    _check_names(spec, rule)
+    different = {_identify(signers[name]) if name in signers else name for name in rule.signers}
+    if rule.threshold > len(different):
+        why = f"the rule has {len(different)} different signer{'s' * (len(different) > 1)}"
+        span = spec.span(rule, "threshold")
+        spec.report(codes.THRESHOLD, "the threshold cannot be reached", span, label=why, help=codes.THRESHOLD.fix)
+    for attestation in rule.attestations:
+        _check_names(spec, attestation)
+        if attestation.source and attestation.type != PROVENANCE:
+            spec.report(
+                codes.INVALID, "only provenance has a source", spec.span(attestation, "source"), help="remove it"
+            )
+
+
+def _identify(signer: TrustedSigner) -> str:
+    return signer.fingerprint if isinstance(signer, KeySigner) else f"{signer.issuer} {signer.identity}"
+
+
+def _check_names(spec: Spec[PolicySpec], part: Rule | Attestation | Builder) -> None:
+    known = spec.value.signers
+    for index, name in enumerate(part.signers):
+        if name not in known:
+            fix = suggestion(name, known, "define it in `signers`")
+            spec.report(codes.UNKNOWN_SIGNER, f"unknown signer `{name}`", spec.span(part, "signers", index), help=fix)

@@ -1,0 +1,43 @@
+"""The predicate types of in-toto statements, and their short names in policies and on the command line."""
+
+from __future__ import annotations
+
+import re
+
+from sightline_core.spec import ParseError
+from sightline_core.suggest import suggestion
+
+SIGNATURE = "https://sigstore.dev/cosign/sign/v1"
+"""The statement by which cosign 3 signs an image. It is a signature, and never counts as an attestation."""
+PROVENANCE = "https://slsa.dev/provenance/v1"
+SBOM = "https://cyclonedx.org/bom"
+VEX = "https://openvex.dev/ns"
+SUMMARY = "https://slsa.dev/verification_summary/v1"
+
+NAMES = {
+    "provenance": PROVENANCE,
+    "sbom": SBOM,
+    "spdx": "https://spdx.dev/Document",
+    "vex": VEX,
+    "vulnerabilities": "https://cosign.sigstore.dev/attestation/vuln/v1",
+    "vsa": SUMMARY,
+}
+
+
+def parse_predicate_type(text: str) -> str:
+    """Return the URI of a short name, or the URI itself.
+
+    Raises:
+        ParseError: It is neither, or it is the type of signatures.
+    """
+    if text == SIGNATURE:
+        raise ParseError("this is the type of signatures", help="remove it; a signature is always required")
+    if text in NAMES or re.fullmatch(r"https?://[\w.~:/#@%+=-]+", text, re.ASCII):
+        return NAMES.get(text, text)
+    fix = suggestion(text, NAMES, f"use a URI, or one of: {', '.join(NAMES)}")
+    raise ParseError("unknown type of attestation", help=fix)
+
+
+def name_predicate_type(uri: str) -> str:
+    """Return the short name of a predicate type, or its URI if it has none."""
+    return "signature" if uri == SIGNATURE else next((name for name, known in NAMES.items() if known == uri), uri)

@@ -1,0 +1,1 @@
+"""Verifies images and files against a policy."""
