@@ -90,7 +90,7 @@ class Key:
 class SignerSpec:
     """Somebody who may sign."""
 
-    ONE_OF = (("github", "kubernetes", "keyless", "key"),)
+    ONE_OF = ("github", "kubernetes", "keyless", "key")
 
     github: GitHub | None = None
     kubernetes: Kubernetes | None = None
