@@ -9,6 +9,8 @@
 | `kms_faults` | a proxy before it: a key that is disabled or pending deletion, calls denied, throttled, cut off |
 | `vault`, `vault_cluster` | a node by whatever configuration it is given; several of them over TLS, sealed by KMS |
 | `kubernetes` | three nodes with kubelets, in namespaces of their own; needs root |
+| `sigstore`, `issuer` | Fulcio, both logs and a timestamp authority; tokens of people, GitHub and a cluster |
+| `registry` | an OCI registry in memory |
 | `commands` | helm and kubectl, with a home of their own |
 
 A server that does not come up raises a `SightlineError` with the end of its log; where its program is not on this

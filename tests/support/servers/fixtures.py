@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from tests.support.servers.kms_faults import FaultyKms
     from tests.support.servers.kube_apiserver import KubeApiServer
     from tests.support.servers.moto import Moto
+    from tests.support.servers.registry import Registry
+    from tests.support.servers.sigstore import Sigstore
     from tests.support.servers.vault_cluster import VaultCluster
 
 
@@ -88,6 +90,39 @@ def helm(tmp_path_factory: pytest.TempPathFactory) -> Command:
     from tests.support.servers import commands
 
     return commands.helm(tmp_path_factory.mktemp("helm"))
+
+
+@pytest.fixture(scope="session")
+def registry(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registry]:
+    """An OCI registry. Work in repositories of the test's own."""
+    require("crane")
+    from tests.support.servers import registry as servers
+
+    with servers.registry(tmp_path_factory.mktemp("registry")) as made:
+        yield made
+
+
+@pytest.fixture(scope="session")
+def issuing_cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[KubeApiServer]:
+    """A real API server whose service accounts `sigstore` certifies; its `url` is their issuer."""
+    require("etcd", "kube-apiserver")
+    from tests.support.servers import sigstore as servers
+
+    with servers.issuing_cluster(tmp_path_factory.mktemp("issuing-cluster")) as made:
+        yield made
+
+
+@pytest.fixture(scope="session")
+def sigstore(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Iterator[Sigstore]:
+    """A private Sigstore. It knows `issuing_cluster` if any test of the run asks for that."""
+    pytest.importorskip("jwt", reason="no PyJWT: install the extra `signing`")
+    from tests.support.servers import sigstore as servers
+
+    require(*servers.PROGRAMS)
+    asked = any("issuing_cluster" in getattr(item, "fixturenames", ()) for item in request.session.items)
+    clusters = [request.getfixturevalue("issuing_cluster")] if asked and not missing("etcd", "kube-apiserver") else []
+    with servers.sigstore(tmp_path_factory.mktemp("sigstore"), clusters=clusters) as made:
+        yield made
 
 
 @pytest.hookimpl(tryfirst=True)

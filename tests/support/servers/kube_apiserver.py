@@ -88,6 +88,7 @@ def kube_apiserver(
     names: Sequence[str] = (),
     accounts: Sequence[str] = (),
     port: int = 0,
+    issuer: str = ISSUER,
     within: float = 60,
 ) -> Iterator[KubeApiServer]:
     """Serve an empty cluster.
@@ -109,7 +110,10 @@ def kube_apiserver(
         command += ["--bind-address=127.0.0.1", f"--secure-port={port}", f"--token-auth-file={tokens}"]
         command += [f"--tls-cert-file={crt}", f"--tls-private-key-file={key}", "--authorization-mode=Node,RBAC"]
         command += [f"--service-account-key-file={public}", f"--service-account-signing-key-file={private}"]
-        command += [f"--service-account-issuer={ISSUER}", f"--api-audiences={ISSUER}", "--allow-privileged=true"]
+        command += [f"--service-account-issuer={issuer}", f"--api-audiences={issuer}", "--allow-privileged=true"]
+        command += [f"--service-account-jwks-uri={issuer}/openid/v1/jwks"] if issuer != ISSUER else []
+        # Without this, it looks for a default route, which `.make/offline` does not have.
+        command += ["--advertise-address=127.0.0.1"]
         # An address of loopback cannot be an endpoint of the service `kubernetes`, so none is written.
         command += ["--service-cluster-ip-range=10.96.0.0/16", "--endpoint-reconciler-type=none", *arguments]
         server = Server("kube-apiserver", command, folder)
