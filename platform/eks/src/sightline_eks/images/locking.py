@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING, Literal
 from sightline_core import atomic, parallel, yaml_text
 from sightline_core.errors import SightlineError
 from sightline_eks.assembly import components_of
-from sightline_eks.images.references import parse_reference
-from sightline_eks.images.registry import Registry
 from sightline_eks.model.reading import LOCK_VERSION
+from sightline_signing.registry.client import Registry
+from sightline_signing.registry.references import parse_image
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
     from pathlib import Path
 
-    from sightline_eks.images.references import Reference
     from sightline_eks.model.fleet import Environment
+    from sightline_signing.registry.references import Image
 
 UNRESOLVED = "unresolved"
 _HEADER = "# Written by `sightline eks lock`.\n"
@@ -56,10 +56,10 @@ def list_images(environments: Iterable[Environment]) -> dict[str, str]:
 def look_up(names: Iterable[str], environ: Mapping[str, str]) -> Answers:
     """Ask the registries, all at once."""
     answers: Answers = {}
-    by_host: dict[str, dict[str, Reference]] = {}
+    by_host: dict[str, dict[str, Image]] = {}
     for name in names:
         try:
-            image = parse_reference(name)
+            image = _parse_tagged(name)
         except SightlineError as error:
             answers[name] = error
         else:
@@ -91,7 +91,14 @@ def write_lock(file: Path, entries: Iterable[Entry]) -> bool:
         raise SightlineError("cannot write the lock file", where=str(file), why=error.strerror or "") from error
 
 
-def _ask(host: str, images: Mapping[str, Reference], environ: Mapping[str, str]) -> Answers:
+def _parse_tagged(name: str) -> Image:
+    image = parse_image(name)
+    if image.digest or not name.endswith(f":{image.tag}"):
+        raise SightlineError("invalid name of an image", help="write it with a tag and without a digest")
+    return image
+
+
+def _ask(host: str, images: Mapping[str, Image], environ: Mapping[str, str]) -> Answers:
     answers: Answers = {}
     with closing(Registry(host, environ)) as registry:
         for name, image in images.items():

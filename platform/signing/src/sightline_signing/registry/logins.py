@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_eks.images.references import DOCKER_HUB, normalise_host
+from sightline_signing.registry.references import DOCKER_HUB, normalise_host
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

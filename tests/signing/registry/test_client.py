@@ -9,9 +9,9 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_eks.images.locking import look_up
-from sightline_eks.images.logins import Login, find_login
-from sightline_eks.images.references import DOCKER_HUB, parse_reference
+from sightline_signing.registry.evidence import resolve_digest
+from sightline_signing.registry.logins import Login, find_login
+from sightline_signing.registry.references import DOCKER_HUB, parse_image
 from tests.core.http_server import ScriptedServer
 from tests.support.servers.tls import Authority
 
@@ -40,8 +40,10 @@ def install_helper(folder, script):
 
 
 def ask(server, environ):
-    name = f"{host_of(server)}/a/b:1"
-    return look_up([name], environ)[name]
+    try:
+        return resolve_digest(parse_image(f"{host_of(server)}/a/b:1"), environ)
+    except SightlineError as error:
+        return error
 
 
 def list_authorizations(server):
@@ -64,16 +66,14 @@ def list_authorizations(server):
 )
 def test_a_name_leads_to_its_manifest(name, url):
     """Only a registry on this machine is asked without TLS."""
-    assert parse_reference(name).url == url
+    assert parse_image(name).url == url
 
 
-@pytest.mark.parametrize(
-    "name", ["a/B:1", "https://a.example/b:1", "a.example/../b:1", "a:1?x", f"a:1@{DIGEST}", "a:1\n"]
-)
+@pytest.mark.parametrize("name", ["a/B:1", "https://a.example/b:1", "a.example/../b:1", "a:1?x", "a@sha256:0", "a:1\n"])
 def test_an_invalid_name_is_refused(name):
     """It would become a part of a URL."""
     with pytest.raises(SightlineError, match="invalid name"):
-        parse_reference(name)
+        parse_image(name)
 
 
 def test_a_public_image_needs_a_token_and_no_login(tmp_path):

@@ -1,0 +1,1 @@
+"""Reads images, and the signatures and attestations beside them, from OCI registries."""

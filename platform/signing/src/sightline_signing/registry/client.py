@@ -1,0 +1,160 @@
+"""Reads manifests and blobs from a registry, and believes nothing that does not have its digest.
+
+https://github.com/opencontainers/distribution-spec/blob/main/spec.md#pull
+"""
+
+from __future__ import annotations
+
+from functools import cached_property
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.http_client import NoAnswerError, find_origin
+from sightline_signing.registry.addresses import resolve_target
+from sightline_signing.registry.limits import LIMITS, BadAnswerError
+from sightline_signing.registry.logins import find_login
+from sightline_signing.registry.manifests import TYPES, check_digest, compute_digest, parse_manifest
+from sightline_signing.registry.tokens import build_token_request, parse_challenge, read_token
+from sightline_signing.registry.transport import Transport
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_core.http_client import Response
+    from sightline_signing.registry.limits import Limits
+    from sightline_signing.registry.logins import Login
+    from sightline_signing.registry.manifests import Descriptor, Manifest
+    from sightline_signing.registry.references import Image
+
+_ACCEPT = {"Accept": ", ".join(TYPES)}
+_DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
+
+
+class Registry:
+    """A client for one host. After `look_up` of an image, several threads can read from its repository.
+
+    All methods raise `SightlineError` if the registry cannot be asked, and `BadAnswerError` if its answer is wrong.
+    """
+
+    def __init__(self, host: str, environ: Mapping[str, str], limits: Limits = LIMITS) -> None:
+        self.limits = limits
+        self._host = host
+        self._environ = environ
+        self._silence: NoAnswerError | None = None
+        self._transport = Transport(host, limits)
+        self._authorizations: dict[str, str] = {}
+        self._logged_in: set[str] = set()
+        self._readable: set[str] = set()
+
+    def look_up(self, image: Image) -> str:
+        """Return the digest of an image's index, or of its manifest if it has no index. The limits start anew.
+
+        After the host did not answer, it is not asked again.
+        """
+        if self._silence:
+            raise self._silence
+        self._transport.renew()
+        try:
+            manifest = self.find_manifest(image, self.limits.manifest)
+        except NoAnswerError as error:
+            # A broken answer concerns one image.
+            self._silence = error if error.timeout or not error.maybe_done else None
+            raise
+        if manifest is None:
+            message = f"no such repository or {'digest' if image.digest else 'tag'}"
+            raise SightlineError(message, why="HTTP 404", help="push the image, or correct its name")
+        return manifest.digest
+
+    def find_manifest(self, image: Image, limit: int) -> Manifest | None:
+        """Return the manifest of a tag or a digest; None if the registry has none."""
+        answer = self.get(image, image.url, limit)
+        if answer.status == HTTPStatus.NOT_FOUND:
+            return None
+        if answer.status != HTTPStatus.OK:
+            raise self.explain(answer)
+        if expected := image.digest or answer.headers.get("docker-content-digest"):
+            check_digest(expected, compute_digest(answer.data))
+        return parse_manifest(answer.data)
+
+    def read_blob(self, image: Image, layer: Descriptor) -> bytes:
+        """Return a layer from the repository of an image. No more than its stated size is read."""
+        answer = self.get(image, f"{image.api}/blobs/{layer.digest}", layer.size)
+        if answer.status == HTTPStatus.NOT_FOUND:
+            raise BadAnswerError("the blob is missing", why="HTTP 404")
+        if answer.status != HTTPStatus.OK:
+            raise self.explain(answer)
+        check_digest(layer.digest, compute_digest(answer.data))
+        return answer.data
+
+    def get(self, image: Image, url: str, limit: int) -> Response:
+        """Return the answer for a URL of an image's repository, with any status.
+
+        The first attempt has no login, so that an expired one does not keep anybody from public images.
+        """
+        logged_in = image.path in self._logged_in
+        answer = self._follow(image, url, limit, self._login if logged_in else None)
+        hidden = answer.status == HTTPStatus.NOT_FOUND and image.path not in self._readable
+        worth_a_login = hidden or answer.status in {*_DENIED, HTTPStatus.TOO_MANY_REQUESTS}
+        if worth_a_login and not logged_in and self._login:
+            self._authorizations.pop(image.path, None)
+            answer = self._follow(image, url, limit, self._login)
+            if answer.ok:
+                self._logged_in.add(image.path)
+        if answer.ok:
+            self._readable.add(image.path)
+        return answer
+
+    def explain(self, answer: Response) -> SightlineError:
+        """Return the error for a status that was not expected."""
+        why, log_in = f"HTTP {answer.status}", f"run `docker login {self._host}`"
+        if answer.status in _DENIED:
+            message = "the login was refused" if self._login else "access denied"
+            return SightlineError(f"{message}, or there is no such repository", why=why, help=log_in)
+        if answer.status == HTTPStatus.TOO_MANY_REQUESTS:
+            return SightlineError("too many requests", why=why, help=f"try again later, or {log_in}")
+        return SightlineError(f"{self._host} failed", why=why, help="try again later")
+
+    def close(self) -> None:
+        """Close the connections."""
+        self._transport.close()
+
+    @cached_property
+    def _login(self) -> Login | None:
+        return find_login(self._host, self._environ)
+
+    def _follow(self, image: Image, url: str, limit: int, login: Login | None) -> Response:
+        """Follow redirects here: `Accept` must reach another host too, as with registry.k8s.io, and the login not."""
+        for _ in range(self.limits.redirects + 1):
+            if find_origin(url) == find_origin(image.api):
+                answer = self._ask(image, url, limit, login, self._authorizations)
+            else:
+                answer = self._ask(image, url, limit, None, {})
+            if answer.status // 100 != 3 or "location" not in answer.headers:
+                return answer
+            url = resolve_target(self._host, url, answer.headers["location"])
+        raise BadAnswerError(f"{self._host} redirects more than {self.limits.redirects} times")
+
+    def _ask(self, image: Image, url: str, limit: int, login: Login | None, known: dict[str, str]) -> Response:
+        """Ask with the repository's authorization in `known`; after a challenge, replace it and ask again."""
+        authorization = known.get(image.path)
+        answer = self._transport.send(url, _ACCEPT | ({"Authorization": authorization} if authorization else {}), limit)
+        if answer.status != HTTPStatus.UNAUTHORIZED:
+            return answer
+        challenge = parse_challenge(answer, image.path)
+        if challenge.scheme == "basic" and login:
+            authorization = login.basic
+        elif challenge.scheme == "bearer" and challenge.realm:
+            realm, headers, form = build_token_request(
+                challenge, resolve_target(self._host, url, challenge.realm), login
+            )
+            granted = self._transport.send(realm, headers, self.limits.small, form)
+            if not granted.ok:
+                return answer if granted.status // 100 == 3 else granted
+            authorization = read_token(granted, self._host)
+        else:
+            return answer
+        answer = self._transport.send(url, _ACCEPT | {"Authorization": authorization}, limit)
+        if answer.status not in _DENIED:
+            known[image.path] = authorization
+        return answer

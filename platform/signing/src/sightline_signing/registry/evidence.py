@@ -1,0 +1,95 @@
+"""Fetches what is stored beside an image: Sigstore bundles, and the legacy signatures of cosign 2. Verifies neither.
+
+https://github.com/sigstore/cosign/blob/main/specs/BUNDLE_SPEC.md,
+https://github.com/sigstore/cosign/blob/main/specs/SIGNATURE_SPEC.md
+"""
+
+from __future__ import annotations
+
+from contextlib import closing, contextmanager
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_signing.registry.client import Registry
+from sightline_signing.registry.limits import LIMITS
+from sightline_signing.registry.search import Search
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from sightline_signing.registry.limits import Limits
+    from sightline_signing.registry.references import Image
+
+
+@dataclass(frozen=True, slots=True)
+class StoredBundle:
+    """A Sigstore bundle; `where` is `REPOSITORY@DIGEST` of the referrer that has it."""
+
+    where: str
+    content: bytes = field(repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class LegacySignature:
+    """A layer of the tag `sha256-HEX.sig`. Its annotations have the signature, the certificate and the log entry."""
+
+    where: str
+    payload: bytes = field(repr=False)
+    annotations: Mapping[str, str] = field(repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Evidence:
+    """What a registry has for the image with this digest. Each of `problems` names something that was left out."""
+
+    digest: str
+    bundles: tuple[StoredBundle, ...]
+    legacy: tuple[LegacySignature, ...]
+    problems: tuple[str, ...]
+
+
+def resolve_digest(image: Image, environ: Mapping[str, str]) -> str:
+    """Return the digest of an image. The registry is also asked for one that has a digest, which must exist.
+
+    Raises:
+        SightlineError: There is no such image, or the registry cannot be asked or gives a wrong answer.
+    """
+    with _open_registry(image, environ, LIMITS) as registry:
+        return registry.look_up(image)
+
+
+def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LIMITS) -> Evidence:
+    """Return the evidence of an image. A tag is resolved once, and all else belongs to that digest.
+
+    Raises:
+        SightlineError: As `resolve_digest`; or no evidence was read while the registry failed, so that "not signed"
+            would be a guess.
+    """
+    with _open_registry(image, environ, limits) as registry:
+        digest = registry.look_up(image)
+        search = Search(registry, image.pin(digest))
+        bundles, legacy = search.find_layers()
+        blobs = search.download([*bundles, *legacy])
+        if not blobs and search.outage:
+            raise search.outage
+    return Evidence(
+        digest,
+        tuple(StoredBundle(each.where, blobs[each.key]) for each in bundles if each.key in blobs),
+        tuple(
+            LegacySignature(each.where, blobs[each.key], each.descriptor.annotations)
+            for each in legacy
+            if each.key in blobs
+        ),
+        search.list_problems(),
+    )
+
+
+@contextmanager
+def _open_registry(image: Image, environ: Mapping[str, str], limits: Limits) -> Iterator[Registry]:
+    with closing(Registry(image.host, environ, limits)) as registry:
+        try:
+            yield registry
+        except SightlineError as error:
+            error.where = error.where or str(image)
+            raise

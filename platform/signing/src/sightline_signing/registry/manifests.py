@@ -1,0 +1,104 @@
+"""Reads manifests and indexes, which anybody may have written.
+
+https://github.com/opencontainers/image-spec/blob/main/descriptor.md
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_signing.registry.limits import BadAnswerError
+from sightline_signing.registry.references import DIGEST
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+INDEX = "application/vnd.oci.image.index.v1+json"
+TYPES = (
+    INDEX,
+    "application/vnd.docker.distribution.manifest.list.v2+json",
+    "application/vnd.oci.image.manifest.v1+json",
+    "application/vnd.docker.distribution.manifest.v2+json",
+)
+"""Without the first two, a registry answers with the image of one platform."""
+_MOST_CONTAINERS = 100_000
+"""A parsed `{}` takes thirty times its size. A real descriptor has over 100 bytes, so no manifest has this many."""
+
+
+@dataclass(frozen=True, slots=True)
+class Descriptor:
+    """An entry of an index, or a layer. `digest` is empty if its digest or its size is invalid."""
+
+    digest: str
+    size: int
+    media_type: str
+    artifact_type: str
+    annotations: Mapping[str, str]
+
+
+@dataclass(frozen=True, slots=True)
+class Manifest:
+    """A manifest, which has `layers`, or an index, which has `manifests`."""
+
+    digest: str
+    layers: tuple[Descriptor, ...]
+    manifests: tuple[Descriptor, ...]
+
+
+def parse_manifest(content: bytes) -> Manifest:
+    """Return a manifest or an index, with the digest of `content`.
+
+    Raises:
+        BadAnswerError: It is neither.
+    """
+    body = read_object(content)
+    if body.get("schemaVersion") != 2 or not ("manifests" in body or "layers" in body):
+        raise BadAnswerError("the answer is not the manifest of an image", help="check the registry and the proxy")
+    return Manifest(compute_digest(content), read_descriptors(body, "layers"), read_descriptors(body, "manifests"))
+
+
+def read_descriptors(body: Mapping[str, Any], key: str) -> tuple[Descriptor, ...]:
+    """Return the descriptors in a list. Registries written in Go have `null` for an empty one."""
+    entries = body.get(key)
+    return tuple(_read_descriptor(each) for each in entries if isinstance(each, dict)) if type(entries) is list else ()
+
+
+def read_object(content: bytes) -> dict[str, Any]:
+    """Return a JSON object; empty if the content is anything else."""
+    if content.count(b"{") + content.count(b"[") > _MOST_CONTAINERS:
+        return {}
+    try:
+        body = json.loads(content)
+    except (ValueError, RecursionError):
+        return {}
+    return body if isinstance(body, dict) else {}
+
+
+def compute_digest(content: bytes) -> str:
+    """Return the digest with `sha256:`."""
+    return f"sha256:{hashlib.sha256(content).hexdigest()}"
+
+
+def check_digest(expected: str, actual: str) -> None:
+    """Check that content has the digest by which it was named.
+
+    Raises:
+        BadAnswerError: It has another.
+    """
+    if expected != actual:
+        why = f"expected {expected[:80]}, and the content has {actual}"
+        raise BadAnswerError("the digest does not match", why=why, help="check whether a proxy changes the answer")
+
+
+def _read_descriptor(entry: Mapping[str, Any]) -> Descriptor:
+    texts, size, annotations = _keep_texts(entry), entry.get("size"), entry.get("annotations")
+    size = size if type(size) is int and 0 <= size < 2**63 else -1
+    digest = texts["digest"] if size >= 0 and DIGEST.fullmatch(texts.get("digest", "")) else ""
+    return Descriptor(digest, size, texts.get("mediaType", ""), texts.get("artifactType", ""), _keep_texts(annotations))
+
+
+def _keep_texts(values: object) -> dict[str, str]:
+    return {key: value for key, value in values.items() if isinstance(value, str)} if isinstance(values, dict) else {}

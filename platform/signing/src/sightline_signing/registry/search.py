@@ -1,0 +1,157 @@
+"""Finds and downloads the layers that hold signatures. What is broken is noted, and hides nothing else."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core import parallel
+from sightline_core.errors import SightlineError
+from sightline_signing.registry.limits import BadAnswerError, format_size
+from sightline_signing.registry.referrers import list_referrers, name_fallback
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Sequence
+
+    from sightline_signing.registry.client import Registry
+    from sightline_signing.registry.manifests import Descriptor
+    from sightline_signing.registry.references import Image
+
+_BUNDLE = "application/vnd.dev.sigstore.bundle"
+"""The start of the media type of each version."""
+_LEGACY = "application/vnd.dev.cosign.simplesigning.v1+json"
+_UNTYPED = frozenset({"", "application/vnd.oci.empty.v1+json"})
+"""What a list says about a bundle if its writer took the type of the configuration, as cosign does in the fallback."""
+_WORKERS = 8
+_MOST_PROBLEMS = 20
+
+
+@dataclass(frozen=True, slots=True)
+class Layer:
+    """A bundle or the payload of a legacy signature, before it is downloaded."""
+
+    where: str
+    descriptor: Descriptor
+
+    @property
+    def key(self) -> tuple[int, str]:
+        """Size and digest. With the digest alone, a wrong size in one manifest would spoil the layer of another."""
+        return self.descriptor.size, self.descriptor.digest
+
+
+class Search:
+    """The search for the evidence of one digest. `outage` is a failure that may be gone at the next attempt."""
+
+    def __init__(self, registry: Registry, image: Image) -> None:
+        self.outage: SightlineError | None = None
+        self._registry = registry
+        self._limits = registry.limits
+        self._image = image
+        self._problems: list[str] = []
+
+    def find_layers(self) -> tuple[list[Layer], list[Layer]]:
+        """Return the layers with bundles, and those with legacy signatures."""
+        finders = [self._find_bundles, self._find_legacy]
+        bundles, legacy = parallel.ordered(lambda find: find(), finders, _WORKERS)
+        return bundles, legacy
+
+    def download(self, layers: Iterable[Layer]) -> dict[tuple[int, str], bytes]:
+        """Return the content of the layers by their keys. The smallest come first, so that large ones hide nothing."""
+        chosen, left = [], self._limits.blobs
+        for _, layer in sorted({each.key: each for each in layers}.items()):
+            left -= layer.descriptor.size
+            if left >= 0:
+                chosen.append(layer)
+            else:
+                self._note(layer.where, f"not read: the bundles have more than {format_size(self._limits.blobs)}")
+        contents = parallel.ordered(self._read_blob, chosen, _WORKERS)
+        return {layer.key: content for layer, content in zip(chosen, contents, strict=True) if content is not None}
+
+    def list_problems(self) -> tuple[str, ...]:
+        """Return what was left out, each with its place and its reason."""
+        problems = sorted(set(self._problems))
+        more = len(problems) - _MOST_PROBLEMS
+        return (*problems[:_MOST_PROBLEMS], *([f"{self._image}: and {more} more problems"] if more > 0 else []))
+
+    def _find_bundles(self) -> list[Layer]:
+        # The fallback is always read: a registry that gained the API, or a mirror, lists only what was pushed since.
+        digests: dict[str, None] = {}
+        fallback = name_fallback(self._image)
+        for where, entries in (
+            (f"referrers of {self._image}", list_referrers(self._registry, self._image)),
+            (str(fallback), self._read_index(fallback)),
+        ):
+            with self._noting(where):
+                self._collect(where, entries, digests)
+        found = parallel.ordered(self._read_referrer, list(digests), _WORKERS)
+        return list({layer.key: layer for layers in found for layer in layers}.values())
+
+    def _read_index(self, tag: Image) -> Iterator[Descriptor]:
+        if index := self._registry.find_manifest(tag, self._limits.manifest):
+            yield from index.manifests
+
+    def _collect(self, where: str, entries: Iterable[Descriptor], digests: dict[str, None]) -> None:
+        for entry in entries:
+            if entry.artifact_type not in _UNTYPED and not entry.artifact_type.startswith(_BUNDLE):
+                continue
+            if not entry.digest:
+                self._note(where, "an entry has no valid digest or size")
+            elif entry.digest in digests or len(digests) < self._limits.referrers:
+                digests[entry.digest] = None
+            else:
+                raise BadAnswerError("too many referrers", why=f"only the first {len(digests)} are read")
+
+    def _read_referrer(self, digest: str) -> list[Layer]:
+        referrer = self._image.pin(digest)
+        with self._noting(str(referrer)):
+            manifest = self._registry.find_manifest(referrer, self._limits.small)
+            if manifest is None:
+                raise BadAnswerError("the referrer is listed, but missing", why="HTTP 404")
+            # The specification of bundles has one in each manifest.
+            layers = [Layer(str(referrer), each) for each in manifest.layers if each.media_type.startswith(_BUNDLE)]
+            return self._keep_valid(self._keep_last(str(referrer), layers, 1), self._limits.bundle)
+        return []
+
+    def _find_legacy(self) -> list[Layer]:
+        tag = name_fallback(self._image, ".sig")
+        with self._noting(str(tag)):
+            manifest = self._registry.find_manifest(tag, self._limits.manifest)
+            numbered = enumerate(manifest.layers if manifest else (), 1)
+            layers = [Layer(f"{tag}, layer {number}", each) for number, each in numbered if each.media_type == _LEGACY]
+            return self._keep_valid(self._keep_last(str(tag), layers, self._limits.referrers), self._limits.small)
+        return []
+
+    def _keep_valid(self, layers: Iterable[Layer], limit: int) -> list[Layer]:
+        valid = []
+        for layer in layers:
+            if not layer.descriptor.digest:
+                self._note(layer.where, "the layer has no valid digest or size")
+            elif layer.descriptor.size > limit:
+                self._note(layer.where, f"the layer is too large: more than {format_size(limit)}")
+            else:
+                valid.append(layer)
+        return valid
+
+    def _keep_last(self, where: str, layers: Sequence[Layer], most: int) -> Sequence[Layer]:
+        """Keep the newest: cosign appends."""
+        if len(layers) > most:
+            self._note(where, f"too many layers: read the last {most} of {len(layers)}")
+        return layers[-most:]
+
+    def _read_blob(self, layer: Layer) -> bytes | None:
+        with self._noting(layer.where):
+            return self._registry.read_blob(self._image, layer.descriptor)
+        return None
+
+    @contextmanager
+    def _noting(self, where: str) -> Iterator[None]:
+        try:
+            yield
+        except SightlineError as error:
+            self._note(where, f"{error.message}: {error.why}" if error.why else error.message)
+            if not isinstance(error, BadAnswerError):
+                self.outage = self.outage or error
+
+    def _note(self, where: str, reason: str) -> None:
+        self._problems.append(f"{where}: {reason}")

@@ -1,0 +1,152 @@
+"""Sends requests to a registry and its storage, within the limits of size and time."""
+
+from __future__ import annotations
+
+import io
+import threading
+import time
+from concurrent.futures import Future, wait
+from contextlib import closing
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.http_client import HttpClient, NoAnswerError, RetryPolicy
+from sightline_core.loopback import is_loopback
+from sightline_signing.registry.limits import BadAnswerError, format_size
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_core.http_client import Response
+    from sightline_signing.registry.limits import Limits
+
+_RETRY = RetryPolicy(attempts=2, first_s=0.2, longest_s=3)
+_NETWORK_HELP = "check the network, and HTTPS_PROXY if you need a proxy"
+_CA_HELP = "if the registry has a private CA, name its PEM file in SSL_CERT_FILE"
+
+
+@dataclass(slots=True)
+class _Exchange:
+    """A request, and how far its answer has come."""
+
+    url: str
+    headers: Mapping[str, str] = field(repr=False)
+    form: bytes | None = field(repr=False)
+    limit: int
+    until: float
+    abandoned: bool = False
+
+    @property
+    def where(self) -> str:
+        # The query of a URL of blob storage is a credential.
+        return self.url.partition("?")[0]
+
+
+class Transport:
+    """The connections for one registry. It can be used by several threads."""
+
+    def __init__(self, host: str, limits: Limits) -> None:
+        self._host = host
+        self._limits = limits
+        self._lock = threading.Lock()
+        self._client = HttpClient(
+            host,
+            timeout_s=limits.answer_s,
+            connect_s=3,
+            limit=limits.small,
+            environment_proxy=not is_loopback(host),
+            loopback_only=is_loopback(host),
+            connections=8,
+        )
+        self.renew()
+
+    def renew(self) -> None:
+        """Grant the total time and size again, for the next image."""
+        self._until = time.monotonic() + self._limits.total_s
+        self._received = 0
+
+    def send(self, url: str, headers: Mapping[str, str], limit: int, form: bytes | None = None) -> Response:
+        """Return the answer to a GET, or to a POST of `form`, with any status. Only a success has a body.
+
+        Raises:
+            NoAnswerError: There was no complete answer in time.
+            BadAnswerError: It is larger than `limit`, or compressed.
+            SightlineError: The total time or size is spent.
+        """
+        method, attempt = "POST" if form else "GET", 0
+        while True:
+            attempt += 1
+            exchange = _Exchange(url, headers, form, limit, time.monotonic() + self._limits.answer_s)
+            try:
+                answer = self._await(exchange)
+            except NoAnswerError as error:
+                error.where = exchange.where
+                error.help = _CA_HELP if "certificate verify failed" in error.why else _NETWORK_HELP
+                pause = _RETRY.pause_after_silence(method, attempt, maybe_done=error.maybe_done)
+                if pause is None or (error.timeout and error.maybe_done):
+                    raise
+            else:
+                pause = _RETRY.pause(method, answer.status, answer.headers, attempt, time.time())
+                if pause is None:
+                    return answer
+            time.sleep(max(0, min(pause, self._until - time.monotonic())))
+
+    def close(self) -> None:
+        """Close the connections."""
+        self._client.close()
+
+    def _await(self, exchange: _Exchange) -> Response:
+        """Read in another thread: a socket's timeout starts anew with each byte, so dripping headers would never end."""
+        self._check_totals()
+        future: Future[Response] = Future()
+
+        def run() -> None:
+            try:
+                future.set_result(self._receive(exchange))
+            except BaseException as error:  # noqa: BLE001 - raised by `future.result()`
+                future.set_exception(error)
+
+        threading.Thread(target=run, daemon=True).start()
+        while (left := min(exchange.until, self._until) - time.monotonic()) > 0:
+            if wait([future], left).done:
+                return future.result()
+        exchange.abandoned = True
+        self._check_totals()
+        why = f"timeout after {self._limits.answer_s:g} s"
+        raise NoAnswerError(f"no response from {self._host}", maybe_done=True, timeout=True, why=why)
+
+    def _receive(self, exchange: _Exchange) -> Response:
+        if exchange.form:
+            return self._client.request("POST", exchange.url, body=exchange.form, headers=exchange.headers)
+        answer, pieces = self._client.stream("GET", exchange.url, headers=exchange.headers)
+        with closing(pieces), io.BytesIO() as body:
+            # Nothing compressed was asked for, and a few bytes of it can take any time and memory.
+            compressed = answer.headers.get("content-encoding", "").lower() not in {"", "identity"}
+            if compressed and answer.ok:
+                fix = "check whether a proxy changes the answer"
+                raise BadAnswerError("the answer is compressed", where=exchange.where, help=fix)
+            for piece in () if compressed else pieces:
+                body.write(piece)
+                self._count(exchange, len(piece))
+                if answer.ok and body.tell() > exchange.limit:
+                    why = f"more than {format_size(exchange.limit)}"
+                    raise BadAnswerError("the answer is too large", where=exchange.where, why=why)
+                # The body of a failure is only read so that the connection can be used again.
+                if exchange.abandoned or (not answer.ok and body.tell() > self._limits.small):
+                    break
+            return replace(answer, data=body.getvalue()) if answer.ok else answer
+
+    def _count(self, exchange: _Exchange, size: int) -> None:
+        exchange.until += size / self._limits.bytes_per_s
+        with self._lock:
+            self._received += size
+        self._check_totals()
+
+    def _check_totals(self) -> None:
+        if time.monotonic() >= self._until:
+            why = f"not finished after {self._limits.total_s:g} s"
+            raise SightlineError(f"{self._host} is too slow", why=why, help="try again later")
+        if self._received > self._limits.total:
+            why = f"more than {format_size(self._limits.total)} for one image"
+            raise SightlineError(f"{self._host} sends too much", why=why, help="delete referrers that are not needed")
