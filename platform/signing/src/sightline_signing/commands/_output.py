@@ -1,0 +1,34 @@
+"""The option and the writing of a command's JSON document."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core import atomic
+from sightline_core.envelope import dumps
+from sightline_core.errors import SightlineError
+
+if TYPE_CHECKING:
+    from sightline_core.console import Console
+
+out_option = click.option(
+    "-o", "--out", type=click.Path(dir_okay=False, path_type=Path), help="The file to write; default: standard output."
+)
+
+
+def write_document(document: Any, out: Path | None, console: Console) -> None:
+    """Write JSON to a file, or to standard output.
+
+    Raises:
+        SightlineError: The file cannot be written.
+    """
+    if out is None or str(out) == "-":
+        console.out(dumps(document), end="")
+        return
+    try:
+        atomic.write_text(out, dumps(document))
+    except OSError as error:
+        raise SightlineError("cannot write a file", where=str(out), why=error.strerror or "") from error

@@ -1,0 +1,1 @@
+"""SLSA provenance: writing it, and the level that it shows."""

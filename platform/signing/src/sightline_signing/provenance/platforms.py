@@ -1,0 +1,105 @@
+"""Describes the running build. Only the variables that are named here are read."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import ADDRESS
+from sightline_core.errors import SightlineError
+from sightline_signing.provenance.checkout import name_repository
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+GITHUB_BUILD = "https://actions.github.io/buildtypes/workflow/v1"
+GITLAB_BUILD = "https://gitlab.com/gitlab-org/gitlab-runner/-/blob/v{}/PROVENANCE.md"
+OTHER_BUILD = f"{ADDRESS}/blob/main/docs/slsa.md#other-builds"
+UNNAMED_BUILDER = "urn:sightline:builder:unnamed"
+
+
+@dataclass(frozen=True, slots=True)
+class Build:
+    """One run of a build platform."""
+
+    build_type: str
+    builder: str
+    repository: str
+    ref: str
+    commit: str
+    external: Mapping[str, Any]
+    internal: Mapping[str, Any] = field(default_factory=dict)
+    invocation: str = ""
+
+
+def detect_build(environ: Mapping[str, str]) -> Build | None:
+    """Return the job of GitHub Actions or GitLab CI; None elsewhere.
+
+    Raises:
+        SightlineError: A variable of the platform is missing.
+    """
+    if environ.get("GITHUB_ACTIONS") == "true":
+        return _describe_github(environ)
+    if environ.get("GITLAB_CI") == "true":
+        return _describe_gitlab(environ)
+    return None
+
+
+def describe_other(repository: str, ref: str, commit: str) -> Build:
+    """Return a build of which only the source is known."""
+    source = {"repository": repository, "ref": ref}
+    return Build(OTHER_BUILD, UNNAMED_BUILDER, repository, ref, commit, {"source": _drop_empty(source)})
+
+
+def _describe_github(environ: Mapping[str, str]) -> Build:
+    """Follow `buildSLSAProvenancePredicate` of actions/toolkit, which has the same values from the job's token."""
+    names = ("SERVER_URL", "REPOSITORY", "WORKFLOW_REF", "REF", "SHA", "RUN_ID", "RUN_ATTEMPT")
+    server, name, workflow, ref, commit, run, attempt = (_need(environ, f"GITHUB_{each}") for each in names)
+    server = name_repository(server)
+    repository = f"{server}/{name}"
+    path, _, workflow_ref = workflow.removeprefix(f"{name}/").partition("@")
+    internal = {
+        "event_name": environ.get("GITHUB_EVENT_NAME"),
+        "repository_id": environ.get("GITHUB_REPOSITORY_ID"),
+        "repository_owner_id": environ.get("GITHUB_REPOSITORY_OWNER_ID"),
+        "runner_environment": environ.get("RUNNER_ENVIRONMENT"),
+    }
+    return Build(
+        GITHUB_BUILD,
+        f"{server}/{workflow}",
+        repository,
+        ref,
+        commit,
+        {"workflow": {"ref": workflow_ref, "repository": repository, "path": path}},
+        {"github": _drop_empty(internal)},
+        f"{repository}/actions/runs/{run}/attempts/{attempt}",
+    )
+
+
+def _describe_gitlab(environ: Mapping[str, str]) -> Build:
+    """Follow the provenance of GitLab Runner, without its list of the names of all variables."""
+    names = ("PROJECT_URL", "COMMIT_REF_NAME", "COMMIT_SHA", "JOB_ID", "JOB_NAME", "RUNNER_ID", "RUNNER_VERSION")
+    project, ref, commit, job, job_name, runner, version = (_need(environ, f"CI_{each}") for each in names)
+    project = name_repository(project)
+    internal = {"architecture": environ.get("CI_RUNNER_EXECUTABLE_ARCH"), "job": job}
+    return Build(
+        GITLAB_BUILD.format(version.removeprefix("v")),
+        f"{project}/-/runners/{runner}",
+        project,
+        f"refs/{'tags' if environ.get('CI_COMMIT_TAG') else 'heads'}/{ref}",
+        commit,
+        {"source": project, "entryPoint": job_name},
+        _drop_empty(internal),
+        f"{project}/-/jobs/{job}",
+    )
+
+
+def _need(environ: Mapping[str, str], name: str) -> str:
+    if not (value := environ.get(name)):
+        fix = "in a container or under sudo, pass the variables of the CI job on"
+        raise SightlineError(f"{name} is not set", why="the provenance of a CI job needs it", help=fix)
+    return value
+
+
+def _drop_empty(fields: Mapping[str, str | None]) -> dict[str, str]:
+    return {name: value for name, value in fields.items() if value}

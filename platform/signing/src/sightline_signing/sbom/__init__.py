@@ -1,0 +1,1 @@
+"""Software bills of materials in CycloneDX: creating, comparing and scanning them."""

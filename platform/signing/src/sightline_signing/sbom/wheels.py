@@ -1,0 +1,148 @@
+"""The SBOM of a wheel with its locked dependencies."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import zipfile
+import zlib
+from dataclasses import dataclass
+from email.parser import BytesHeaderParser
+from importlib.metadata import distributions
+from typing import TYPE_CHECKING
+
+from packageurl import PackageURL
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
+
+from sightline_core.errors import SightlineError
+from sightline_core.files import LARGEST
+from sightline_signing.sbom.normal_form import SPEC_VERSION
+from sightline_signing.sbom.python import Json, identify
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping, Sequence
+    from pathlib import Path
+
+_METADATA = re.compile(r"[^/]+\.dist-info/METADATA")
+_EXTRA = re.compile(r'extra == "([^"]*)"')
+
+
+@dataclass(frozen=True, slots=True)
+class Wheel:
+    """What a wheel says of itself."""
+
+    name: str
+    version: str
+    sha256: str
+    licence: Json | None
+    requires: tuple[Requirement, ...]
+
+
+def read_wheel(file: Path) -> Wheel:
+    """Read a wheel's metadata.
+
+    Raises:
+        SightlineError: It is no wheel.
+    """
+    try:
+        with file.open("rb") as content:
+            digest = hashlib.file_digest(content, "sha256").hexdigest()
+        with zipfile.ZipFile(file) as archive:
+            found = list(filter(_METADATA.fullmatch, archive.namelist()))
+            with archive.open(found[0] if len(found) == 1 else "*.dist-info/METADATA") as member:
+                fields = BytesHeaderParser().parsebytes(member.read(LARGEST))
+        requires = tuple(Requirement(str(each)) for each in fields.get_all("Requires-Dist", []))
+        name, version = canonicalize_name(str(fields.get("Name", "")), validate=True), str(fields.get("Version", ""))
+    except (OSError, ValueError, KeyError, RuntimeError, EOFError, zipfile.BadZipFile, zlib.error) as error:
+        why = getattr(error, "strerror", None) or str(error).partition("\n")[0]
+        raise SightlineError("not a wheel", where=str(file), why=why, help="build it again") from error
+    licence: Json | None = None
+    if expression := fields.get("License-Expression"):
+        licence = {"expression": str(expression)}
+    elif (text := str(fields.get("License", ""))) and "\n" not in text:
+        licence = {"license": {"name": text}}
+    return Wheel(name, version, digest, licence, requires)
+
+
+def describe_wheel(wheel: Wheel, locked: Json | None) -> Json:
+    """Return the SBOM of a wheel, with the components of its lock's SBOM.
+
+    Raises:
+        SightlineError: The lock does not satisfy the wheel.
+    """
+    purl = PackageURL("pypi", None, wheel.name, wheel.version).to_string()
+    root: Json = {"type": "application", "bom-ref": purl, "purl": purl, "name": wheel.name, "version": wheel.version}
+    root["hashes"] = [{"alg": "SHA-256", "content": wheel.sha256}]
+    if wheel.licence:
+        root["licenses"] = [wheel.licence]
+    if locked is None:
+        whole = {"aggregate": "incomplete" if wheel.requires else "complete", "dependencies": [purl]}
+        head = {"bomFormat": "CycloneDX", "specVersion": SPEC_VERSION, "version": 1}
+        return {**head, "metadata": {"component": root}, "compositions": [whole]}
+    components = [each for each in locked["components"] if each["name"] != wheel.name]
+    direct = {ref for each in wheel.requires for ref in _find_locked(wheel, each, components)}
+    return {
+        **locked,
+        "metadata": {**locked["metadata"], "component": root},
+        "components": components,
+        "dependencies": [{"ref": purl, "dependsOn": sorted(direct)}],
+    }
+
+
+def _find_locked(wheel: Wheel, requirement: Requirement, components: Sequence[Json]) -> list[str]:
+    name = canonicalize_name(requirement.name)
+    found = [
+        each["bom-ref"]
+        for each in components
+        if each["name"] == name
+        and ("version" not in each or requirement.specifier.contains(each["version"], prereleases=True))
+    ]
+    # With a marker, it may be for an extra or a platform that was not locked.
+    if not found and not requirement.marker and name != wheel.name:
+        why = f"{wheel.name} requires {name}{requirement.specifier}"
+        raise SightlineError("the lock does not satisfy the wheel", why=why, help="use the lock of the wheel's commit")
+    return found
+
+
+def narrow_to_wheel(bom: Json, wheel: Wheel, environment: Path, installed: Json) -> Json:
+    """Return a wheel's SBOM with licences and dependencies, and without what neither it nor its extras need.
+
+    `installed` is the SBOM of an environment with the lock's packages. What is not installed there stays, because
+    nothing says who needs it.
+    """
+    folders = [*environment.glob("lib*/*/site-packages"), *environment.glob("Lib/site-packages")]
+    known = {identify(each): each for each in installed["components"]}
+    present = {each["name"] for each in bom["components"] if identify(each) in known}
+    requires = {
+        canonicalize_name(each.name): tuple(map(Requirement, each.requires or ()))
+        for each in distributions(path=list(map(str, folders)))
+        if canonicalize_name(each.name or "") in present
+    }
+    graph = _follow(wheel, requires)
+    kept = [each for each in bom["components"] if each["name"] in graph or each["name"] not in present]
+    dependencies = list(bom["dependencies"])
+    for component in kept:
+        if same := known.get(identify(component)):
+            component.update({name: same[name] for name in ("description", "licenses") if name in same})
+            needed = sorted(each["bom-ref"] for each in kept if each["name"] in graph[component["name"]])
+            dependencies.append({"ref": component["bom-ref"], "dependsOn": needed})
+    return {**bom, "components": kept, "dependencies": dependencies}
+
+
+def _follow(wheel: Wheel, requires: Mapping[str, Collection[Requirement]]) -> dict[str, set[str]]:
+    """Return what the wheel needs with all its extras on any platform, each package with what it needs itself."""
+    graph: dict[str, set[str]] = {}
+    waiting, seen = list(wheel.requires), set()
+    while waiting:
+        if (requirement := waiting.pop()) in seen:
+            continue
+        seen.add(requirement)
+        name, extras = canonicalize_name(requirement.name), set(map(canonicalize_name, requirement.extras))
+        needed = graph.setdefault(name, set())
+        for each in requires.get(name, ()):
+            conditions = set(map(canonicalize_name, _EXTRA.findall(str(each.marker))))
+            if not conditions or conditions & extras:
+                needed |= {canonicalize_name(each.name)} - {name}
+                waiting.append(each)
+    return graph
