@@ -12,6 +12,8 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+import yaml
+
 from . import ports
 from .issuer import GITHUB, Issuer, issuer
 from .kube_apiserver import kube_apiserver
@@ -107,7 +109,7 @@ def sigstore(folder: Path, *, clusters: Sequence[KubeApiServer] = (), first_entr
     write_keys(folder / "pki")
     with ExitStack() as stack:
         issuers = [stack.enter_context(issuer(folder / name)) for name in ("issuer", "other-issuer")]
-        (folder / "fulcio.json").write_text(json.dumps(_configure_fulcio(issuers, clusters)))
+        (folder / "fulcio.yaml").write_text(yaml.safe_dump(_configure_fulcio(issuers, clusters)))
         served = dict(zip(("ct", "rekor", "tsa", "fulcio"), (free := ports.free(8)), strict=False))
         proxy = {"HTTPS_PROXY": issuers[0].url, "SSL_CERT_FILE": str(issuers[0].ca)}
         servers = {name: Server(name, line, folder, proxy) for name, line in _write_commands(served, free[4:]).items()}
@@ -164,7 +166,7 @@ def _write_commands(served: Mapping[str, int], spare: Sequence[int]) -> dict[str
         ("fulcio", "fulcio"): f"serve --host={_HOST} --port={served['fulcio']} --grpc-host={_HOST} "
         f"--grpc-port={spare[2]} --metrics-port={spare[3]} --legacy-unix-domain-socket=fulcio.sock --ca=fileca "
         f"--fileca-cert=pki/fulcio.pem --fileca-key=pki/fulcio.key --fileca-key-passwd={PASSWORD} --fileca-watch=false "
-        f"--config-path=fulcio.json --ct-log-url=http://{_HOST}:{served['ct']} --ct-log-public-key-path=pki/ct.pub",
+        f"--config-path=fulcio.yaml --ct-log-url=http://{_HOST}:{served['ct']} --ct-log-public-key-path=pki/ct.pub",
     }
     return {name: [need(program), *line.split()] for (name, program), line in lines.items()}
 
