@@ -103,7 +103,7 @@ def _ask(host: str, images: Mapping[str, Image], environ: Mapping[str, str]) -> 
     with closing(Registry(host, environ)) as registry:
         for name, image in images.items():
             try:
-                answers[name] = registry.look_up(image)
+                answers[name] = registry.look_up(image).digest
             except SightlineError as error:
                 answers[name] = error
     return answers

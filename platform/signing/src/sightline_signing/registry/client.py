@@ -5,6 +5,7 @@ https://github.com/opencontainers/distribution-spec/blob/main/spec.md#pull
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from functools import cached_property
 from http import HTTPStatus
 from typing import TYPE_CHECKING
@@ -27,8 +28,18 @@ if TYPE_CHECKING:
     from sightline_signing.registry.manifests import Descriptor, Manifest
     from sightline_signing.registry.references import Image
 
-_ACCEPT = {"Accept": ", ".join(TYPES)}
 _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """A GET in the repository of an image. A redirect is only followed if its URL has the text `keeps`."""
+
+    image: Image
+    url: str
+    accept: str
+    limit: int
+    keeps: str = ""
 
 
 class Registry:
@@ -47,8 +58,8 @@ class Registry:
         self._logged_in: set[str] = set()
         self._readable: set[str] = set()
 
-    def look_up(self, image: Image) -> str:
-        """Return the digest of an image's index, or of its manifest if it has no index. The limits start anew.
+    def look_up(self, image: Image) -> Manifest:
+        """Return the index of an image, or its manifest if it has no index. The limits start anew.
 
         After the host did not answer, it is not asked again.
         """
@@ -64,11 +75,11 @@ class Registry:
         if manifest is None:
             message = f"no such repository or {'digest' if image.digest else 'tag'}"
             raise SightlineError(message, why="HTTP 404", help="push the image, or correct its name")
-        return manifest.digest
+        return manifest
 
     def find_manifest(self, image: Image, limit: int) -> Manifest | None:
         """Return the manifest of a tag or a digest; None if the registry has none."""
-        answer = self.get(image, image.url, limit)
+        answer = self.get(Request(image, image.url, ", ".join(TYPES), limit))
         if answer.status == HTTPStatus.NOT_FOUND:
             return None
         if answer.status != HTTPStatus.OK:
@@ -79,7 +90,7 @@ class Registry:
 
     def read_blob(self, image: Image, layer: Descriptor) -> bytes:
         """Return a layer from the repository of an image. No more than its stated size is read."""
-        answer = self.get(image, f"{image.api}/blobs/{layer.digest}", layer.size)
+        answer = self.get(Request(image, f"{image.api}/blobs/{layer.digest}", "*/*", layer.size))
         if answer.status == HTTPStatus.NOT_FOUND:
             raise BadAnswerError("the blob is missing", why="HTTP 404")
         if answer.status != HTTPStatus.OK:
@@ -87,18 +98,19 @@ class Registry:
         check_digest(layer.digest, compute_digest(answer.data))
         return answer.data
 
-    def get(self, image: Image, url: str, limit: int) -> Response:
-        """Return the answer for a URL of an image's repository, with any status.
+    def get(self, request: Request) -> Response:
+        """Return the answer, with any status.
 
         The first attempt has no login, so that an expired one does not keep anybody from public images.
         """
+        image = request.image
         logged_in = image.path in self._logged_in
-        answer = self._follow(image, url, limit, self._login if logged_in else None)
+        answer = self._follow(request, self._login if logged_in else None)
         hidden = answer.status == HTTPStatus.NOT_FOUND and image.path not in self._readable
         worth_a_login = hidden or answer.status in {*_DENIED, HTTPStatus.TOO_MANY_REQUESTS}
         if worth_a_login and not logged_in and self._login:
             self._authorizations.pop(image.path, None)
-            answer = self._follow(image, url, limit, self._login)
+            answer = self._follow(request, self._login)
             if answer.ok:
                 self._logged_in.add(image.path)
         if answer.ok:
@@ -123,22 +135,25 @@ class Registry:
     def _login(self) -> Login | None:
         return find_login(self._host, self._environ)
 
-    def _follow(self, image: Image, url: str, limit: int, login: Login | None) -> Response:
+    def _follow(self, request: Request, login: Login | None) -> Response:
         """Follow redirects here: `Accept` must reach another host too, as with registry.k8s.io, and the login not."""
+        url = request.url
         for _ in range(self.limits.redirects + 1):
-            if find_origin(url) == find_origin(image.api):
-                answer = self._ask(image, url, limit, login, self._authorizations)
+            if find_origin(url) == find_origin(request.image.api):
+                answer = self._ask(request, url, login, self._authorizations)
             else:
-                answer = self._ask(image, url, limit, None, {})
-            if answer.status // 100 != 3 or "location" not in answer.headers:
+                answer = self._ask(request, url, None, {})
+            target = answer.headers.get("location")
+            if answer.status // 100 != 3 or not target or request.keeps not in target:
                 return answer
-            url = resolve_target(self._host, url, answer.headers["location"])
+            url = resolve_target(self._host, url, target)
         raise BadAnswerError(f"{self._host} redirects more than {self.limits.redirects} times")
 
-    def _ask(self, image: Image, url: str, limit: int, login: Login | None, known: dict[str, str]) -> Response:
+    def _ask(self, request: Request, url: str, login: Login | None, known: dict[str, str]) -> Response:
         """Ask with the repository's authorization in `known`; after a challenge, replace it and ask again."""
+        image, accept, limit = request.image, {"Accept": request.accept}, request.limit
         authorization = known.get(image.path)
-        answer = self._transport.send(url, _ACCEPT | ({"Authorization": authorization} if authorization else {}), limit)
+        answer = self._transport.send(url, accept | ({"Authorization": authorization} if authorization else {}), limit)
         if answer.status != HTTPStatus.UNAUTHORIZED:
             return answer
         challenge = parse_challenge(answer, image.path)
@@ -154,7 +169,7 @@ class Registry:
             authorization = read_token(granted, self._host)
         else:
             return answer
-        answer = self._transport.send(url, _ACCEPT | {"Authorization": authorization}, limit)
+        answer = self._transport.send(url, accept | {"Authorization": authorization}, limit)
         if answer.status not in _DENIED:
             known[image.path] = authorization
         return answer

@@ -56,7 +56,18 @@ def resolve_digest(image: Image, environ: Mapping[str, str]) -> str:
         SightlineError: There is no such image, or the registry cannot be asked or gives a wrong answer.
     """
     with _open_registry(image, environ, LIMITS) as registry:
-        return registry.look_up(image)
+        return registry.look_up(image).digest
+
+
+def list_platforms(image: Image, environ: Mapping[str, str]) -> tuple[str, ...]:
+    """Return the digests of the images in an index, without BuildKit's attestations; none if it is no index.
+
+    Raises:
+        SightlineError: As `resolve_digest`.
+    """
+    with _open_registry(image, environ, LIMITS) as registry:
+        entries = registry.look_up(image).manifests
+    return tuple(dict.fromkeys(each.digest for each in entries if each.digest and each.platform.get("os") != "unknown"))
 
 
 def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LIMITS) -> Evidence:
@@ -67,7 +78,7 @@ def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LI
             would be a guess.
     """
     with _open_registry(image, environ, limits) as registry:
-        digest = registry.look_up(image)
+        digest = registry.look_up(image).digest
         search = Search(registry, image.pin(digest))
         bundles, legacy = search.find_layers()
         blobs = search.download([*bundles, *legacy])

@@ -37,6 +37,7 @@ class Descriptor:
     media_type: str
     artifact_type: str
     annotations: Mapping[str, str]
+    platform: Mapping[str, str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,10 +95,11 @@ def check_digest(expected: str, actual: str) -> None:
 
 
 def _read_descriptor(entry: Mapping[str, Any]) -> Descriptor:
-    texts, size, annotations = _keep_texts(entry), entry.get("size"), entry.get("annotations")
+    texts, size = _keep_texts(entry), entry.get("size")
+    annotations, platform = _keep_texts(entry.get("annotations")), _keep_texts(entry.get("platform"))
     size = size if type(size) is int and 0 <= size < 2**63 else -1
     digest = texts["digest"] if size >= 0 and DIGEST.fullmatch(texts.get("digest", "")) else ""
-    return Descriptor(digest, size, texts.get("mediaType", ""), texts.get("artifactType", ""), _keep_texts(annotations))
+    return Descriptor(digest, size, texts.get("mediaType", ""), texts.get("artifactType", ""), annotations, platform)
 
 
 def _keep_texts(values: object) -> dict[str, str]:

@@ -10,12 +10,14 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from sightline_signing.registry.addresses import resolve_target
+from sightline_signing.registry.client import Request
 from sightline_signing.registry.limits import BadAnswerError
-from sightline_signing.registry.manifests import read_descriptors, read_object
+from sightline_signing.registry.manifests import INDEX, read_descriptors, read_object
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from sightline_core.http_client import Response
     from sightline_signing.registry.client import Registry
     from sightline_signing.registry.manifests import Descriptor
     from sightline_signing.registry.references import Image
@@ -43,8 +45,9 @@ def list_referrers(registry: Registry, image: Image) -> Iterator[Descriptor]:
     """
     url, seen = f"{image.api}/referrers/{image.digest}", set[str]()
     while url not in seen and len(seen) < registry.limits.pages:
-        answer = registry.get(image, url, registry.limits.manifest)
-        if not seen and answer.status in _WITHOUT_API:
+        # GHCR redirects to a page of github.com that has lost the digest, and that soon answers 429.
+        answer = registry.get(Request(image, url, INDEX, registry.limits.manifest, image.digest.partition(":")[2]))
+        if not seen and _lacks_api(answer):
             return
         if answer.status != HTTPStatus.OK:
             raise registry.explain(answer)
@@ -58,6 +61,11 @@ def list_referrers(registry: Registry, image: Image) -> Iterator[Descriptor]:
         seen.add(url)
         url = resolve_target(image.host, url, link[1])
     raise BadAnswerError("the pages do not end", why="they form a loop" if url in seen else f"more than {len(seen)}")
+
+
+def _lacks_api(answer: Response) -> bool:
+    is_page = answer.ok and answer.headers.get("content-type", "").startswith("text/html")
+    return answer.status in _WITHOUT_API or answer.status // 100 == 3 or is_page
 
 
 def name_fallback(image: Image, suffix: str = "") -> Image:

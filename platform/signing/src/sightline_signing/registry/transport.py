@@ -40,7 +40,7 @@ class _Exchange:
     @property
     def where(self) -> str:
         # The query of a URL of blob storage is a credential.
-        return self.url.partition("?")[0]
+        return f"{'POST' if self.form else 'GET'} {self.url.partition('?')[0]}"
 
 
 class Transport:
@@ -97,7 +97,7 @@ class Transport:
         self._client.close()
 
     def _await(self, exchange: _Exchange) -> Response:
-        """Read in another thread: a socket's timeout starts anew with each byte, so dripping headers would never end."""
+        """Read in another thread: a socket's timeout starts anew with each byte, so dripping headers escape it."""
         self._check_totals()
         future: Future[Response] = Future()
 
