@@ -105,6 +105,12 @@ def test_a_broken_lock_file_is_not_overwritten(tmp_path):
     assert (run(["eks", "lock", str(tmp_path), "--offline"]), file.read_text()) == (1, text)
 
 
+@pytest.mark.parametrize("name", ["localhost/a", f"localhost/a:1@{DIGEST}"])
+def test_only_a_tag_is_locked(name, tmp_path):
+    """`latest` is not assumed, and a digest is not replaced."""
+    assert look_up([name], configure(tmp_path))[name].message == "invalid name of an image"
+
+
 def test_a_silent_registry_is_asked_for_one_image(tmp_path):
     """So the time without a network does not grow with the number of images."""
     with refusing() as url:

@@ -151,6 +151,16 @@ def test_tls_is_not_given_up_on_the_way(tmp_path, monkeypatch):
     assert plain.asked == []
 
 
+def test_a_private_ca_is_trusted_by_its_variable(tmp_path, monkeypatch):
+    """Without it, the error names the variable."""
+    authority, context = Authority(tmp_path), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(*authority.issue("registry", ["127.0.0.1"]))
+    with ScriptedServer(FOUND, tls=context) as secure, ScriptedServer((307, {"Location": secure.url}, b"")) as server:
+        assert "SSL_CERT_FILE" in ask(server, configure(tmp_path)).help
+        monkeypatch.setenv("SSL_CERT_FILE", str(authority.ca))
+        assert ask(server, configure(tmp_path)) == DIGEST
+
+
 def test_a_helper_comes_before_the_store_and_the_file(tmp_path):
     """It is asked for Docker Hub by the URL under which Docker stores that login."""
     install_helper(tmp_path, """read -r server; printf '{"Username": "%s", "Secret": "s"}' "$server" """)

@@ -70,7 +70,8 @@ class Search:
 
     def list_problems(self) -> tuple[str, ...]:
         """Return what was left out, each with its place and its reason."""
-        problems = sorted(set(self._problems))
+        # What concerns a whole list comes before what concerns one referrer.
+        problems = sorted(set(self._problems), key=lambda each: (each.startswith(f"{self._image.repository}@"), each))
         more = len(problems) - _MOST_PROBLEMS
         return (*problems[:_MOST_PROBLEMS], *([f"{self._image}: and {more} more problems"] if more > 0 else []))
 

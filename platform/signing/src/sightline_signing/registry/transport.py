@@ -81,7 +81,6 @@ class Transport:
             try:
                 answer = self._await(exchange)
             except NoAnswerError as error:
-                error.where = exchange.where
                 error.help = _CA_HELP if "certificate verify failed" in error.why else _NETWORK_HELP
                 pause = _RETRY.pause_after_silence(method, attempt, maybe_done=error.maybe_done)
                 if pause is None or (error.timeout and error.maybe_done):
@@ -105,6 +104,8 @@ class Transport:
             try:
                 future.set_result(self._receive(exchange))
             except BaseException as error:  # noqa: BLE001 - raised by `future.result()`
+                if isinstance(error, SightlineError) and error.where:
+                    error.where = exchange.where
                 future.set_exception(error)
 
         threading.Thread(target=run, daemon=True).start()
@@ -114,7 +115,9 @@ class Transport:
         exchange.abandoned = True
         self._check_totals()
         why = f"timeout after {self._limits.answer_s:g} s"
-        raise NoAnswerError(f"no response from {self._host}", maybe_done=True, timeout=True, why=why)
+        raise NoAnswerError(
+            f"no response from {self._host}", maybe_done=True, timeout=True, where=exchange.where, why=why
+        )
 
     def _receive(self, exchange: _Exchange) -> Response:
         if exchange.form:
