@@ -31,6 +31,14 @@ class Claim:
     """None for the signature of a file, and for the legacy signature of an image."""
     certificate: Mapping[str, str] = field(default_factory=dict)
     """What Fulcio certified, in snake case: `issuer`, `source_repository_uri`, `runner_environment` and so on."""
+    key: str = ""
+    """The SHA-256 of the public key that signed, also if it is that of a certificate."""
+    repositories: tuple[str, ...] = ()
+    """What the signed content calls the artifact; empty if it has only the digest."""
+    stated_time: datetime | None = None
+    """The signed annotation `signed-at`. It can only make a signature older than `time` says."""
+    legacy: bool = False
+    """Whether it is from the `.sig` tag of an image."""
 
     @property
     def predicate_type(self) -> str:
@@ -45,11 +53,11 @@ class Verdict:
     artifact: str
     """The path of a file, or `REPOSITORY@DIGEST`."""
     digest: str
-    """With `sha256:`."""
+    """With `sha256:`. Empty for a tag that no rule matches, because its registry is not asked."""
     rules: tuple[str, ...]
     claims: tuple[Claim, ...]
     findings: tuple[Diagnostic, ...]
-    """Each error is a reason for the refusal, with the next step as its help."""
+    """Each error is a reason for the refusal, with the next step as its help; the most useful is the first."""
 
     @property
     def verified(self) -> bool:

@@ -1,0 +1,101 @@
+"""The conditions of a rule on one claim. Each raises a `RefusalError` if the claim does not meet it."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.durations import format_duration
+from sightline_core.errors import SightlineError
+from sightline_signing.policy.patterns import matches
+from sightline_signing.registry.references import parse_image
+from sightline_signing.verification import codes
+from sightline_signing.verification.refusals import RefusalError, format_time, quote
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+    from datetime import datetime
+
+    from sightline_signing.policy.spec import Rule
+    from sightline_signing.verification.results import Claim
+
+_SOURCE = re.compile(r"(?:git\+)?([a-z]+://[^/]+/[^@#?]*?)(?:\.git)?/?(?:[@#?].*)?")
+_LONGEST = 1024
+
+
+def check_signer(claim: Claim, names: Collection[str]) -> None:
+    """Check that one of the named signers made the claim."""
+    if not any(name in names for name in claim.signers):
+        raise RefusalError(codes.OTHER_SIGNER, f"is by `{claim.signers[0]}`, who may not sign this")
+
+
+def check_repository(claim: Claim, repository: str, rule: Rule) -> None:
+    """Check that a claim that names repositories names the image's, or one of `signed_as`."""
+    named = [each for each in map(_parse_repository, claim.repositories) if each]
+    if any(each == repository or any(matches(other, each) for other in rule.signed_as) for each in named):
+        return
+    if named:
+        why = f"it is for {quote(named[0])}, not `{repository}`"
+        raise RefusalError(codes.OTHER_REPOSITORY, "is for another repository", why)
+    if claim.repositories:
+        raise RefusalError(codes.OTHER_KIND, "is not for an image", f"it is for {quote(claim.repositories[0])}")
+
+
+def check_age(claim: Claim, max_age: int | None, now: datetime) -> None:
+    """Check that a claim is at most `max_age` seconds old."""
+    if max_age is None:
+        return
+    if claim.time is None:
+        why = "no timestamp authority or log of the trusted root vouches for one"
+        raise RefusalError(codes.NO_TIME, "has no verified time, which `max_age` needs", why)
+    time = min(claim.time, claim.stated_time or claim.time)
+    if (now - time).total_seconds() > max_age:
+        problem = f"is older than {format_duration(max_age, several=True)}"
+        raise RefusalError(codes.TOO_OLD, problem, f"it was made at {format_time(time)}")
+
+
+def check_source(claim: Claim, pattern: str) -> None:
+    """Check that provenance names a source that matches, and that its certificate names no other."""
+    if not pattern:
+        return
+    stated = _find_source(claim.statement.predicate if claim.statement else {})
+    named = [_trim_source(each) for each in (stated, claim.certificate.get("source_repository_uri")) if each]
+    if not named:
+        raise RefusalError(codes.OTHER_SOURCE, "names no source", f"expected `{pattern}`")
+    for source in named:
+        if len(source) > _LONGEST or ".." in source.split("/") or not matches(_trim_source(pattern), source):
+            raise RefusalError(codes.OTHER_SOURCE, "names another source", f"it is {quote(source)}, not `{pattern}`")
+
+
+def _parse_repository(name: str) -> str:
+    # Without a slash it is the name of a file, which must not pass for an official image of Docker Hub.
+    try:
+        return parse_image(name.lower()).repository if "/" in name and len(name) <= _LONGEST else ""
+    except SightlineError:
+        return ""
+
+
+def _find_source(predicate: Any) -> str:
+    """Return the repository that was built. Of the dependencies only the first is it: any build can use a library."""
+    paths = (
+        ("externalParameters", "workflow", "repository"),
+        ("externalParameters", "source", "uri"),
+        ("externalParameters", "source"),
+        ("externalParameters", "repository"),
+        ("resolvedDependencies", 0, "uri"),
+    )
+    for path in paths:
+        value = predicate.get("buildDefinition")
+        try:
+            for step in path:
+                value = value[step]
+        except (LookupError, TypeError):
+            continue
+        if isinstance(value, str) and value:
+            return value
+    return ""
+
+
+def _trim_source(uri: str) -> str:
+    found = _SOURCE.fullmatch(uri) if len(uri) <= _LONGEST else None
+    return found[1] if found else uri

@@ -1,0 +1,136 @@
+"""Verifies a file by the bundles next to it."""
+
+from __future__ import annotations
+
+import re
+from functools import partial
+from itertools import islice
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import Severity
+from sightline_core.errors import SightlineError
+from sightline_core.files import LARGEST
+from sightline_signing.verification import codes
+from sightline_signing.verification.bundles import CANNOT_READ, read_bundle
+from sightline_signing.verification.claims import Collector
+from sightline_signing.verification.messages import File, Message, open_regular
+from sightline_signing.verification.payloads import LARGEST_LEGACY, is_signed_payload
+from sightline_signing.verification.refusals import Rejection
+from sightline_signing.verification.results import Verdict
+from sightline_signing.verification.rules import Case, judge, refuse_revoked, refuse_unmatched
+from sightline_signing.verification.signers import list_signers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+    from datetime import datetime
+    from pathlib import Path
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_signing.policy.model import Policy
+    from sightline_signing.verification.claims import Kind
+    from sightline_signing.verification.results import Claim
+
+MOST_FILES = 256
+MOST_LINES = 100
+_LINE = re.compile(rb"\S[^\n]*")
+
+
+def verify_file(
+    file: Path, policy: Policy, *, now: datetime, bundles: Sequence[Path] | None = None, offline: bool = False
+) -> Verdict:
+    """Verify a file by the given bundles, or else by those that `find_bundles` returns.
+
+    `offline` does without Sigstore's TUF repository.
+
+    Raises:
+        SightlineError: The file, a given bundle or the trusted root cannot be read.
+    """
+    content, rules = File(file), policy.find_file_rules(file.name)
+    digest, names = f"sha256:{content.sha256.hex()}", tuple(rule.name for rule in rules)
+    if not rules:
+        return Verdict(str(file), digest, (), (), (refuse_unmatched(file.name, "files", policy),))
+    if digest in policy.spec.revoked:
+        return Verdict(str(file), digest, names, (), (refuse_revoked(digest, policy),))
+    kind: Kind = "payload" if is_signed_payload(_read_start(file, LARGEST_LEGACY)) else "file"
+    found = Collector(content, kind, policy, now, () if offline else list_signers(rules))
+    _collect(found, find_bundles(file, digest) if bundles is None else bundles, required=bundles is not None)
+    findings = judge(Case(str(file), "", found.claims, found.rejections, policy, now), rules)
+    return Verdict(str(file), digest, names, tuple(found.claims), findings)
+
+
+def read_claims(
+    digest: str, bundles: Sequence[Path], policy: Policy, *, now: datetime, offline: bool = False
+) -> tuple[tuple[Claim, ...], tuple[Diagnostic, ...]]:
+    """Return what signers of the policy provably said about `sha256:…`, and a warning for each other bundle.
+
+    No rule is applied, but a revoked digest has no claims, and neither has a signer after its `not_after`.
+
+    Raises:
+        SightlineError: The digest is invalid, or the trusted root cannot be read.
+    """
+    if not re.fullmatch("sha256:[0-9a-f]{64}", digest):
+        raise SightlineError("not a digest", where=digest, help="write sha256: and 64 hexadecimal digits")
+    if digest in policy.spec.revoked:
+        return (), (refuse_revoked(digest, policy),)
+    artifact = Message(bytes.fromhex(digest.removeprefix("sha256:")))
+    found = Collector(artifact, "any", policy, now, () if offline else policy.signers.keys())
+    _collect(found, bundles, required=False)
+    return tuple(found.claims), tuple(each.report(Severity.WARNING) for each in found.rejections)
+
+
+def find_bundles(file: Path, digest: str) -> list[Path]:
+    """Return FILE[.…].sigstore.json, .sigstore, .bundle and .jsonl, and DIGEST.jsonl of `gh attestation download`.
+
+    Raises:
+        SightlineError: The folder cannot be listed.
+    """
+    ours = rf"{re.escape(file.name)}(\..+)?\.(sigstore\.json|sigstore|bundle|jsonl)"
+    pattern = re.compile(rf"{ours}|{digest.replace(':', '[:-]')}\.jsonl")
+    try:
+        found = [each for each in file.parent.iterdir() if pattern.fullmatch(each.name)]
+    except OSError as error:
+        why, fix = error.strerror or "", "name the bundles with --bundle"
+        raise SightlineError("cannot list a folder", where=str(file.parent), why=why, help=fix) from error
+    return sorted(found, key=lambda each: (len(each.name), each.name))
+
+
+def _collect(found: Collector, paths: Sequence[Path], *, required: bool) -> None:
+    def skip(why: str, where: object) -> None:
+        found.rejections.append(Rejection(codes.UNREADABLE, CANNOT_READ, why, str(where)))
+
+    paths = list(dict.fromkeys(paths))
+    if len(paths) > MOST_FILES:
+        skip(f"only the first {MOST_FILES} of {len(paths)} files were read", paths[MOST_FILES].parent)
+    for path in paths[:MOST_FILES]:
+        try:
+            content = _read_start(path, LARGEST)
+        except SightlineError as error:
+            if required:
+                raise
+            skip(error.why, path)
+            continue
+        bundles = list(islice(_split_bundles(content, str(path)), MOST_LINES + 1))
+        if len(bundles) > MOST_LINES:
+            skip(f"only the first {MOST_LINES} lines were read", path)
+        for where, bundle in bundles[:MOST_LINES]:
+            found.add(where, partial(read_bundle, bundle))
+
+
+def _split_bundles(content: bytes, where: str) -> Iterator[tuple[str, bytes]]:
+    first = _LINE.search(content)
+    has_lines = (
+        first and _LINE.search(content, first.end()) and (first[0].rstrip().endswith(b"}") or where.endswith(".jsonl"))
+    )
+    if not has_lines or len(content) > LARGEST:
+        yield where, content
+        return
+    number, position = 1, 0
+    for line in _LINE.finditer(content):
+        number, position = number + content.count(b"\n", position, line.start()), line.start()
+        yield f"{where}:{number}", line[0]
+
+
+def _read_start(path: Path, size: int) -> bytes:
+    """Return one byte more than `size` of a larger file."""
+    with open_regular(path) as file:
+        return file.read(size + 1)

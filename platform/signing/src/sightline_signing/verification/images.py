@@ -1,0 +1,63 @@
+"""Verifies an image by the evidence in its registry."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sightline_signing.registry.evidence import fetch_evidence
+from sightline_signing.verification import codes
+from sightline_signing.verification.bundles import CANNOT_READ, read_bundle, read_legacy_signature
+from sightline_signing.verification.claims import Collector
+from sightline_signing.verification.messages import Message
+from sightline_signing.verification.refusals import Rejection
+from sightline_signing.verification.results import Verdict
+from sightline_signing.verification.rules import Case, judge, refuse_revoked, refuse_unmatched
+from sightline_signing.verification.signers import list_signers
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from datetime import datetime
+
+    from sightline_signing.policy.model import Policy
+    from sightline_signing.registry.evidence import Evidence
+    from sightline_signing.registry.references import Image
+
+
+def verify_image(
+    image: Image, policy: Policy, *, now: datetime, environ: Mapping[str, str], offline: bool = False
+) -> Verdict:
+    """Verify an image. Its registry is only asked if a rule matches; `offline` does without Sigstore's TUF repository.
+
+    Raises:
+        SightlineError: The registry or the trusted root cannot be used.
+    """
+    if not policy.find_image_rules(image.repository):
+        name = f"{image.repository}@{image.digest}" if image.digest else f"{image.repository}:{image.tag}"
+        return Verdict(name, image.digest or "", (), (), (refuse_unmatched(image.repository, "images", policy),))
+    return verify_evidence(image.repository, fetch_evidence(image, environ), policy, now=now, offline=offline)
+
+
+def verify_evidence(
+    repository: str, evidence: Evidence, policy: Policy, *, now: datetime, offline: bool = False
+) -> Verdict:
+    """Verify an image by what was fetched from its repository.
+
+    Raises:
+        SightlineError: The trusted root cannot be used.
+    """
+    rules, name = policy.find_image_rules(repository), f"{repository}@{evidence.digest}"
+    names = tuple(rule.name for rule in rules)
+    if not rules:
+        return Verdict(name, evidence.digest, (), (), (refuse_unmatched(repository, "images", policy),))
+    if evidence.digest in policy.spec.revoked:
+        return Verdict(name, evidence.digest, names, (), (refuse_revoked(evidence.digest, policy),))
+    manifest = Message(bytes.fromhex(evidence.digest.removeprefix("sha256:")))
+    found = Collector(manifest, "image", policy, now, () if offline else list_signers(rules))
+    for bundle in evidence.bundles:
+        found.add(bundle.where, partial(read_bundle, bundle.content))
+    for legacy in evidence.legacy:
+        found.add(legacy.where, partial(read_legacy_signature, legacy.payload, legacy.annotations))
+    found.rejections += [Rejection(codes.UNREADABLE, CANNOT_READ, problem, "") for problem in evidence.problems]
+    findings = judge(Case(name, repository, found.claims, found.rejections, policy, now), rules)
+    return Verdict(name, evidence.digest, names, tuple(found.claims), findings)

@@ -1,0 +1,88 @@
+"""Why a piece of evidence does not count."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import UTC
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.outputs import log
+from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from datetime import datetime
+
+    from sightline_core.codes import Code
+
+_LONGEST = 200
+
+
+class RefusalError(Exception):
+    """Evidence does not count. `problem` continues "the signature …", and `why` has the details."""
+
+    def __init__(self, code: Code, problem: str, why: str = "") -> None:
+        super().__init__(problem)
+        self.code, self.problem, self.why = code, problem, why
+
+    def reject(self, where: str, predicate_type: str = "") -> Rejection:
+        """Return it as a value, which does not keep the evidence in memory as a traceback does."""
+        return Rejection(self.code, self.problem, self.why, where, predicate_type)
+
+
+@dataclass(frozen=True, slots=True)
+class Rejection:
+    """A piece of evidence that does not count."""
+
+    code: Code
+    problem: str
+    why: str
+    where: str
+    predicate_type: str = ""
+    """What it says that it is, which is not verified; empty if that is unknown."""
+
+    def report(self, severity: Severity, expected: str = "") -> Diagnostic:
+        """Return it as a finding; `expected` is added to the note."""
+        note = "; ".join(filter(None, (self.why, expected, self.where and f"found in {self.where}")))
+        message = f"{name_evidence(self.predicate_type)} {self.problem}"
+        return make_finding(self.code, message, note, severity=severity)
+
+
+def make_finding(
+    code: Code, message: str, note: str = "", fix: str = "", *, severity: Severity = Severity.ERROR
+) -> Diagnostic:
+    """Return a finding, whose help is `fix` or else that of the code."""
+    fix = fix or code.fix[0].lower() + code.fix[1:].removesuffix(".")
+    return Diagnostic(code, severity, message, help=fix, note=note, url=page(code))
+
+
+def name_evidence(predicate_type: str) -> str:
+    """Return the subject of a sentence, such as "the sbom attestation"."""
+    if predicate_type in {"", SIGNATURE}:
+        return "the signature" if predicate_type else "the evidence"
+    if predicate_type in NAMES.values():
+        return f"the {name_predicate_type(predicate_type)} attestation"
+    return f"the attestation {quote(predicate_type)}"
+
+
+def quote(text: str) -> str:
+    """Return a text from the evidence on one line, and short."""
+    return f"`{log.visible(text[:_LONGEST])}{'…' * (len(text) > _LONGEST)}`"
+
+
+def format_time(time: datetime) -> str:
+    """Return a time in UTC, to the second."""
+    return time.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+@contextmanager
+def refusing(code: Code, problem: str, why: str) -> Iterator[None]:
+    """Turn whatever forged input makes a library raise into a refusal, without its text, which may quote a key."""
+    try:
+        yield
+    except (RefusalError, KeyboardInterrupt, SystemExit):
+        raise
+    except BaseException:  # noqa: BLE001 - a panic of a parser in Rust is no `Exception`
+        raise RefusalError(code, problem, why) from None

@@ -1,0 +1,161 @@
+"""Judges the claims about an artifact by the rules that match it. More evidence never turns a pass into a refusal."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import Severity, has_errors
+from sightline_signing.predicates import SIGNATURE, name_predicate_type
+from sightline_signing.verification import codes, conditions
+from sightline_signing.verification.refusals import RefusalError, make_finding, name_evidence, quote
+from sightline_signing.verification.signers import count_signers, describe_signer
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+    from datetime import datetime
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_signing.policy.model import Policy
+    from sightline_signing.policy.spec import Attestation, Rule
+    from sightline_signing.verification.refusals import Rejection
+    from sightline_signing.verification.results import Claim
+
+_LATE = (codes.ALTERED, codes.OTHER_ARTIFACT, codes.CERTIFICATE, codes.NOT_LOGGED, codes.OTHER_SIGNER, codes.UNREADABLE)
+"""The order of the reasons that anybody can cause. They come after those about the work of a trusted signer."""
+_MOST_REASONS = 5
+
+
+@dataclass(frozen=True, slots=True)
+class Case:
+    """An artifact with its evidence."""
+
+    name: str
+    repository: str
+    """Empty for a file."""
+    claims: Sequence[Claim]
+    rejections: Sequence[Rejection]
+    policy: Policy
+    now: datetime
+
+
+def judge(case: Case, rules: Sequence[Rule]) -> tuple[Diagnostic, ...]:
+    """Return the reasons for a refusal, or else the warnings and, as information, the evidence that was ignored."""
+    findings = [each for rule in rules for each in _judge_signatures(case, rule)]
+    findings += [each for rule in rules for need in rule.attestations for each in _judge_attestation(case, rule, need)]
+    if has_errors(findings):
+        return tuple(dict.fromkeys(each for each in findings if each.is_error))
+    return tuple(dict.fromkeys([*findings, *(each.report(Severity.INFO) for each in _choose(case.rejections))]))
+
+
+def refuse_unmatched(name: str, field: str, policy: Policy) -> Diagnostic:
+    """Return the refusal of an artifact that no pattern in `field`, `images` or `files`, matches."""
+    patterns = list(dict.fromkeys(each for rule in policy.spec.rules for each in getattr(rule, field)))
+    listed = ", ".join(patterns[:10]) + ", …" * (len(patterns) > 10)
+    note = f"{policy.file} has rules for {listed}" if patterns else f"{policy.file} has no rule with `{field}`"
+    fix = f"correct the name, or add a pattern for it to `{field}` of a rule"
+    return make_finding(codes.NO_RULE, f"no rule matches {quote(name)}", note, fix)
+
+
+def refuse_revoked(digest: str, policy: Policy) -> Diagnostic:
+    """Return the refusal of a revoked artifact."""
+    return make_finding(codes.REVOKED, "the artifact is revoked", f"{policy.file} lists {digest} under `revoked`")
+
+
+def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
+    accepted, rejected = _sort_claims(case, rule, None)
+    count = count_signers(accepted, rule.signers, case.policy)
+    if count >= rule.threshold:
+        bound = [each for each in accepted if each.repositories]
+        if case.repository and count_signers(bound, rule.signers, case.policy) < rule.threshold:
+            note = "it also holds for a copy of the image in any other repository"
+            yield make_finding(codes.UNBOUND, "the signature names no repository", note, severity=Severity.WARNING)
+        yield from _warn_of_age(case, accepted, rule, rule.signers, rule.threshold, rule.max_age)
+        return
+    expected = _describe_expected(case, rule, rule.signers)
+    sign = f"`sightline sign {'image' if case.repository else 'blob'} {case.name}`"
+    attested = [each.predicate_type for each in case.claims if each.predicate_type != SIGNATURE]
+    if count:
+        signed = ", ".join(f"`{name}`" for name in rule.signers if any(name in each.signers for each in accepted))
+        message = f"only {count} of the {rule.threshold} required signers signed"
+        yield make_finding(codes.BELOW_THRESHOLD, message, f"signed by {signed}; {expected}")
+    elif attested and not rejected:
+        note = f"{name_evidence(attested[0])} is not a signature; {expected}"
+        yield make_finding(codes.OTHER_KIND, "there are attestations, but no signature", note, f"sign it with {sign}")
+    elif not rejected and not any(not each.predicate_type for each in case.rejections):
+        elsewhere = (
+            "if it was copied, copy its signatures too" if case.repository else "or name its bundle with --bundle"
+        )
+        message = f"the {'image' if case.repository else 'file'} is not signed"
+        yield make_finding(codes.UNSIGNED, message, expected, f"sign it with {sign}; {elsewhere}")
+    yield from _report(case, rejected, expected)
+
+
+def _judge_attestation(case: Case, rule: Rule, need: Attestation) -> Iterator[Diagnostic]:
+    accepted, rejected = _sort_claims(case, rule, need)
+    names = need.signers or rule.signers
+    if accepted:
+        yield from _warn_of_age(case, accepted, rule, names, 1, need.max_age)
+        return
+    expected = _describe_expected(case, rule, names)
+    if not rejected:
+        others = sorted({name_predicate_type(each.predicate_type) for each in case.claims} - {"signature"})
+        note = f"{expected}; there is only {', '.join(map(quote, others[:_MOST_REASONS]))}" if others else expected
+        fix = f"attach it with `sightline sign attest {case.name} --type {name_predicate_type(need.type)} --predicate FILE`"
+        yield make_finding(codes.NO_ATTESTATION, f"{name_evidence(need.type)} is missing", note, fix)
+    yield from _report(case, rejected, expected)
+
+
+def _sort_claims(case: Case, rule: Rule, need: Attestation | None) -> tuple[list[Claim], list[Rejection]]:
+    """Return the signatures, or the attestations of a type, that count for a rule, and those that do not."""
+    wanted = need.type if need else SIGNATURE
+    accepted, rejected = [], [each for each in case.rejections if each.predicate_type == wanted]
+    for claim in case.claims:
+        if claim.predicate_type == wanted:
+            try:
+                _check_claim(case, claim, rule, need)
+                accepted.append(claim)
+            except RefusalError as error:
+                rejected.append(error.reject(claim.where, wanted))
+    return accepted, rejected
+
+
+def _check_claim(case: Case, claim: Claim, rule: Rule, need: Attestation | None) -> None:
+    conditions.check_signer(claim, (need and need.signers) or rule.signers)
+    if case.repository:
+        conditions.check_repository(claim, case.repository, rule)
+    if claim.legacy and not rule.legacy:
+        raise RefusalError(codes.LEGACY, "has the legacy format", f"the rule `{rule.name}` has `legacy: false`")
+    if case.repository and not need and not claim.repositories and getattr(rule, "require_repository", False):
+        why = f"the rule `{rule.name}` has `require_repository: true`"
+        raise RefusalError(codes.UNBOUND, "names no repository", why)
+    conditions.check_age(claim, (need or rule).max_age, case.now)
+    if need:
+        conditions.check_source(claim, need.source)
+
+
+def _warn_of_age(
+    case: Case, accepted: Sequence[Claim], rule: Rule, names: Sequence[str], threshold: int, max_age: int | None
+) -> Iterator[Diagnostic]:
+    dated = [each for each in accepted if each.certificate or each.stated_time]
+    if max_age is not None and count_signers(dated, names, case.policy) < threshold:
+        message = f"{name_evidence(accepted[0].predicate_type)} may be older than its timestamp"
+        note = f"anybody can get a new timestamp for an old signature by a key, and so meet `max_age` of `{rule.name}`"
+        yield make_finding(codes.RENEWABLE, message, note, severity=Severity.WARNING)
+
+
+def _report(case: Case, rejected: Sequence[Rejection], expected: str) -> Iterator[Diagnostic]:
+    unknown = [each for each in case.rejections if not each.predicate_type]
+    for each in _choose([*rejected, *unknown]):
+        yield each.report(Severity.ERROR, expected if each.code == codes.OTHER_SIGNER else "")
+
+
+def _choose(rejections: Sequence[Rejection]) -> list[Rejection]:
+    """Return the most useful reasons, each once."""
+    different = {(each.problem, each.why, each.predicate_type): each for each in reversed(rejections)}
+    ranked = sorted(different.values(), key=lambda each: _LATE.index(each.code) if each.code in _LATE else -1)
+    return ranked[:_MOST_REASONS]
+
+
+def _describe_expected(case: Case, rule: Rule, names: Sequence[str]) -> str:
+    return f"the rule `{rule.name}` accepts {', '.join(describe_signer(case.policy.signers[name]) for name in names)}"
