@@ -10,7 +10,7 @@ BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
 # What `make tools` built is found before an older one of the machine.
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 
-.PHONY: help demo test test-slow test-long test-platform test-platform-next test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images compose-test clean
+.PHONY: help demo test test-slow test-long test-platform test-platform-next test-signing test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images compose-test clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-15s %s\n", $$1, $$2}' Makefile
@@ -34,6 +34,9 @@ test-platform: install ## against real servers (Vault, kube-apiserver, helm, …
 test-platform-next: install ## the tests of Vault against the newer Vault of `make tools`
 	@test -x .tools/bin/vault-next || { echo "no vault-next: run make tools, with micromamba on the PATH" >&2; exit 2; }
 	@SIGHTLINE_VAULT="$(CURDIR)/.tools/bin/vault-next" $(CLEAN) $(PY) -m pytest -m real_servers -q -rs $(or $(ARGS),tests/vault)
+
+test-signing: install tools ## all tests of signing: a private Sigstore, Vault, KMS and Kyverno, with no network but loopback
+	@.make/offline $(CLEAN) $(PY) -m pytest -q -rs --durations=10 $(or $(ARGS),tests/signing)
 
 test-kubernetes: install ## install Vault in a Kubernetes with real kubelets (root, minutes; see CONTRIBUTING.md)
 	@$(CLEAN) $(PY) -m pytest tests/vault/kubernetes/test_installation.py -q -rs --durations=10 $(ARGS)

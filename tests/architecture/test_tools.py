@@ -169,6 +169,17 @@ def test_building_stops_when_its_time_is_over(checkout: Checkout) -> None:
     assert not list(checkout.cache.glob("sightline/tools/*first*/*"))
 
 
+def test_the_smallest_module_is_built_first(checkout: Checkout) -> None:
+    """The order is that of order.txt, which lists every module by its seconds."""
+    shutil.copytree(checkout.module, checkout.module.with_name("tiny"))
+    (checkout.module.with_name("tiny") / "go.mod").write_text("module tiny.invalid\n\ngo 1.21\n\ntool tiny.invalid/a\n")
+    (checkout.module.parent / "order.txt").write_text("# a comment\ntiny 1\n")
+    assert re.findall(r"^no (\w+) ", checkout.run().stderr, re.MULTILINE) == ["tiny", "first", "second"]
+    listed = re.findall(r"^(\S+) (\d+)$", (ROOT / "platform/tools/order.txt").read_text(), re.MULTILINE)
+    assert listed == sorted(listed, key=lambda line: int(line[1]))
+    assert sorted(name for name, _ in listed) == [module.name for module in MODULES]
+
+
 def test_a_program_of_conda_forge_is_installed_once_or_named(checkout: Checkout) -> None:
     """Without micromamba, or if it fails, the tests skip. It is asked for the pinned version, and not a second time."""
     (checkout.root / "platform/tools/conda-forge.txt").write_text("# name, package, version\nnewer first 2.0.1\n")

@@ -19,8 +19,9 @@ if TYPE_CHECKING:
 
 def _key(call: Call) -> Made:
     kms, given = call.client("kms"), call.given
-    multi_region = given.pop("MultiRegion", False)
-    key = kms.describe_key(KeyId=call.old.arn) if call.old else kms.create_key(MultiRegion=multi_region)
+    fixed = {name: given.pop(name) for name in ("KeySpec", "KeyUsage") if name in given}
+    fixed["MultiRegion"] = given.pop("MultiRegion", False)
+    key = kms.describe_key(KeyId=call.old.arn) if call.old else kms.create_key(**fixed)
     if given.pop("EnableKeyRotation", False):
         kms.enable_key_rotation(KeyId=key["KeyMetadata"]["KeyId"])
     return _configure_key(call, key["KeyMetadata"])

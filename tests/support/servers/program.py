@@ -14,7 +14,7 @@ which links what it finds there only where the version fits."""
 
 def variable(name: str) -> str:
     """Return the environment variable that names a program: `SIGHTLINE_KUBE_APISERVER`."""
-    return f"SIGHTLINE_{name.upper().replace('-', '_')}"
+    return f"SIGHTLINE_{name.upper().replace('-', '_').replace('.', '_')}"
 
 
 def find(name: str) -> Path | None:
@@ -31,8 +31,12 @@ def missing(*names: str) -> str:
     absent = [name for name in names if find(name) is None]
     if not absent:
         return ""
-    means = "micromamba" if absent == ["vault-next"] else "Go"
+    means = "micromamba" if set(absent) <= _list_conda_programs() else "Go"
     return f"no {', no '.join(absent)}: run `make tools` (with {means}), or set {', '.join(map(variable, absent))}"
+
+
+def _list_conda_programs() -> set[str]:
+    return {line.partition(" ")[0] for line in (CHECKOUT / "platform/tools/conda-forge.txt").read_text().splitlines()}
 
 
 def need(name: str) -> str:

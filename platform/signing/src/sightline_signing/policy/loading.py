@@ -38,8 +38,10 @@ class Reading:
     sources: Mapping[str, str]
 
 
-def load_policy(file: Path) -> Reading:
+def load_policy(file: Path, *, without_trust: bool = False) -> Reading:
     """Read a policy file.
+
+    `without_trust` ignores `sigstore`, for an instance that does not exist yet. Never verify with such a policy.
 
     Raises:
         SightlineError: It cannot be read.
@@ -47,17 +49,18 @@ def load_policy(file: Path) -> Reading:
     if not file.exists():
         fix = "name the file with --policy, or create one with `sightline signing init`"
         raise SightlineError("no policy", where=str(file), why="nothing is trusted without a policy", help=fix)
-    return read_policy(read_text(file), file)
+    return read_policy(read_text(file), file, without_trust=without_trust)
 
 
-def read_policy(text: str, file: Path) -> Reading:
+def read_policy(text: str, file: Path, *, without_trust: bool = False) -> Reading:
     """Read the text of a policy; the files that it names are relative to `file`."""
     spec, findings = read_spec_text(PolicySpec, text, str(file), Codes(codes.INVALID), version=VERSION)
     policy = None
     if spec:
         found = {name: _resolve_signer(name, each, spec, file.parent) for name, each in spec.value.signers.items()}
         signers = {name: signer for name, signer in found.items() if signer}
-        policy = Policy(spec.value, file, spec.document, signers, _read_trust(spec, file.parent))
+        trust = None if without_trust else _read_trust(spec, file.parent)
+        policy = Policy(spec.value, file, spec.document, signers, trust)
         validate(spec, signers)
     return Reading(None if has_errors(findings) else policy, ordered(findings), {str(file): text})
 

@@ -59,4 +59,6 @@ def parse_repositories(text: str) -> str:
         raise ParseError("the pattern names no registry", help=fix)
     if not _PATH.fullmatch(path):
         raise ParseError("not a pattern for repositories", help="use lower case, without a tag or a digest")
-    return f"{'docker.io' if host in {'index.docker.io', 'registry-1.docker.io'} else host}/{path}"
+    if host not in {"docker.io", "index.docker.io", "registry-1.docker.io"}:
+        return text
+    return f"docker.io/{path}" if "/" in path or "**" in path else f"docker.io/library/{path}"

@@ -1,0 +1,43 @@
+"""Check a policy, and show who may sign what."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.envelope import dumps, envelope
+from sightline_core.exit_codes import ExitCode
+from sightline_signing.commands._options import json_option, policy_option, require_policy
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+
+@click.command("check", help=__doc__)
+@policy_option
+@json_option
+def command(policy_file: Path, *, as_json: bool) -> int:
+    """Exit with 1 if the policy has errors."""
+    from sightline_signing.policy.model import KeySigner
+    from sightline_signing.predicates import name_predicate_type
+
+    console = Console.detect()
+    policy = require_policy(policy_file, console, as_json=as_json, exit_code=ExitCode.NO)
+    signers = {
+        name: {"key": f"sha256:{signer.fingerprint}"}
+        if isinstance(signer, KeySigner)
+        else {"identity": signer.identity, "issuer": signer.issuer}
+        for name, signer in policy.signers.items()
+    }
+    if as_json:
+        console.out(dumps(envelope({"signers": signers, "rules": [rule.name for rule in policy.spec.rules]})), end="")
+        return ExitCode.OK
+    for name, fields in signers.items():
+        console.out(f"signer {name}: " + ", ".join(f"{field} {value}" for field, value in fields.items()))
+    for rule in policy.spec.rules:
+        who = f"{rule.threshold} of {', '.join(rule.signers)}" if len(rule.signers) > 1 else rule.signers[0]
+        attested = "".join(f", {name_predicate_type(each.type)}" for each in rule.attestations)
+        console.out(f"rule {rule.name}: {', '.join(rule.images + rule.files)}: signed by {who}{attested}")
+    return ExitCode.OK
