@@ -9,6 +9,8 @@ FROM ${BASE_IMAGE} AS build
 COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
+# uv's own metadata has the time of the installation.
+ENV UV_NO_INSTALLER_METADATA=1
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && python3 -m venv /opt/venv && python3 -m venv tools \
@@ -28,9 +30,12 @@ RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.cr
          --build-constraints requirements.lock .
 
 FROM ${BASE_IMAGE}
-ARG SERVICE
+# useradd writes this date to /etc/shadow, in place of today's.
+ARG SOURCE_DATE_EPOCH
 RUN useradd --system --uid 10001 --create-home sightline && mkdir -p /data /var/log/sightline && chown sightline /data /var/log/sightline
 COPY --from=build /opt/venv /opt/venv
+# Last, so that all services share their layers.
+ARG SERVICE
 ENV PATH=/opt/venv/bin:$PATH \
     PYTHONUNBUFFERED=1 \
     SIGHTLINE_SERVICE=${SERVICE} \

@@ -9,6 +9,8 @@ FROM ${BASE_IMAGE} AS build
 COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
+# uv's own metadata has the time of the installation.
+ENV UV_NO_INSTALLER_METADATA=1
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && python3 -m venv /opt/venv && python3 -m venv tools \
@@ -28,10 +30,13 @@ RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.cr
          --build-constraints requirements.lock .
 
 FROM ${BASE_IMAGE}
+# useradd writes this date to /etc/shadow, in place of today's.
+ARG SOURCE_DATE_EPOCH
 # The headless shell takes a third of the CPU of the full Chromium. tini reaps the children of killed browsers.
+# The logs and caches that are removed differ in every build.
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends ca-certificates chromium-headless-shell fonts-liberation tini tzdata \
-    && rm -rf /var/lib/apt/lists/* \
+    && rm -rf /var/lib/apt/lists/* /var/log/apt/* /var/log/*.log /var/cache/apt/*.bin /var/cache/fontconfig/* /var/cache/ldconfig/* \
     && useradd --system --uid 10001 --create-home sightline && mkdir /journeys /state && chown sightline /state
 COPY --from=build /opt/venv /opt/venv
 ENV PATH=/opt/venv/bin:$PATH \

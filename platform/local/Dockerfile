@@ -6,6 +6,8 @@ FROM ${BASE_IMAGE} AS build
 COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
+# uv's own metadata has the time of the installation.
+ENV UV_NO_INSTALLER_METADATA=1
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && python3 -m venv /opt/venv && python3 -m venv tools \
     && awk '/^uv==/ {keep = 1; print; next} /^[^ ]/ {keep = 0} keep' requirements.lock > tools.txt \
@@ -23,6 +25,8 @@ RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.cr
          --build-constraints requirements.lock .
 
 FROM ${BASE_IMAGE}
+# useradd writes this date to /etc/shadow, in place of today's.
+ARG SOURCE_DATE_EPOCH
 RUN useradd --system --uid 10001 --create-home sightline && mkdir -p /data /var/log/sightline && chown sightline /data /var/log/sightline
 COPY --from=build /opt/venv /opt/venv
 ENV PATH=/opt/venv/bin:$PATH PYTHONUNBUFFERED=1

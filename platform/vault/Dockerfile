@@ -9,13 +9,18 @@ FROM ${BASE_IMAGE} AS build
 COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE pyproject.toml requirements.lock /build/
 WORKDIR /build
+# uv's own metadata has the time of the installation.
+ENV UV_NO_INSTALLER_METADATA=1
+# Bytecode without times, by one process: that of uv's workers depends on what each has compiled before.
+ENV COMPILE="python3 -m compileall -q --invalidation-mode checked-hash"
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && python3 -m venv --without-pip /opt/venv && python3 -m venv tools \
     && awk '/^uv==/ {keep = 1; print; next} /^[^ ]/ {keep = 0} keep' requirements.lock > tools.txt \
     && tools/bin/pip install --quiet --require-hashes --requirement tools.txt \
-    && tools/bin/uv pip install --quiet --compile-bytecode --python /opt/venv/bin/python --constraint requirements.lock \
-         --requirement pyproject.toml --extra vault
+    && tools/bin/uv pip install --quiet --python /opt/venv/bin/python --constraint requirements.lock \
+         --requirement pyproject.toml --extra vault \
+    && $COMPILE /opt/venv/lib
 COPY README.md /build/
 COPY dashboards /build/dashboards
 COPY platform /build/platform
@@ -25,10 +30,13 @@ COPY synthetics /build/synthetics
 # The build context has no `.git`, from which the version is read otherwise.
 ARG VERSION=0.1.0.dev0
 RUN if [ -f ca/ca-bundle.crt ]; then export SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
-    && SETUPTOOLS_SCM_PRETEND_VERSION=${VERSION} tools/bin/uv pip install --quiet --compile-bytecode --python /opt/venv/bin/python \
-         --no-deps --build-constraints requirements.lock .
+    && SETUPTOOLS_SCM_PRETEND_VERSION=${VERSION} tools/bin/uv pip install --quiet --python /opt/venv/bin/python \
+         --no-deps --build-constraints requirements.lock . \
+    && $COMPILE /opt/venv/lib/python3*/site-packages/sightline_*
 
 FROM ${BASE_IMAGE}
+# useradd writes this date to /etc/shadow, in place of today's.
+ARG SOURCE_DATE_EPOCH
 # The chart runs all containers of a pod as the user of HashiCorp's image.
 RUN groupadd --non-unique --gid 1000 vault \
     && useradd --system --non-unique --uid 100 --gid 1000 --home-dir /tmp --shell /usr/sbin/nologin vault

@@ -1,0 +1,1 @@
+"""Releases: a signed list of files and images, and the comparison of two builds."""

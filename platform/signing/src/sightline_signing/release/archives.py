@@ -1,0 +1,145 @@
+"""Lists the members of a zip or tar archive with their digests, in bounded memory. Nothing is extracted."""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import stat
+import tarfile
+import zipfile
+import zlib
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from typing import IO, TYPE_CHECKING, Any, cast
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+_MIB = 1024**2
+_LIST = 32 * _MIB
+"""The limit for the names of all members, each with 150 bytes more: about 150,000 members."""
+_RATIO = 200
+"""How many times larger than the archive its content may be."""
+
+
+class UnlistableError(Exception):
+    """An archive is damaged or too large; the message says which."""
+
+
+@dataclass(frozen=True, slots=True)
+class Member:
+    """What can differ between two builds, as text. Each field is a kind of difference."""
+
+    content: str
+    mode: str
+    time: str
+    owner: str = ""
+    attributes: str = ""
+
+
+class _ShortReads:
+    """A file that refuses long reads: both libraries read a header or a directory at once, whatever its size."""
+
+    def __init__(self, file: IO[bytes] | gzip.GzipFile, limit: int) -> None:
+        self._file, self._limit = file, limit
+
+    def read(self, size: int = -1) -> bytes:
+        if size > self._limit:
+            raise UnlistableError("a header is too large")
+        return self._file.read(size if size >= 0 else self._limit)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._file, name)
+
+
+class _Hasher:
+    """Hashes the members of one archive, up to a total size."""
+
+    def __init__(self, path: Path) -> None:
+        self._left = path.stat().st_size * _RATIO + 64 * _MIB
+
+    def describe(self, file: IO[bytes]) -> str:
+        digest, size = hashlib.sha256(), 0
+        while piece := file.read(_MIB // 4):
+            digest.update(piece)
+            size += len(piece)
+            self.spend(len(piece))
+        return f"{size} bytes, sha256:{digest.hexdigest()[:12]}"
+
+    def spend(self, size: int) -> None:
+        self._left -= size
+        if self._left < 0:
+            raise UnlistableError(f"it expands more than {_RATIO} times")
+
+
+def list_members(path: Path) -> dict[str, Member] | None:
+    """Return the members in their order; None if the file is no archive. A repeated name gets a number.
+
+    Raises:
+        UnlistableError: It is damaged or too large.
+        OSError: It cannot be opened.
+    """
+    with path.open("rb") as file:
+        head = file.read(262)
+        file.seek(0)
+        if head.startswith(b"PK"):
+            return _collect(_read_zip(file, _Hasher(path)))
+        if head.startswith(b"\x1f\x8b"):
+            return _collect(_read_tar(gzip.GzipFile(fileobj=file), _Hasher(path)))
+        return _collect(_read_tar(file, _Hasher(path))) if head.endswith(b"ustar") else None
+
+
+def _collect(members: Iterator[tuple[str, Member]]) -> dict[str, Member]:
+    listed: dict[str, Member] = {}
+    size = 0
+    try:
+        for name, member in members:
+            size += 150 + len(name) + len(member.content) + len(member.owner)
+            if size > _LIST:
+                raise UnlistableError("it has too many members")
+            listed[f"{name} (member {len(listed) + 1})" if name in listed else name] = member
+    # RuntimeError: an encrypted member, a newer zip format, or an endless chain of headers.
+    except (tarfile.TarError, zipfile.BadZipFile, zlib.error, OSError, EOFError, ValueError, RuntimeError) as error:
+        raise UnlistableError(f"it is damaged, or no tar or zip archive ({str(error)[:100]})") from error
+    return listed
+
+
+def _read_zip(file: IO[bytes], hasher: _Hasher) -> Iterator[tuple[str, Member]]:
+    with zipfile.ZipFile(cast("IO[bytes]", _ShortReads(file, _LIST // 4))) as archive:
+        for each in archive.infolist():
+            # zipfile limits how much one read expands only for these methods.
+            if each.compress_type in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED}:
+                with archive.open(each) as opened:
+                    content = hasher.describe(opened)
+            else:
+                content = f"{each.file_size} bytes, CRC {each.CRC:08x}"
+            time = "{}-{:02}-{:02} {:02}:{:02}:{:02}".format(*each.date_time)
+            mode = f"{stat.S_IMODE(each.external_attr >> 16):04o}"
+            yield each.filename, Member(content, mode, time, attributes=_abridge(each.extra + each.comment))
+
+
+def _read_tar(file: IO[bytes] | gzip.GzipFile, hasher: _Hasher) -> Iterator[tuple[str, Member]]:
+    with tarfile.open(fileobj=cast("IO[bytes]", _ShortReads(file, _MIB)), mode="r:") as archive:
+        while (each := archive.next()) is not None:
+            archive.members.clear()  # type: ignore[attr-defined]  # it would keep every header
+            if each.isreg() and (opened := archive.extractfile(each)):
+                content = hasher.describe(opened)
+            else:
+                hasher.spend(abs(each.size))
+                content = "a folder" if each.isdir() else f"a link to {each.linkname}" if each.linkname else "a device"
+            owner = f"{each.uid}:{each.gid}" + (f" ({each.uname}:{each.gname})" if each.uname or each.gname else "")
+            extended = sorted(pair for pair in each.pax_headers.items() if pair[0] not in {"path", "linkpath", "mtime"})
+            attributes = _abridge(ascii(extended).encode() if extended else b"")
+            yield each.name, Member(content, f"{each.mode:04o}", _format_time(each.mtime), owner, attributes)
+
+
+def _abridge(data: bytes) -> str:
+    return f"sha256:{hashlib.sha256(data).hexdigest()[:12]}" if data else "none"
+
+
+def _format_time(seconds: float) -> str:
+    try:
+        return (datetime.fromtimestamp(0, UTC) + timedelta(seconds=seconds)).isoformat(" ").removesuffix("+00:00")
+    except (OverflowError, ValueError):
+        return "an invalid time"
