@@ -62,6 +62,15 @@ class MemoryRegistry(socketserver.ThreadingTCPServer):
         self.api = True
         self.closed = False
         self._lists = {}
+        self._saved = {}
+
+    def save(self):
+        """Remember the answers."""
+        self._saved = dict(self.answers)
+
+    def restore(self):
+        """Forget all that was stored since `save`."""
+        self.answers, self._lists = dict(self._saved), {}
 
     def push(self, path="acme/shop", tag="1"):
         """Store a new image under a tag, and return it by its digest."""

@@ -156,6 +156,7 @@ def test_the_platforms_of_an_index_are_listed_without_attestations(memory, image
     entries = [describe(name.encode(), MANIFEST, platform={"os": name}) for name in ("linux", "unknown")]
     memory.put(image, "manifests/all", write_index(entries))
     assert list_platforms(image.retag("all"), environ) == (entries[0]["digest"],)
+    assert fetch_evidence(image.retag("all"), environ).platforms == (entries[0]["digest"],)
     assert list_platforms(image, environ) == ()
 
 

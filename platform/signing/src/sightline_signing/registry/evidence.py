@@ -47,6 +47,8 @@ class Evidence:
     bundles: tuple[StoredBundle, ...]
     legacy: tuple[LegacySignature, ...]
     problems: tuple[str, ...]
+    platforms: tuple[str, ...] = ()
+    """For an index, the digests of its images."""
 
 
 def resolve_digest(image: Image, environ: Mapping[str, str]) -> str:
@@ -66,8 +68,7 @@ def list_platforms(image: Image, environ: Mapping[str, str]) -> tuple[str, ...]:
         SightlineError: As `resolve_digest`.
     """
     with _open_registry(image, environ, LIMITS) as registry:
-        entries = registry.look_up(image).manifests
-    return tuple(dict.fromkeys(each.digest for each in entries if each.digest and each.platform.get("os") != "unknown"))
+        return registry.look_up(image).platforms
 
 
 def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LIMITS) -> Evidence:
@@ -78,14 +79,14 @@ def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LI
             would be a guess.
     """
     with _open_registry(image, environ, limits) as registry:
-        digest = registry.look_up(image).digest
-        search = Search(registry, image.pin(digest))
+        manifest = registry.look_up(image)
+        search = Search(registry, image.pin(manifest.digest))
         bundles, legacy = search.find_layers()
         blobs = search.download([*bundles, *legacy])
         if not blobs and search.outage:
             raise search.outage
     return Evidence(
-        digest,
+        manifest.digest,
         tuple(StoredBundle(each.where, blobs[each.key]) for each in bundles if each.key in blobs),
         tuple(
             LegacySignature(each.where, blobs[each.key], each.descriptor.annotations)
@@ -93,6 +94,7 @@ def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LI
             if each.key in blobs
         ),
         search.list_problems(),
+        manifest.platforms,
     )
 
 

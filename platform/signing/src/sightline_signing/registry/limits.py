@@ -38,6 +38,9 @@ LIMITS = Limits()
 class BadAnswerError(SightlineError):
     """The registry answered, but what it has stored is too large, invalid or missing. Asking again will not help."""
 
+    def __init__(self, message: str, *, where: str = "", why: str = "", help: str = "") -> None:  # noqa: A002 - as in `SightlineError`
+        super().__init__(message, where=where, why=why, help=help or "check the registry and the proxy")
+
 
 def format_size(size: int) -> str:
     """Return a size in the largest unit that divides it."""

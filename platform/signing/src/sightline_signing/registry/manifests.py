@@ -48,6 +48,12 @@ class Manifest:
     layers: tuple[Descriptor, ...]
     manifests: tuple[Descriptor, ...]
 
+    @property
+    def platforms(self) -> tuple[str, ...]:
+        """The digests of the images in an index, without BuildKit's attestations."""
+        images = (each.digest for each in self.manifests if each.digest and each.platform.get("os") != "unknown")
+        return tuple(dict.fromkeys(images))
+
 
 def parse_manifest(content: bytes) -> Manifest:
     """Return a manifest or an index, with the digest of `content`.
@@ -57,7 +63,7 @@ def parse_manifest(content: bytes) -> Manifest:
     """
     body = read_object(content)
     if body.get("schemaVersion") != 2 or not ("manifests" in body or "layers" in body):
-        raise BadAnswerError("the answer is not the manifest of an image", help="check the registry and the proxy")
+        raise BadAnswerError("the answer is not the manifest of an image")
     return Manifest(compute_digest(content), read_descriptors(body, "layers"), read_descriptors(body, "manifests"))
 
 
