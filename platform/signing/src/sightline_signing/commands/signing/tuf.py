@@ -1,0 +1,64 @@
+"""Create or renew the TUF repository of a private Sigstore in FOLDER, with its keys in AWS KMS."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.errors import SightlineError
+from sightline_signing.commands._options import json_option, policy_option, require_policy
+
+if TYPE_CHECKING:
+    from sightline_signing.instance.tuf import Update
+
+
+@click.command("tuf", help=__doc__)
+@click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
+@click.option("--renew", is_flag=True, help="Only extend the timestamp, which needs no administrator.")
+@policy_option
+@json_option
+def command(folder: Path, policy_file: Path, *, renew: bool, as_json: bool) -> None:
+    """Sign the policy's trust file, or with --renew what the repository has."""
+    from sightline_core.installation import require_extra
+
+    require_extra("signing", "tuf", what="sightline signing tuf")
+    require_extra("vault", "boto3", what="a key in AWS KMS")
+    from datetime import UTC, datetime
+
+    from sightline_core.envelope import dumps, envelope
+    from sightline_signing.instance import tuf
+    from sightline_signing.instance.aws import TUF_ONLINE_KEY, TUF_ROOT_KEY
+    from sightline_signing.instance.kms import open_key
+
+    console, now = Console.detect(), datetime.now(UTC)
+    policy = require_policy(policy_file, console, as_json=as_json)
+    if not (instance := policy.spec.instance) or not policy.trust:
+        fix = "add `instance`, and name its trust file in `sigstore`; see docs/signing-instance.md"
+        raise SightlineError("the policy has no private Sigstore", where=str(policy_file), help=fix)
+    online_key = open_key(TUF_ONLINE_KEY, instance.region)
+    if renew:
+        update = tuf.renew(folder, online_key, now)
+    else:
+        update = tuf.publish(folder, policy.trust, open_key(TUF_ROOT_KEY, instance.region), online_key, now)
+    _write(folder, update)
+    if as_json:
+        expires = {role: time.isoformat(timespec="seconds") for role, time in update.expires.items()}
+        console.out(dumps(envelope({"files": list(update.files), "expires": expires})), end="")
+    else:
+        ends = ", ".join(f"the {role} expires on {time:%Y-%m-%d}" for role, time in update.expires.items())
+        console.note(f"wrote {len(update.files)} files to {folder}; {ends}")
+    if (update.expires["root"] - now).days < 60:
+        console.warn("the root expires soon: run this command without --renew, as a key administrator")
+
+
+def _write(folder: Path, update: Update) -> None:
+    from sightline_core.atomic import write_bytes
+
+    for name, content in update.files.items():
+        try:
+            write_bytes(folder / name, content)
+        except OSError as error:
+            raise SightlineError("cannot write the file", where=str(folder / name), why=str(error.strerror)) from error

@@ -1,0 +1,134 @@
+"""The objects that no chart has: the namespace, the load balancer, the volumes and the certificate log.
+
+The chart ctlog-tiles 0.1.6 does not fit: it passes `--slog_to_cloud_api`, which the server for volumes does not know,
+and its rolling update would wait for ever for the lock of the old pod's database.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_signing.instance.servers import (
+    AUTHORITIES,
+    BACKUP,
+    CONTAINER_SECURITY,
+    CTLOG,
+    LOGS,
+    POD_SECURITY,
+    PUBLISHED,
+    RESTORE,
+    STORAGE,
+    make_object,
+    request_resources,
+)
+
+if TYPE_CHECKING:
+    from sightline_signing.instance.servers import Json
+    from sightline_signing.policy.instance import Instance
+
+TESSERACT = (
+    "ghcr.io/transparency-dev/tesseract/posix:v0.1.2"
+    "@sha256:b044edd2388857dfc590381ff526214dfea93c6eeb61f632e58633cac2330935"
+)
+"""As pinned by the chart ctlog-tiles 0.1.6."""
+
+_LOAD_BALANCER = {
+    # Rekor and the timestamp authority serve whoever reaches them.
+    "scheme": "internal",
+    "target-type": "ip",
+    "listen-ports": '[{"HTTPS": 443}]',
+    "ssl-policy": "ELBSecurityPolicy-TLS13-1-2-2021-06",
+    "healthcheck-path": "/healthz",
+}
+
+
+def make_shared(instance: Instance) -> list[Json]:
+    """Return the objects that all generations share."""
+    labels = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "warn", "audit")}
+    return [
+        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": instance.namespace, "labels": labels}},
+        *(
+            make_object("v1", "ServiceAccount", name, instance, automountServiceAccountToken=False)
+            for name in (CTLOG.kind, BACKUP, RESTORE)
+        ),
+    ]
+
+
+def make_ingress(instance: Instance) -> Json:
+    """Return the Ingress for the AWS Load Balancer Controller, which finds the certificate in ACM by the hosts."""
+    rules = []
+    for generation in instance.generations:
+        for server in PUBLISHED:
+            backend = {"service": {"name": server.name(generation), "port": {"number": 80}}}
+            path = {"path": "/", "pathType": "Prefix", "backend": backend}
+            rules.append({"host": server.host(instance, generation), "http": {"paths": [path]}})
+    spec = {"ingressClassName": "alb", "rules": rules}
+    ingress = make_object("networking.k8s.io/v1", "Ingress", "sigstore", instance, spec=spec)
+    ingress["metadata"]["annotations"] = {f"alb.ingress.kubernetes.io/{key}": on for key, on in _LOAD_BALANCER.items()}
+    return ingress
+
+
+def make_volumes(instance: Instance, generation: int) -> list[Json]:
+    """Return the claims of the logs. They belong to no Helm release, so uninstalling one keeps its log."""
+    spec = {
+        "accessModes": ["ReadWriteOnce"],
+        "storageClassName": instance.storage_class,
+        "resources": {"requests": {"storage": "20Gi"}},
+    }
+    return [make_object("v1", "PersistentVolumeClaim", log.name(generation), instance, spec=spec) for log in LOGS]
+
+
+def make_servers(instance: Instance, generation: int) -> list[Json]:
+    """Return the certificate log, and the disruption budgets of the servers with replicas."""
+    name, labels = CTLOG.name(generation), CTLOG.select(generation)
+    deployment = {
+        "replicas": 1,
+        "strategy": {"type": "Recreate"},
+        "selector": {"matchLabels": labels},
+        "template": {"metadata": {"labels": labels}, "spec": _make_ctlog_pod(instance, generation)},
+    }
+    service = {"selector": labels, "ports": [{"name": "http", "port": 80, "targetPort": CTLOG.port}]}
+    budgets = {
+        each.name(generation): {"maxUnavailable": 1, "selector": {"matchLabels": each.select(generation)}}
+        for each in AUTHORITIES
+    }
+    return [
+        make_object("apps/v1", "Deployment", name, instance, spec=deployment),
+        make_object("v1", "Service", name, instance, spec=service),
+        *(make_object("policy/v1", "PodDisruptionBudget", of, instance, spec=spec) for of, spec in budgets.items()),
+    ]
+
+
+def _make_ctlog_pod(instance: Instance, generation: int) -> Json:
+    probe = {"httpGet": {"path": "/healthz", "port": CTLOG.port}}
+    container = {
+        "name": "tesseract",
+        "image": TESSERACT,
+        "args": [
+            f"--http_endpoint=0.0.0.0:{CTLOG.port}",
+            f"--origin={CTLOG.host(instance, generation)}",
+            f"--storage_dir={STORAGE}",
+            "--private_key=/etc/ctlog/key.pem",
+            "--roots_pem_file=/etc/ctlog/roots.pem",
+            "--ext_key_usages=CodeSigning",
+        ],
+        "ports": [{"name": "http", "containerPort": CTLOG.port}],
+        "readinessProbe": probe,
+        "livenessProbe": probe | {"initialDelaySeconds": 30},
+        "resources": request_resources("1Gi"),
+        "securityContext": CONTAINER_SECURITY,
+        "volumeMounts": [
+            {"name": "log", "mountPath": STORAGE},
+            {"name": "key", "mountPath": "/etc/ctlog", "readOnly": True},
+        ],
+    }
+    return {
+        "serviceAccountName": CTLOG.kind,
+        "automountServiceAccountToken": False,
+        "securityContext": POD_SECURITY,
+        "containers": [container],
+        "volumes": [
+            {"name": "log", "persistentVolumeClaim": {"claimName": CTLOG.name(generation)}},
+            {"name": "key", "secret": {"secretName": CTLOG.key(generation)}},
+        ],
+    }
