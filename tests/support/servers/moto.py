@@ -1,6 +1,7 @@
 """moto, AWS's stand-in, as a process of its own: KMS, S3, STS and more on one port, all in memory.
 
 It is not strict: it decrypts with a disabled key (`kms_faults` does not), and takes any credentials.
+Its KMS also signs digests (`moto_digests`).
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ import importlib.util
 import sys
 from contextlib import contextmanager
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from . import ports
@@ -17,7 +19,6 @@ from .process import Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
-    from pathlib import Path
 
 REGION = "eu-west-1"
 CREDENTIALS = {"AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing", "AWS_REGION": REGION}
@@ -56,7 +57,15 @@ def installed() -> bool:
 def moto(folder: Path, within: float = 30) -> Iterator[Moto]:
     """Serve an empty account."""
     (port,) = ports.free(1)
-    command = [sys.executable, "-m", "moto.server", "-H", "127.0.0.1", "-p", str(port)]
+    command = [
+        sys.executable,
+        "-P",
+        str(Path(__file__).with_name("moto_digests.py")),
+        "-H",
+        "127.0.0.1",
+        "-p",
+        str(port),
+    ]
     made = Moto(f"http://127.0.0.1:{port}", Server("moto", command, folder, CREDENTIALS))
     try:
         made.server.start()

@@ -1,0 +1,1 @@
+"""Signs with cosign 3, with the arguments that a policy requires."""
