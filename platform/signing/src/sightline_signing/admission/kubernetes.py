@@ -1,0 +1,84 @@
+"""Kubernetes' part: what needs no registry is checked by the API server itself, also while Kyverno is away."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from sightline_signing.admission.images import list_in_cel, match_in_cel, name_repository_in_cel
+from sightline_signing.admission.kyverno import VERDICTS
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sightline_signing.policy.spec import PolicySpec
+
+_API = "admissionregistration.k8s.io/v1"
+
+
+def build_coverage(name: str, spec: PolicySpec) -> dict[str, Any]:
+    """Return the policy that refuses revoked images, and those that are neither in a rule nor exempt."""
+    known = match_in_cel("r", [*_list_patterns(spec), *spec.admission.exempt])
+    # A registry in upper case would escape the rules that name it, and still match `**`.
+    unknown = f"[{name_repository_in_cel('i')}].exists(r, r.matches('[A-Z]') || !{known})"
+    checks = {"unknown": (unknown, "no rule of the signing policy matches {}: add one, or add it to admission.exempt")}
+    if spec.revoked:
+        checks["revoked"] = (f"i.find('sha256:[0-9a-f]*$') in {list(spec.revoked)}", "the signing policy revokes {}")
+    return _build_policy(name, checks)
+
+
+def build_verdicts(name: str, spec: PolicySpec) -> dict[str, Any]:
+    """Return the policy that refuses images of a rule which Kyverno has not pinned and passed."""
+    covered = match_in_cel(name_repository_in_cel("i"), _list_patterns(spec))
+    verdicts = f"object.metadata.?annotations[?'{VERDICTS}'].orValue('')"
+    # An ephemeral container cannot change annotations; the webhook that verifies it fails closed.
+    passed = f"request.?subResource.orValue('') != '' || {verdicts}.contains(i.find('@.*') + '\":\"pass\"')"
+    message = "Kyverno has not verified {}: check that it is running and can reach the registry"
+    return _build_policy(name, {"unverified": (f"{covered} && !(i.contains('@') && ({passed}))", message)})
+
+
+def bind(policy: str, mode: str, namespaces: Sequence[str]) -> dict[str, Any]:
+    """Return the binding of a policy to the namespaces of a mode."""
+    selector = {"key": "kubernetes.io/metadata.name", "operator": "In", "values": list(namespaces)}
+    return {
+        "apiVersion": _API,
+        "kind": "ValidatingAdmissionPolicyBinding",
+        "metadata": {"name": f"{policy}-{mode}"},
+        "spec": {
+            "policyName": policy,
+            "validationActions": ["Deny" if mode == "enforce" else "Warn", "Audit"],
+            "matchResources": {"namespaceSelector": {"matchExpressions": [selector]}},
+        },
+    }
+
+
+def _list_patterns(spec: PolicySpec) -> list[str]:
+    return list(dict.fromkeys(pattern for rule in spec.rules for pattern in rule.images))
+
+
+def _build_policy(name: str, checks: dict[str, tuple[str, str]]) -> dict[str, Any]:
+    """Return a policy that refuses a new image `i` for which a check is true, with the check's message."""
+    variables = {
+        "old": f"oldObject == null ? [] : {list_in_cel('oldObject')}",
+        "new": f"({list_in_cel('object')}).filter(i, !(i in variables.old))",
+    }
+    variables |= {check: f"variables.new.filter(i, {refused})" for check, (refused, _) in checks.items()}
+    validations = [
+        {
+            "expression": f"size(variables.{check}) == 0",
+            "messageExpression": "'" + message.format(f"' + variables.{check}[0] + '") + "'",
+            "reason": "Forbidden",
+        }
+        for check, (_, message) in checks.items()
+    ]
+    pods = {"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods", "pods/ephemeralcontainers"]}
+    return {
+        "apiVersion": _API,
+        "kind": "ValidatingAdmissionPolicy",
+        "metadata": {"name": name},
+        "spec": {
+            "failurePolicy": "Fail",
+            "matchConstraints": {"resourceRules": [pods | {"operations": ["CREATE", "UPDATE"]}]},
+            "variables": [{"name": key, "expression": value} for key, value in variables.items()],
+            "validations": validations,
+        },
+    }

@@ -1,0 +1,134 @@
+"""Kyverno's part: policies that pin images to their digests, and verify signatures and attestations."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from sightline_signing.admission.images import CONTAINERS, build_extractors, list_in_cel, to_globs, to_inert_regex
+from sightline_signing.admission.support import KIND
+from sightline_signing.policy.model import KeySigner
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sightline_signing.admission.requirements import Format, Requirement
+    from sightline_signing.policy.admission import Admission
+    from sightline_signing.policy.model import TrustedSigner
+
+TIMEOUT_S = 15
+VERDICTS = "kyverno.io/verify-images"
+"""The annotation in which Kyverno notes the images that passed."""
+_PROVIDERS = ("default", "amazon", "azure", "github", "google")
+_SOURCE = "buildDefinition.externalParameters.workflow.repository"
+
+
+def build_policy(name: str, rules: Sequence[dict[str, Any]], *, fail: bool = False, **spec: Any) -> dict[str, Any]:
+    """Return a policy for pods. With `fail`, the API server refuses what its webhook does not answer."""
+    webhook = {"failurePolicy": "Fail" if fail else "Ignore", "timeoutSeconds": TIMEOUT_S}
+    webhook |= spec.pop("webhookConfiguration", {})
+    return {
+        "apiVersion": "kyverno.io/v1",
+        "kind": KIND,
+        # A digest in the template of a Deployment would be drift for Argo CD and Helm.
+        "metadata": {"name": name, "annotations": {"pod-policies.kyverno.io/autogen-controllers": "none"}},
+        "spec": {"background": False, **spec, "webhookConfiguration": webhook, "rules": list(rules)},
+    }
+
+
+def build_rules(
+    requirements: Sequence[Requirement], admission: Admission, namespaces: Sequence[str], kind: str = "Pod"
+) -> list[dict[str, Any]]:
+    """Return the rules for namespaces of one mode.
+
+    Where they enforce, the first rule pins, so that the others see digests: Kyverno's cache would remember a tag.
+    """
+    enforce = admission.namespaces[namespaces[0]] == "enforce"
+    secrets = {"secrets": list(admission.pull_secrets)} if admission.pull_secrets else {}
+
+    def build_rule(name: str, extractors: dict[str, Any], patterns: Sequence[str], **check: Any) -> dict[str, Any]:
+        verification = {
+            "imageReferences": to_globs(patterns),
+            "failureAction": "Enforce" if enforce else "Audit",
+            "mutateDigest": False,
+            "useCache": enforce,
+            # These two would also refuse to remove a finalizer from an old pod. Kubernetes checks both instead.
+            "verifyDigest": False,
+            "required": False,
+            "imageRegistryCredentials": {"providers": list(_PROVIDERS), **secrets},
+        }
+        return {
+            "name": name,
+            "match": _match(kind, namespaces),
+            "preconditions": {"all": [_require_changed_images()]},
+            "imageExtractors": extractors,
+            "verifyImages": [verification | check],
+        }
+
+    patterns = [pattern for each in requirements for pattern in each.rule.images]
+    rules = [build_rule("pin", build_extractors(), patterns, mutateDigest=True)] if enforce else []
+    lenient = enforce and admission.on_failure == "allow"
+    for each in requirements:
+        check = build_check(each, each.choose_format(admission.kyverno) or "bundle", lenient=lenient)
+        rules.append(build_rule(each.name, build_extractors(each.rule.images), each.rule.images, **check))
+    return rules
+
+
+def build_check(requirement: Requirement, form: Format, *, lenient: bool = False) -> dict[str, Any]:
+    """Return the fields of `verifyImages` for a requirement. If `lenient`, an unreachable registry is no violation."""
+
+    def list_attestors() -> list[dict[str, Any]]:
+        return [{"count": requirement.threshold, "entries": [_describe(each) for each in requirement.signers]}]
+
+    if form == "legacy":
+        return {"type": "Cosign", "attestors": list_attestors()}
+    # `attestors` alone accepts any bundle, even an attestation. So a signature is asked for by its predicate type.
+    attestation: dict[str, Any] = {"type": requirement.type, "attestors": list_attestors()}
+    if requirement.source:
+        key = f"{{{{ regex_match('{to_inert_regex(requirement.source)}', {_SOURCE} || '') }}}}"
+        message = "the provenance names another source"
+        attestation["conditions"] = [{"all": [{"key": key, "operator": "Equals", "value": True, "message": message}]}]
+    # Only for `attestors` does Kyverno tell a network error from a missing signature.
+    return {"type": "SigstoreBundle", "attestations": [attestation]} | (
+        {"attestors": list_attestors()} if lenient else {}
+    )
+
+
+def build_gate(name: str, namespaces: Sequence[str]) -> dict[str, Any]:
+    """Return the policy that refuses new images in these namespaces, and no others, while Kyverno is away.
+
+    Only a policy with match conditions gets a webhook of its own, and in such a webhook Kyverno verifies no images. So
+    verification stays in the shared webhook, which fails open, and Kubernetes requires its verdict. This webhook fails
+    closed, runs first by its name, and removes any verdict that the pod came with.
+    """
+    new = f"oldObject == null || ({list_in_cel('object')}) != ({list_in_cel('oldObject')})"
+    conditions = [
+        {"name": "enforced", "expression": f"request.namespace in {list(namespaces)}"},
+        {"name": "new-images", "expression": new},
+    ]
+    patch = f"- op: remove\n  path: /metadata/annotations/{VERDICTS.replace('/', '~1')}\n"
+    rule = {"name": "remove-verdicts", "match": _match("Pod", namespaces), "mutate": {"patchesJson6902": patch}}
+    return build_policy(name, [rule], fail=True, webhookConfiguration={"matchConditions": conditions})
+
+
+def _match(kind: str, namespaces: Sequence[str]) -> dict[str, Any]:
+    return {
+        "any": [{"resources": {"kinds": [kind], "namespaces": list(namespaces), "operations": ["CREATE", "UPDATE"]}}]
+    }
+
+
+def _require_changed_images() -> dict[str, Any]:
+    new, old = (
+        "[" + ", ".join(f"request.{pod}.spec.{name} || `[]`" for name in CONTAINERS) + "][].image"
+        for pod in ("object", "oldObject")
+    )
+    return {"key": f"{{{{ {new} == {old} }}}}", "operator": "Equals", "value": False}
+
+
+def _describe(signer: TrustedSigner) -> dict[str, Any]:
+    # Kyverno insists on the URL of a log, but verifies the proof in a bundle without asking it.
+    logged = {"rekor": {"url": "https://unused.invalid"}}
+    if isinstance(signer, KeySigner):
+        log = logged if signer.log else {"rekor": {"ignoreTlog": True}, "ctlog": {"ignoreSCT": True}}
+        return {"keys": {"publicKeys": signer.pem, **log}}
+    identity = {"issuerRegExp": to_inert_regex(signer.issuer), "subjectRegExp": to_inert_regex(signer.identity)}
+    return {"keyless": identity | logged}

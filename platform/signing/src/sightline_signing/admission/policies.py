@@ -1,0 +1,88 @@
+"""Renders what a cluster needs to admit only the images that a policy accepts."""
+
+from __future__ import annotations
+
+import base64
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import has_errors, ordered
+from sightline_core.files import read_text
+from sightline_signing.admission import kubernetes, kyverno
+from sightline_signing.admission.limits import find_limits
+from sightline_signing.admission.requirements import list_requirements
+from sightline_signing.policy.patterns import matches
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_signing.admission.requirements import Requirement
+    from sightline_signing.policy.model import Policy
+    from sightline_signing.policy.spec import PolicySpec
+
+PREFIX = "sightline-images"
+"""The beginning of the name of each object."""
+TIMEOUT_S = kyverno.TIMEOUT_S
+"""How long the API server waits for each call of a webhook."""
+LABELS = {"app.kubernetes.io/name": PREFIX}
+
+
+@dataclass(frozen=True, slots=True)
+class Rendered:
+    """The objects, in the order in which to apply them. There are none if a finding is an error."""
+
+    objects: tuple[dict[str, Any], ...]
+    findings: tuple[Diagnostic, ...]
+
+
+def render_policies(policy: Policy) -> Rendered:
+    """Return the policies of Kyverno and of Kubernetes for the namespaces of `admission`; nothing if it names none."""
+    if not policy.spec.admission.namespaces:
+        return Rendered((), ())
+    requirements = tuple(list_requirements(policy))
+    findings = tuple(ordered(find_limits(policy, requirements)))
+    objects = () if has_errors(findings) else tuple(_build_objects(policy.spec, requirements))
+    for each in objects:
+        each["metadata"]["labels"] = dict(LABELS)
+    return Rendered(objects, findings)
+
+
+def render_values(policy: Policy) -> dict[str, Any]:
+    """Return the values of Kyverno's chart that the policies need: none for public Sigstore.
+
+    Raises:
+        SightlineError: The root of the TUF repository cannot be read.
+    """
+    if (tuf := policy.spec.admission.tuf) is None:
+        return {}
+    root = read_text(policy.file.parent / tuf.root, help="correct `admission.tuf.root`")
+    raw = base64.b64encode(root.encode()).decode()
+    return {"features": {"tuf": {"enabled": True, "mirror": tuf.mirror, "rootRaw": raw}}}
+
+
+def is_known(policy: Policy, repository: str) -> bool:
+    """Whether a canonical repository is in a rule or exempt. A checked namespace refuses all others."""
+    exempt = policy.spec.admission.exempt
+    return bool(policy.find_image_rules(repository)) or any(matches(each, repository) for each in exempt)
+
+
+def _build_objects(spec: PolicySpec, requirements: Sequence[Requirement]) -> Iterator[dict[str, Any]]:
+    admission = spec.admission
+    modes = {
+        mode: sorted(name for name, its_mode in admission.namespaces.items() if its_mode == mode)
+        for mode in ("audit", "enforce")
+    }
+    if requirements and (audited := modes["audit"]):
+        rules = kyverno.build_rules(requirements, admission, audited)
+        yield kyverno.build_policy(f"{PREFIX}-audit", rules, background=True, emitWarning=True)
+    if requirements and (enforced := modes["enforce"]):
+        yield kyverno.build_policy(f"{PREFIX}-enforce", kyverno.build_rules(requirements, admission, enforced))
+        if admission.on_failure == "deny":
+            rules = kyverno.build_rules(requirements, admission, enforced, "Pod/ephemeralcontainers")
+            yield kyverno.build_policy(f"{PREFIX}-debug", rules, fail=True)
+            yield kyverno.build_gate(f"{PREFIX}-gate", enforced)
+            yield kubernetes.build_verdicts(f"{PREFIX}-verified", spec)
+            yield kubernetes.bind(f"{PREFIX}-verified", "enforce", enforced)
+    yield kubernetes.build_coverage(f"{PREFIX}-known", spec)
+    yield from (kubernetes.bind(f"{PREFIX}-known", mode, names) for mode, names in modes.items() if names)

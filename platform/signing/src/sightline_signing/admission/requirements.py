@@ -1,0 +1,69 @@
+"""Splits the rules of a policy into what Kyverno verifies one by one, and chooses the format of each."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal
+
+from sightline_signing.admission.support import is_supported
+from sightline_signing.policy.model import KeySigner
+from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_signing.policy.model import Policy, TrustedSigner
+    from sightline_signing.policy.spec import Rule
+
+Format = Literal["bundle", "legacy"]
+
+
+@dataclass(frozen=True, slots=True)
+class Requirement:
+    """The signature, or one attestation, that a rule needs."""
+
+    name: str
+    place: tuple[str | int, ...]
+    """The path of the rule or the attestation in the policy file."""
+    rule: Rule
+    type: str
+    signers: tuple[TrustedSigner, ...]
+    """All different."""
+    threshold: int = 1
+    max_age: int | None = None
+    source: str = ""
+
+    def choose_format(self, version: str) -> Format | None:
+        """Return the format in which this version of Kyverno verifies it for all its signers, if there is one."""
+        evidence = "signature" if self.type == SIGNATURE else "attestation"
+        forms: tuple[Format, ...] = ("bundle", "legacy") if self.type == SIGNATURE and self.rule.legacy else ("bundle",)
+        for form in forms:
+            if all(is_supported(version, f"{_classify(each)} {evidence}, {form}") for each in self.signers):
+                return form
+        return None
+
+
+def list_requirements(policy: Policy) -> Iterator[Requirement]:
+    """Yield what the rules for images need, each with a name of its own."""
+    for index, rule in enumerate(policy.spec.rules):
+        if not rule.images:
+            continue
+        place, signers = ("rules", index), _find_signers(policy, rule.signers)
+        yield Requirement(f"{rule.name}.signature", place, rule, SIGNATURE, signers, rule.threshold, rule.max_age)
+        types = [each.type for each in rule.attestations]
+        for number, each in enumerate(rule.attestations):
+            name = name_predicate_type(each.type)
+            if name not in NAMES or types.count(each.type) > 1:
+                name = f"attestation-{number + 1}"
+            where, attesters = (*place, "attestations", number), _find_signers(policy, each.signers) or signers
+            yield Requirement(f"{rule.name}.{name}", where, rule, each.type, attesters, 1, each.max_age, each.source)
+
+
+def _classify(signer: TrustedSigner) -> str:
+    if isinstance(signer, KeySigner):
+        return "logged key" if signer.log else "key"
+    return "keyless"
+
+
+def _find_signers(policy: Policy, names: Sequence[str]) -> tuple[TrustedSigner, ...]:
+    return tuple(policy.signers[name] for name in dict.fromkeys(names))

@@ -1,0 +1,113 @@
+"""Kyverno's admission controller as a process beside an API server, which calls its webhooks over loopback."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from . import commands, ports
+from .asking import ask
+from .process import Server
+from .program import CHECKOUT, need
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from .kube_apiserver import KubeApiServer
+    from .tuf_mirror import TufMirror
+
+PROGRAMS = ("etcd", "kube-apiserver", "kubectl", "kyverno")
+_MODULE = "github.com/kyverno/kyverno"
+_WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
+
+
+@dataclass(frozen=True)
+class Kyverno:
+    """A running Kyverno. `server.kill()` leaves its webhooks registered, as a crash does."""
+
+    cluster: KubeApiServer
+    server: Server
+    kubectl: commands.Command
+    metrics_url: str
+
+    def read_metrics(self) -> str:
+        """Return what Prometheus would scrape."""
+        return ask("GET", self.metrics_url).body.decode()
+
+    def apply(self, objects: Sequence[Mapping[str, Any]]) -> None:
+        """Apply policies, and wait until Kyverno calls them ready. The API server may need a moment more."""
+        for each in objects:
+            self.cluster.ask("PATCH", f"{_locate(each)}?fieldManager=test&force=true", each).expect()
+        for each in objects:
+            if "kyverno" in each["apiVersion"]:
+                self.server.until(lambda each=each: self._is_ready(each), 90, f"load {each['metadata']['name']}")
+
+    def delete(self, objects: Sequence[Mapping[str, Any]]) -> None:
+        """Delete policies."""
+        for each in objects:
+            self.cluster.ask("DELETE", _locate(each)).expect()
+
+    def _is_ready(self, policy: Mapping[str, Any]) -> bool:
+        status = self.cluster.ask("GET", _locate(policy)).expect().get("status", {})
+        conditions = status.get("conditionStatus", status).get("conditions", [])
+        return any(each["type"] in {"Ready", "WebhookConfigured"} and each["status"] == "True" for each in conditions)
+
+
+def _locate(manifest: Mapping[str, Any]) -> str:
+    plural = re.sub("y$", "ie", manifest["kind"].lower()) + "s"
+    return f"/apis/{manifest['apiVersion']}/{plural}/{manifest['metadata']['name']}"
+
+
+def read_version(program: str = "kyverno") -> str:
+    """Return the version that a folder of platform/tools pins, such as 1.18.2."""
+    text = (CHECKOUT / "platform" / "tools" / program / "go.mod").read_text()
+    return re.findall(rf"{re.escape(_MODULE)} v(\S+)", text)[0]
+
+
+def find_source(program: str = "kyverno") -> Path | None:
+    """Return the folder with Kyverno's `config/crds`: beside the program, or in Go's module cache."""
+    beside = Path(need(program)).parent
+    if (beside / "config" / "crds").is_dir():
+        return beside
+    try:
+        cache = subprocess.run(["go", "env", "GOMODCACHE"], capture_output=True, text=True, check=False).stdout.strip()
+    except FileNotFoundError:
+        return None
+    source = Path(cache) / f"{_MODULE}@v{read_version(program)}"
+    return source if source.is_dir() else None
+
+
+@contextmanager
+def kyverno(
+    cluster: KubeApiServer, folder: Path, tuf: TufMirror, *, program: str = "kyverno", arguments: Sequence[str] = ()
+) -> Iterator[Kyverno]:
+    """Install Kyverno's definitions in a cluster of the test's own, and run it with the Sigstore of `tuf`."""
+    folder.mkdir(parents=True, exist_ok=True)
+    config = cluster.kubeconfig(folder / "kubeconfig")
+    kubectl = commands.kubectl(folder, config)
+    source = find_source(program)
+    assert source, f"no definitions of {program}: run `make tools`"
+    done = kubectl.run("create", "--validate=false", "--recursive", f"--filename={source}/config/crds", within=300)
+    assert done.returncode == 0, done.stderr
+    cluster.namespace("kyverno")
+    webhooks, metrics = ports.free(2)
+    command = [need(program), f"--kubeconfig={config}", f"--serverIP=127.0.0.1:{webhooks}", "--disableLogColor"]
+    command += ["--webhookServerHost=127.0.0.1", f"--webhookServerPort={webhooks}", "--tlsKeyAlgorithm=ECDSA"]
+    command += ["--metricsHost=127.0.0.1", f"--metricsPort={metrics}", "--controllerRuntimeMetricsAddress=0"]
+    command += ["--caSecretName=ca", "--tlsSecretName=tls", "--enableTuf", f"--tufMirror={tuf.url}"]
+    command += [f"--tufRoot={tuf.root}", *arguments]
+    names = ("NAMESPACE", "SERVICEACCOUNT_NAME", "DEPLOYMENT", "POD_NAME")
+    environment = {f"KYVERNO_{name}": "kyverno" for name in names}
+    environment |= {"INIT_CONFIG": "kyverno", "METRICS_CONFIG": "kyverno-metrics", "AWS_EC2_METADATA_DISABLED": "true"}
+    server = Server(program, command, folder, environment)
+    try:
+        server.start()
+        server.until(lambda: cluster.ask("GET", f"{_WEBHOOKS}/kyverno-policy-validating-webhook-cfg").ok, 180)
+        yield Kyverno(cluster, server, kubectl, f"http://127.0.0.1:{metrics}/metrics")
+    finally:
+        server.kill()
+        server.close()
