@@ -37,6 +37,16 @@ def test_an_answer_that_is_fast_enough_ends_at_the_deadline(memory, image, envir
         fetch_evidence(image, environ, replace(LIMITS, total_s=0.1, bytes_per_s=1))
 
 
+def test_after_some_timeouts_no_more_is_asked(memory, image, environ):
+    """Each of many referrers would otherwise take its own timeout."""
+    for number in range(40):
+        entry = memory.refer(image, describe(bytes(number), MANIFEST))
+        memory.put(image, f"manifests/{entry['digest']}", DRIPPING["body"])
+    with pytest.raises(SightlineError, match=r"no response|too slow"):
+        fetch_evidence(image, environ, replace(LIMITS, answer_s=0.5, timeouts=1))
+    assert len(memory.asked) < 20
+
+
 @pytest.mark.parametrize(
     ("answer", "words"),
     [

@@ -29,6 +29,8 @@ class Limits:
     answer_s: float = 10.0
     """The time for an answer, which grows by a second for each `bytes_per_s` that arrived."""
     bytes_per_s: int = 128 * KIB
+    timeouts: int = 8
+    """After this many answers that did not come in time, no more are asked for."""
     total_s: float = 60.0
 
 

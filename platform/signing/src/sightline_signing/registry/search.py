@@ -104,24 +104,22 @@ class Search:
                 raise BadAnswerError("too many referrers", why=f"only the first {len(digests)} are read")
 
     def _read_referrer(self, digest: str) -> list[Layer]:
-        referrer = self._image.pin(digest)
+        referrer, layers = self._image.pin(digest), []
         with self._noting(str(referrer)):
             manifest = self._registry.find_manifest(referrer, self._limits.small)
             if manifest is None:
                 raise BadAnswerError("the referrer is listed, but missing", why="HTTP 404")
-            # The specification of bundles has one in each manifest.
             layers = [Layer(str(referrer), each) for each in manifest.layers if each.media_type.startswith(_BUNDLE)]
-            return self._keep_valid(self._keep_last(str(referrer), layers, 1), self._limits.bundle)
-        return []
+        # The specification of bundles has one in each manifest.
+        return self._keep_valid(self._keep_last(str(referrer), layers, 1), self._limits.bundle)
 
     def _find_legacy(self) -> list[Layer]:
-        tag = name_fallback(self._image, ".sig")
+        tag, layers = name_fallback(self._image, ".sig"), []
         with self._noting(str(tag)):
             manifest = self._registry.find_manifest(tag, self._limits.manifest)
             numbered = enumerate(manifest.layers if manifest else (), 1)
             layers = [Layer(f"{tag}, layer {number}", each) for number, each in numbered if each.media_type == _LEGACY]
-            return self._keep_valid(self._keep_last(str(tag), layers, self._limits.referrers), self._limits.small)
-        return []
+        return self._keep_valid(self._keep_last(str(tag), layers, self._limits.referrers), self._limits.small)
 
     def _keep_valid(self, layers: Iterable[Layer], limit: int) -> list[Layer]:
         valid = []
@@ -141,18 +139,23 @@ class Search:
         return layers[-most:]
 
     def _read_blob(self, layer: Layer) -> bytes | None:
-        with self._noting(layer.where):
+        try:
             return self._registry.read_blob(self._image, layer.descriptor)
-        return None
+        except SightlineError as error:
+            self._note_error(layer.where, error)
+            return None
 
     @contextmanager
     def _noting(self, where: str) -> Iterator[None]:
         try:
             yield
         except SightlineError as error:
-            self._note(where, f"{error.message}: {error.why}" if error.why else error.message)
-            if not isinstance(error, BadAnswerError):
-                self.outage = self.outage or error
+            self._note_error(where, error)
+
+    def _note_error(self, where: str, error: SightlineError) -> None:
+        self._note(where, f"{error.message}: {error.why}" if error.why else error.message)
+        if not isinstance(error, BadAnswerError):
+            self.outage = self.outage or error
 
     def _note(self, where: str, reason: str) -> None:
         self._problems.append(f"{where}: {reason}")

@@ -64,7 +64,7 @@ class Transport:
     def renew(self) -> None:
         """Grant the total time and size again, for the next image."""
         self._until = time.monotonic() + self._limits.total_s
-        self._received = 0
+        self._received = self._timeouts = 0
 
     def send(self, url: str, headers: Mapping[str, str], limit: int, form: bytes | None = None) -> Response:
         """Return the answer to a GET, or to a POST of `form`, with any status. Only a success has a body.
@@ -81,6 +81,8 @@ class Transport:
             try:
                 answer = self._await(exchange)
             except NoAnswerError as error:
+                with self._lock:
+                    self._timeouts += error.timeout
                 error.help = _CA_HELP if "certificate verify failed" in error.why else _NETWORK_HELP
                 pause = _RETRY.pause_after_silence(method, attempt, maybe_done=error.maybe_done)
                 if pause is None or (error.timeout and error.maybe_done):
@@ -98,6 +100,9 @@ class Transport:
     def _await(self, exchange: _Exchange) -> Response:
         """Read in another thread: a socket's timeout starts anew with each byte, so dripping headers escape it."""
         self._check_totals()
+        if self._timeouts >= self._limits.timeouts:
+            why = f"{self._limits.timeouts} timeouts"
+            raise SightlineError(f"{self._host} is too slow", why=why, help="try again later")
         future: Future[Response] = Future()
 
         def run() -> None:
