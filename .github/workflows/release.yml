@@ -1,73 +1,234 @@
 name: release
-# Publishes the images of a version tag as ghcr.io/OWNER/sightline-NAME:VERSION. The job's summary has their digests.
+# Builds a version tag twice, compares the builds, signs one, and publishes it: the images as
+# ghcr.io/OWNER/sightline-NAME:VERSION, the files as a release on GitHub. See docs/releases.md.
+# No job that builds or scans has a token that can write or sign, and none uses a cache.
 on:
   push:
     tags: ["v[0-9]+.[0-9]+.[0-9]+*"]
 permissions: {}
 concurrency:
   group: release-${{ github.ref }}
-env:
-  REGISTRY: ghcr.io
-  # Named, so that a failed pull fails the release instead of changing its base.
-  BASE_IMAGE: python:3.11-slim
 defaults:
   run:
     # Unlike the default, this fails if any command of a pipe fails.
     shell: bash
 jobs:
-  helper:
+  prepare:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      contents: read
+    outputs:
+      base: ${{ steps.inputs.outputs.base }}
+      options: ${{ steps.inputs.outputs.options }}
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - name: Check that the policy names this repository
+        run: |
+          grep --quiet --fixed-strings "repository: $GITHUB_REPOSITORY," platform/signing/signing.yaml \
+            || { echo "error: platform/signing/signing.yaml does not name $GITHUB_REPOSITORY"; exit 1; }
+      - name: Choose one base image for all builds
+        id: inputs
+        run: |
+          digest=$(docker buildx imagetools inspect python:3.11-slim --format '{{json .Manifest}}' | jq --exit-status --raw-output .digest)
+          {
+            echo "base=docker.io/library/python:3.11-slim@$digest"
+            echo "options=--version ${GITHUB_REF_NAME#v} --registry ghcr.io/${GITHUB_REPOSITORY_OWNER,,} --source $GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          } >> "$GITHUB_OUTPUT"
+
+  arm64:
+    needs: prepare
     strategy:
       matrix:
-        include:
-          - {architecture: amd64, runner: ubuntu-24.04}
-          - {architecture: arm64, runner: ubuntu-24.04-arm}
-    runs-on: ${{ matrix.runner }}
+        copy: [first, second]
+    runs-on: ubuntu-24.04-arm
     timeout-minutes: 20
     permissions:
       contents: read
-      packages: write
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - run: printenv TOKEN | docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin
-        env:
-          TOKEN: ${{ github.token }}
-      - name: Push the helper image for one architecture
+      - name: Build the helper image
         run: |
-          export VERSION="${GITHUB_REF_NAME#v}"
-          .make/images vault-helper --registry "$REGISTRY/${GITHUB_REPOSITORY_OWNER,,}" --tag "$VERSION-$ARCHITECTURE" \
-            --platform "linux/$ARCHITECTURE" --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --push
+          read -ra options <<< "$OPTIONS"
+          .make/release images "${options[@]}" --images vault-helper
         env:
-          ARCHITECTURE: ${{ matrix.architecture }}
-  publish:
-    needs: helper
+          BASE_IMAGE: ${{ needs.prepare.outputs.base }}
+          OPTIONS: ${{ needs.prepare.outputs.options }}
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: arm64-${{ matrix.copy }}
+          path: dist/images
+          compression-level: 0
+          retention-days: 7
+
+  build:
+    needs: [prepare, arm64]
+    strategy:
+      matrix:
+        copy: [first, second]
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: 60
     permissions:
       contents: read
+    outputs:
+      # A later job could replace an artifact, but not this. Both copies must give the same value.
+      manifest: ${{ steps.build.outputs.manifest }}
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.11"
+      - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
+        with:
+          go-version: "1.26"
+          cache: false
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          name: arm64-${{ matrix.copy }}
+          path: ${{ runner.temp }}/arm64
+      - run: make install tools ARGS=helm
+      - name: Build
+        id: build
+        run: |
+          read -ra options <<< "$OPTIONS"
+          PATH="$PWD/.tools/bin:$PATH" .venv/bin/python .make/release build "${options[@]}" --join "$RUNNER_TEMP/arm64/vault-helper"
+          echo "manifest=$(sha256sum dist/release/sightline.release.json)" >> "$GITHUB_OUTPUT"
+          # tar keeps the hard links between the common layers of the images.
+          tar -cf "$RUNNER_TEMP/dist.tar" -C dist .
+        env:
+          BASE_IMAGE: ${{ needs.prepare.outputs.base }}
+          OPTIONS: ${{ needs.prepare.outputs.options }}
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: ${{ matrix.copy }}
+          path: ${{ runner.temp }}/dist.tar
+          compression-level: 0
+          retention-days: 7
+
+  check:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.11"
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          name: first
+          path: ${{ runner.temp }}/first
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          name: second
+          path: ${{ runner.temp }}/second
+      - run: make install
+      - name: Compare the builds
+        run: |
+          mkdir -p dist/first dist/second
+          tar -xf "$RUNNER_TEMP/first/dist.tar" -C dist/first
+          tar -xf "$RUNNER_TEMP/second/dist.tar" -C dist/second
+          .venv/bin/sightline slsa reproduce dist/first dist/second
+      - uses: anchore/sbom-action/download-syft@e22c389904149dbc22b58101806040fa8d37a610 # v0.24.0
+        with:
+          syft-version: v1.44.0
+      - run: make release ARGS="sbom --out dist/first"
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: sbom
+          path: dist/first/sbom
+          retention-days: 7
+
+  sign:
+    needs: [build, check]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    permissions:
+      attestations: write
+      contents: read
+      id-token: write
       packages: write
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - run: printenv TOKEN | docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.11"
+      - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
+        with:
+          go-version: "1.26"
+          cache: false
+      - run: make install tools ARGS="cosign crane"
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          name: first
+          path: ${{ runner.temp }}/first
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          name: sbom
+          path: dist/sbom
+      - name: Check that this is what was built
+        run: |
+          tar -xf "$RUNNER_TEMP/first/dist.tar" -C dist ./release ./images
+          printenv MANIFEST | sha256sum --check --strict
+        env:
+          MANIFEST: ${{ needs.build.outputs.manifest }}
+      - run: printenv TOKEN | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
         env:
           TOKEN: ${{ github.token }}
-      - name: Push the other images
+      - name: Push, sign, attest and verify
+        run: make release ARGS=sign
+      - name: List the subjects
         run: |
-          export VERSION="${GITHUB_REF_NAME#v}"
-          .make/images backend journeys storefront catalog cart orders payments fulfilment \
-            --registry "$REGISTRY/${GITHUB_REPOSITORY_OWNER,,}" --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --push \
-            | sed 's/^/- /' >> "$GITHUB_STEP_SUMMARY"
-      - name: Push the helper image for both architectures
-        run: |
-          image="$REGISTRY/${GITHUB_REPOSITORY_OWNER,,}/sightline-vault-helper"
-          tagged="$image:${GITHUB_REF_NAME#v}"
-          docker buildx imagetools create --tag "$tagged" "$tagged-amd64" "$tagged-arm64"
-          digest=$(docker buildx imagetools inspect "$tagged" --format '{{json .Manifest}}' | jq --exit-status --raw-output .digest)
+          manifest=dist/release/sightline.release.json
           {
-            echo "- $tagged@$digest"
+            sha256sum "$manifest" | sed 's|dist/release/||'
+            jq --raw-output '(.files[] | [.digest, .name]), (.images[] | split("@") | reverse) | join("  ") | ltrimstr("sha256:")' "$manifest"
+          } > dist/subjects.txt
+      # For `gh attestation verify`. In private repositories, GitHub offers this only with Enterprise Cloud.
+      - if: ${{ !github.event.repository.private }}
+        uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
+        with:
+          subject-checksums: dist/subjects.txt
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: signed
+          path: dist/release
+          retention-days: 7
+
+  publish:
+    needs: sign
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          name: signed
+          path: release
+      - name: Create the release
+        run: |
+          {
+            jq --raw-output '.images[] | "- " + .' release/sightline.release.json
             echo
-            echo "For the spec of a Vault cluster (amd64 and arm64): \`helper: {image: \"$image\", digest: \"$digest\"}\`"
-          } >> "$GITHUB_STEP_SUMMARY"
+            echo "For the spec of a Vault cluster (amd64 and arm64):"
+            echo
+            jq --raw-output '.images[] | select(contains("-vault-helper@")) | split("@") | "    helper: {image: \"\(.[0])\", digest: \"\(.[1])\"}"' release/sightline.release.json
+          } | tee notes.md >> "$GITHUB_STEP_SUMMARY"
+          prerelease=false
+          [[ $GITHUB_REF_NAME != *-* ]] || prerelease=true
+          gh release create "$GITHUB_REF_NAME" release/* --repo "$GITHUB_REPOSITORY" --verify-tag --notes-file notes.md --prerelease="$prerelease"
+        env:
+          GH_TOKEN: ${{ github.token }}

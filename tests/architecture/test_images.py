@@ -44,8 +44,8 @@ def test_every_image_is_built_released_and_documented() -> None:
     """A new Dockerfile or service cannot be left out of the script, the release workflow or the manual."""
     assert {ROOT / each for each in re.findall(r"--file (\S+)", SCRIPT.read_text())} == set(DOCKERFILES)
     assert {path.parent.name for path in ROOT.glob("services/*/src")} < set(NAMES)
-    released = re.findall(r"\.make/images((?: [a-z][a-z-]*)+)", (ROOT / ".github/workflows/release.yml").read_text())
-    assert sorted("".join(released).split()) == sorted(NAMES)
+    (building,) = re.findall(r"\.make/release build .*", (ROOT / ".github/workflows/release.yml").read_text())
+    assert "--images" not in building
     assert [name for name in NAMES if f"`{name}`" not in (ROOT / "docs/images.md").read_text()] == []
 
 
@@ -72,11 +72,13 @@ def test_a_fresh_checkout_has_the_folder_of_every_copy(dockerfile: Path) -> None
         (["--tag", "one\ntwo"], "invalid --tag `one\ntwo`"),
         (["--platform", "linux/amd64,linux/arm64"], "invalid --platform `linux/amd64,linux/arm64`"),
         (["--save", "LICENSE"], "cannot write to the folder `LICENSE`"),
+        (["--layouts", "LICENSE"], "cannot write to the folder `LICENSE`"),
+        (["--layouts", "out", "--registry", "registry.example", "--push"], "--push would not push the layouts"),
     ],
 )
 def test_bad_input_is_refused_before_the_build(tmp_path: Path, arguments: list[str], message: str) -> None:
     """Each mistake is named, with help, and nothing is started or written."""
-    done = run_script(tmp_path, *arguments, VERSION="1.2.3")
+    done = run_script(tmp_path, *arguments, VERSION="1.2.3", SOURCE_DATE_EPOCH="1")
     assert (done.returncode, done.stdout) == (2, "")
     assert done.stderr.startswith(f"error: {message}\n  = help: ")
     assert not list(tmp_path.iterdir())

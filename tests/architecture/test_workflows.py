@@ -25,8 +25,8 @@ WRITES = {
     ("datadog.yml", "comment"): {"pull-requests"},
     ("datadog.yml", "issue"): {"issues"},
     ("datadog.yml", "keep"): {"contents"},
-    ("release.yml", "helper"): {"packages"},
-    ("release.yml", "publish"): {"packages"},
+    ("release.yml", "sign"): {"attestations", "id-token", "packages"},
+    ("release.yml", "publish"): {"contents"},
 }
 """All jobs that may write, and what."""
 SECRETS = {("datadog.yml", "apply"), ("datadog.yml", "drift")}

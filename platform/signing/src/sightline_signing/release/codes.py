@@ -12,7 +12,7 @@ NO_MANIFEST = Code(
 INVALID = Code(
     "SIG141",
     "invalid manifest of a release",
-    "The manifest is signed, but a field is wrong, or a name is listed twice or is a path, which could leave the folder.",
+    "The manifest is signed, but a field is wrong, or a name is listed twice or is a path.",
     fix="Do not use the release. Its publisher can write the manifest with `sightline sign release`.",
 )
 OTHER_PRODUCT = Code(
@@ -38,7 +38,7 @@ TOO_OLD = Code(
 MISSING = Code(
     "SIG145",
     "a file of the release is missing",
-    "The manifest lists a file that the folder does not have. A link is not a file: it could change or leave the folder.",
+    "The manifest lists a file that the folder does not have. A link does not count: it can lead anywhere.",
     fix="Download all files of the release.",
 )
 ALTERED = Code(

@@ -57,7 +57,7 @@ def check_file(folder: Path, file: File, manifest: Manifest) -> Diagnostic | Non
         return None
     if other := next((each for each in manifest.files if each.digest == digest), None):
         return refuse(codes.ALTERED, f"`{file.name}` has the content of `{other.name}`")
-    why = f"it has {size} bytes, not {file.size}" if size != file.size else f"it is {digest}, not {file.digest}"
+    why = f"it has {size} bytes, not {file.size}" if size != file.size else "it has the same size, but another digest"
     return refuse(codes.ALTERED, f"`{file.name}` is not the file of {manifest.name} {manifest.release}", why)
 
 

@@ -74,16 +74,18 @@ def _print_json(result: ReleaseVerdict, console: Console) -> None:
 
 
 def _print_text(result: ReleaseVerdict, console: Console) -> None:
-    from sightline_signing.verification.printing import print_verdict
+    from sightline_signing.predicates import SIGNATURE
+    from sightline_signing.verification.printing import print_verdicts
 
-    for verdict in result.verdicts:
-        # The manifest shows who signed. A refused release must not look like a list of successes.
-        if not verdict.verified or (result.verified and verdict is result.verdicts[0]):
-            print_verdict(verdict, console)
-    console.findings(result.findings, {})
+    # Only the refused ones: a refused release must not look like a list of successes.
+    print_verdicts([each for each in result.verdicts if not each.verified], console)
+    warnings = [finding for each in result.verdicts if each.verified for finding in each.findings]
+    console.findings([*dict.fromkeys(warnings), *result.findings], {})
     if not (result.verified and (manifest := result.manifest)):
         console.note(f"{console.paint('refused', 'red')} the release")
         return
+    for identity in sorted({each.identity for each in result.verdicts[0].claims if each.predicate_type == SIGNATURE}):
+        console.note(f"signed by {identity}")
     images = [each.artifact for each in result.verdicts[1 + len(manifest.files) :]]
     counts = f"{count_of(len(manifest.files), 'file')}, {count_of(len(images), 'image')}"
     console.out(f"verified {manifest.name} {manifest.release} of commit {manifest.commit}: {counts}")

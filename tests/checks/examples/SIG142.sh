@@ -1,0 +1,1 @@
+sightline verify release tool-1.2.0 --name shop

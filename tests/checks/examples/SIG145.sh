@@ -1,0 +1,2 @@
+rm shop-1.2.0/shop.whl
+sightline verify release shop-1.2.0 --version 1.2.0

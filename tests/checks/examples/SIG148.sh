@@ -1,0 +1,1 @@
+sightline verify release with-images --skip-images

@@ -1,0 +1,107 @@
+"""`.make/layouts` removes what differs between two builds, and `.make/release` refuses bad input at once."""
+
+import gzip
+import hashlib
+import io
+import json
+import runpy
+import shutil
+import subprocess
+import sys
+import tarfile
+from pathlib import Path
+
+import pytest
+
+from sightline_signing.policy.loading import load_policy
+from sightline_signing.release.reproducing import compare_builds
+from tests.signing.release.archives import make_tar
+
+ROOT = Path(__file__).resolve().parents[3]
+LAYOUTS = runpy.run_path(str(ROOT / ".make/layouts"))
+EPOCH = 1_000_000
+BASE = make_tar({"base": {"mtime": EPOCH + 5}}, level=None)
+CAPABILITY = {"SCHILY.xattr.security.capability": "\x01"}
+
+
+def name_digest(content):
+    return f"sha256:{hashlib.sha256(content).hexdigest()}"
+
+
+def convert(folder, time, *, architecture="amd64", compress=lambda layer: layer):
+    """Convert what an engine would save after a build at that time, and return the layout."""
+    new = {"mtime": time + 0.5, "uid": 100, "uname": f"host{time}", "mode": 0o4755, "pax_headers": CAPABILITY}
+    layers = [BASE, make_tar({"new": new, "old": {"mtime": 7}, ".wh.base": {"mtime": time}}, level=None)]
+    config = {"architecture": architecture, "os": "linux", "created": str(time), "container": str(time)}
+    config["config"] = {"Hostname": str(time), "Image": str(time), "User": "100", "Healthcheck": {"Retries": 3}}
+    config["history"] = [{"created": "base"}, {"created": str(time)}]
+    config["rootfs"] = {"diff_ids": [name_digest(each) for each in layers]}
+    listing = [{"Config": "config", "Layers": ["0", "1"], "RepoTags": ["localhost:5000/sightline-cart:1"]}]
+    files = {"manifest.json": json.dumps(listing).encode(), "config": json.dumps(config).encode()}
+    files |= {str(number): compress(layer) for number, layer in enumerate(layers)}
+    folder.mkdir()
+    (folder / "saved").write_bytes(make_tar({name: {"content": each} for name, each in files.items()}, level=None))
+    base = {"RootFS": {"Layers": [name_digest(BASE)]}, "RepoDigests": ["python@sha256:1"], "Id": "sha256:2"}
+    LAYOUTS["convert"](folder / "saved", folder, EPOCH, "python:3", base)
+    return folder / "cart"
+
+
+def read_blob(layout, descriptor=None):
+    descriptor = descriptor or json.loads((layout / "index.json").read_text())["manifests"][0]
+    content = (layout / "blobs" / descriptor["digest"].replace(":", "/")).read_bytes()
+    assert (name_digest(content), len(content)) == (descriptor["digest"], descriptor["size"])
+    return gzip.decompress(content) if "layer" in descriptor["mediaType"] else json.loads(content)
+
+
+def test_builds_at_two_times_give_one_image(tmp_path):
+    """The base, older times, owners, modes, capabilities, deletions and the health check are kept."""
+    layout = convert(tmp_path / "a", EPOCH + 10)
+    assert not compare_builds(layout, convert(tmp_path / "b", EPOCH + 20, compress=gzip.compress)).counts
+    manifest = read_blob(layout)
+    config, layers = read_blob(layout, manifest["config"]), [read_blob(layout, each) for each in manifest["layers"]]
+    assert (layers[0], config["history"][0]) == (BASE, {"created": "base"})
+    assert config["rootfs"]["diff_ids"] == [name_digest(each) for each in layers]
+    assert config["config"] == {"User": "100", "Healthcheck": {"Retries": 3}}
+    assert manifest["annotations"]["org.opencontainers.image.base.digest"] == "sha256:1"
+    with tarfile.open(fileobj=io.BytesIO(layers[1])) as archive:
+        new, old, deleted = archive.getmembers()
+    assert (new.mtime, new.uid, new.mode, new.pax_headers) == (EPOCH, 100, 0o4755, CAPABILITY)
+    assert (old.mtime, deleted.name) == (7, ".wh.base")
+
+
+def test_two_platforms_become_one_index(tmp_path):
+    """The same platform twice is refused."""
+    layout, other = convert(tmp_path / "a", EPOCH), convert(tmp_path / "b", EPOCH, architecture="arm64")
+    with pytest.raises(SystemExit, match="not the images of two platforms"):
+        LAYOUTS["join"](layout, layout)
+    LAYOUTS["join"](layout, other)
+    configs = [read_blob(layout, read_blob(layout, each)["config"]) for each in read_blob(layout)["manifests"]]
+    assert [each["architecture"] for each in configs] == ["amd64", "arm64"]
+
+
+@pytest.mark.skipif(not shutil.which("git") or not (ROOT / ".git").exists(), reason="needs a checkout of git")
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        (["build", "--version", "1.2"], "invalid version `1.2`"),
+        (["build", "--version", "1.2.0"], "is not an empty folder"),
+        (["sign"], "has no release/sightline.release.json"),
+    ],
+)
+def test_bad_input_is_refused_before_the_build(tmp_path, arguments, message):
+    """Nothing in the folder is touched."""
+    (tmp_path / "mine").touch()
+    line = [sys.executable, ROOT / ".make/release", *arguments, "--out", tmp_path]
+    done = subprocess.run(line, capture_output=True, text=True, check=False)
+    assert (done.returncode, message in done.stderr, len(list(tmp_path.iterdir()))) == (2, True, 1)
+
+
+def test_the_policy_of_the_project_is_valid():
+    """It trusts only the workflow that exists, and only for tags."""
+    reading = load_policy(ROOT / "platform/signing/signing.yaml")
+    assert reading.findings == []
+    (signer,) = reading.policy.spec.signers.values()
+    assert ((ROOT / ".github/workflows" / signer.github.workflow).is_file(), signer.github.ref) == (
+        True,
+        "refs/tags/v*",
+    )
