@@ -8,6 +8,7 @@ from datetime import timedelta
 from functools import cached_property
 from typing import TYPE_CHECKING, Literal
 
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from cryptography.hazmat.primitives.serialization import load_pem_public_key
 
 from sightline_signing import dsse
@@ -55,7 +56,10 @@ class Collector:
     The root of public Sigstore is only updated for a signature that needs it by one of the signers in `update_for`.
     """
 
-    artifact: Message
+    digest: str
+    """With its algorithm, as in `sha256:…`."""
+    artifact: Message | None
+    """What the signature of a file must be over; None if the artifact has none, as an image."""
     kind: Kind
     policy: Policy
     now: datetime
@@ -63,11 +67,6 @@ class Collector:
     claims: list[Claim] = field(default_factory=list)
     rejections: list[Rejection] = field(default_factory=list)
     _payloads: dict[bytes, payloads.Payload] = field(default_factory=dict)
-
-    @property
-    def digest(self) -> str:
-        """The artifact's digest, with `sha256:`."""
-        return f"sha256:{self.artifact.sha256.hex()}"
 
     def add(self, where: str, read: Callable[[], Bundle]) -> None:
         """Read and verify a piece of evidence.
@@ -111,8 +110,8 @@ class Collector:
             return Content(dsse.pae(bundle.envelope.payload_type, bundle.envelope.payload))
         if bundle.legacy_payload is not None:
             return Content(bundle.legacy_payload)
-        if self.kind == "image":
-            raise RefusalError(codes.OTHER_KIND, "is that of a file, not of an image")
+        if self.artifact is None:
+            raise RefusalError(codes.OTHER_KIND, "is that of a file", "it was made by signing a blob")
         if self.kind == "payload":
             why = "the file is the payload of an image's signature or of an attestation"
             raise RefusalError(codes.OTHER_KIND, "may have been made for something else than a file", why)
@@ -180,8 +179,8 @@ class Collector:
 
     def _verify_key(self, bundle: Bundle, message: Message, key: str) -> tuple[list[KeySigner], _Witnesses]:
         signers = self._find_keys(key)
-        logging = [each for each in signers if each.log]
-        root = self._load_root(logging) if bundle.entries or bundle.timestamps else None
+        logged = [each for each in signers if each.log]
+        root = self._load_root(logged) if bundle.entries or bundle.timestamps else None
         witnesses = _verify_witnesses(root, bundle, message, key)
         if witnesses.not_logged:
             signers = [each for each in signers if not each.log]
@@ -205,7 +204,8 @@ class Collector:
 
 def _verify_witnesses(root: Root | None, bundle: Bundle, message: Message, key: str) -> _Witnesses:
     stamped, no_time = [], "it has no timestamp"
-    not_logged: RefusalError | None = RefusalError(codes.NOT_LOGGED, "is not in the transparency log")
+    why = "the legacy format has no place for an entry of Rekor v2" if bundle.legacy_payload is not None else ""
+    not_logged = RefusalError(codes.NOT_LOGGED, "is not in the transparency log", why)
     if root is None:
         return _Witnesses((), not_logged, no_time)
     for timestamp in bundle.timestamps:
@@ -236,8 +236,6 @@ def _drop_retired(signers: Sequence[TrustedSigner], time: datetime | None, no_ti
 
 
 def _describe_key(signer: KeySigner) -> str:
-    from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
-
     why = f"it names the key of `{signer.name}`"
     if isinstance(load_pem_public_key(signer.pem.encode()), Ed25519PublicKey):
         limit = f"files above {LARGEST_WHOLE // 1024**2} MiB"

@@ -49,7 +49,7 @@ NOT_LOGGED = Code(
     "SIG107",
     "not in the transparency log",
     "Signatures with a certificate, and those by a key with `log: true`, need an entry for this very signature in a "
-    "log of the trusted root. Only a trusted root without logs, such as GitHub's, waives it, and only for certificates.",
+    "log of the trusted root. Certificates need none if the trusted root has no log, as GitHub's has not.",
     fix="Check that `sigstore` in the policy names the instance that signed, or sign again with `sightline sign`.",
 )
 NO_TIME = Code(

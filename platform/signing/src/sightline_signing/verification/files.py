@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 
 MOST_FILES = 256
 MOST_LINES = 100
+_DIGEST = re.compile(r"sha256:[0-9a-f]{64}|(?!sha256:)\w+:[0-9a-f]{40,128}")
 _LINE = re.compile(rb"\S[^\n]*")
 
 
@@ -52,28 +53,34 @@ def verify_file(
     if digest in policy.spec.revoked:
         return Verdict(str(file), digest, names, (), (refuse_revoked(digest, policy),))
     kind: Kind = "payload" if is_signed_payload(_read_start(file, LARGEST_LEGACY)) else "file"
-    found = Collector(content, kind, policy, now, () if offline else list_signers(rules))
+    found = Collector(digest, content, kind, policy, now, () if offline else list_signers(rules))
     _collect(found, find_bundles(file, digest) if bundles is None else bundles, required=bundles is not None)
     findings = judge(Case(str(file), "", found.claims, found.rejections, policy, now), rules)
     return Verdict(str(file), digest, names, tuple(found.claims), findings)
 
 
 def read_claims(
-    digest: str, bundles: Sequence[Path], policy: Policy, *, now: datetime, offline: bool = False
+    digest: str | Path, bundles: Sequence[Path], policy: Policy, *, now: datetime, offline: bool = False
 ) -> tuple[tuple[Claim, ...], tuple[Diagnostic, ...]]:
-    """Return what signers of the policy provably said about `sha256:…`, and a warning for each other bundle.
+    """Return what signers of the policy provably said about an artifact, and a warning for each other bundle.
 
-    No rule is applied, but a revoked digest has no claims, and neither has a signer after its `not_after`.
+    `digest` is `sha256:…`, another digest of a subject such as `gitCommit:…`, or the file, without which its signatures
+    by P-384 and Ed25519 keys cannot be verified. No rule is applied, but `revoked` and `not_after` are.
 
     Raises:
-        SightlineError: The digest is invalid, or the trusted root cannot be read.
+        SightlineError: The digest is invalid, or the file or the trusted root cannot be read.
     """
-    if not re.fullmatch("sha256:[0-9a-f]{64}", digest):
+    artifact: Message | None
+    if not isinstance(digest, str):
+        artifact = File(digest)
+        digest = f"sha256:{artifact.sha256.hex()}"
+    elif _DIGEST.fullmatch(digest):
+        artifact = Message(bytes.fromhex(digest[-64:])) if digest.startswith("sha256:") else None
+    else:
         raise SightlineError("not a digest", where=digest, help="write sha256: and 64 hexadecimal digits")
     if digest in policy.spec.revoked:
         return (), (refuse_revoked(digest, policy),)
-    artifact = Message(bytes.fromhex(digest.removeprefix("sha256:")))
-    found = Collector(artifact, "any", policy, now, () if offline else policy.signers.keys())
+    found = Collector(digest, artifact, "any", policy, now, () if offline else policy.signers.keys())
     _collect(found, bundles, required=False)
     return tuple(found.claims), tuple(each.report(Severity.WARNING) for each in found.rejections)
 

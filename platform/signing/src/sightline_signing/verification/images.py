@@ -9,7 +9,6 @@ from sightline_signing.registry.evidence import fetch_evidence
 from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ, read_bundle, read_legacy_signature
 from sightline_signing.verification.claims import Collector
-from sightline_signing.verification.messages import Message
 from sightline_signing.verification.refusals import Rejection
 from sightline_signing.verification.results import Verdict
 from sightline_signing.verification.rules import Case, judge, refuse_revoked, refuse_unmatched
@@ -52,8 +51,7 @@ def verify_evidence(
         return Verdict(name, evidence.digest, (), (), (refuse_unmatched(repository, "images", policy),))
     if evidence.digest in policy.spec.revoked:
         return Verdict(name, evidence.digest, names, (), (refuse_revoked(evidence.digest, policy),))
-    manifest = Message(bytes.fromhex(evidence.digest.removeprefix("sha256:")))
-    found = Collector(manifest, "image", policy, now, () if offline else list_signers(rules))
+    found = Collector(evidence.digest, None, "image", policy, now, () if offline else list_signers(rules))
     for bundle in evidence.bundles:
         found.add(bundle.where, partial(read_bundle, bundle.content))
     for legacy in evidence.legacy:

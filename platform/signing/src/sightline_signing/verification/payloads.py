@@ -45,7 +45,8 @@ def read_statement(envelope: dsse.Envelope, digest: str) -> Payload:
         if value["_type"] not in _STATEMENTS or not kind:
             raise ValueError("not a statement")
         subjects = tuple(map(_read_subject, value["subject"]))
-        digests = [f"sha256:{each.digest.get('sha256')}" for each in subjects]
+        algorithm = digest.partition(":")[0]
+        digests = [f"{algorithm}:{each.digest.get(algorithm, '')}" for each in subjects]
         if digest not in digests:
             raise refuse_other_digest(digests[0], digest)
         ours = [each for each, found in zip(value["subject"], digests, strict=True) if found == digest]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -70,10 +71,10 @@ def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
         if case.repository and count_signers(bound, rule.signers, case.policy) < rule.threshold:
             note = "it also holds for a copy of the image in any other repository"
             yield make_finding(codes.UNBOUND, "the signature names no repository", note, severity=Severity.WARNING)
-        yield from _warn_of_age(case, accepted, rule, rule.signers, rule.threshold, rule.max_age)
+        yield from _warn_of_age(case, accepted, rule, None)
         return
     expected = _describe_expected(case, rule, rule.signers)
-    sign = f"`sightline sign {'image' if case.repository else 'blob'} {case.name}`"
+    sign = f"`sightline sign {'image' if case.repository else 'blob'} {shlex.quote(case.name)}`"
     attested = [each.predicate_type for each in case.claims if each.predicate_type != SIGNATURE]
     if count:
         signed = ", ".join(f"`{name}`" for name in rule.signers if any(name in each.signers for each in accepted))
@@ -95,13 +96,14 @@ def _judge_attestation(case: Case, rule: Rule, need: Attestation) -> Iterator[Di
     accepted, rejected = _sort_claims(case, rule, need)
     names = need.signers or rule.signers
     if accepted:
-        yield from _warn_of_age(case, accepted, rule, names, 1, need.max_age)
+        yield from _warn_of_age(case, accepted, rule, need)
         return
     expected = _describe_expected(case, rule, names)
     if not rejected:
         others = sorted({name_predicate_type(each.predicate_type) for each in case.claims} - {"signature"})
         note = f"{expected}; there is only {', '.join(map(quote, others[:_MOST_REASONS]))}" if others else expected
-        fix = f"attach it with `sightline sign attest {case.name} --type {name_predicate_type(need.type)} --predicate FILE`"
+        options = f"--type {name_predicate_type(need.type)} --predicate FILE"
+        fix = f"attach it with `sightline sign attest {shlex.quote(case.name)} {options}`"
         yield make_finding(codes.NO_ATTESTATION, f"{name_evidence(need.type)} is missing", note, fix)
     yield from _report(case, rejected, expected)
 
@@ -134,11 +136,10 @@ def _check_claim(case: Case, claim: Claim, rule: Rule, need: Attestation | None)
         conditions.check_source(claim, need.source)
 
 
-def _warn_of_age(
-    case: Case, accepted: Sequence[Claim], rule: Rule, names: Sequence[str], threshold: int, max_age: int | None
-) -> Iterator[Diagnostic]:
+def _warn_of_age(case: Case, accepted: Sequence[Claim], rule: Rule, need: Attestation | None) -> Iterator[Diagnostic]:
     dated = [each for each in accepted if each.certificate or each.stated_time]
-    if max_age is not None and count_signers(dated, names, case.policy) < threshold:
+    proven = bool(dated) if need else count_signers(dated, rule.signers, case.policy) >= rule.threshold
+    if (need or rule).max_age is not None and not proven:
         message = f"{name_evidence(accepted[0].predicate_type)} may be older than its timestamp"
         note = f"anybody can get a new timestamp for an old signature by a key, and so meet `max_age` of `{rule.name}`"
         yield make_finding(codes.RENEWABLE, message, note, severity=Severity.WARNING)

@@ -52,7 +52,8 @@ def describe_signer(signer: TrustedSigner) -> str:
     if isinstance(signer, KeySigner):
         return f"`{signer.name}` (a key)"
     elsewhere = signer.repository and not signer.identity.startswith(f"https://github.com/{signer.repository}/")
-    return f"`{signer.name}` ({signer.identity}{f' running in {signer.repository}' if elsewhere else ''} of {signer.issuer})"
+    ran = f" running in {signer.repository}" if elsewhere else ""
+    return f"`{signer.name}` ({signer.identity}{ran} of {signer.issuer})"
 
 
 def _identify(signer: TrustedSigner) -> str:

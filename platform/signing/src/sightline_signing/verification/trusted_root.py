@@ -11,12 +11,15 @@ from __future__ import annotations
 import base64
 import json
 import logging
+from contextlib import suppress
 from datetime import UTC, datetime
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from cryptography import x509
+from cryptography.exceptions import UnsupportedAlgorithm
+from cryptography.hazmat.primitives.serialization import load_der_public_key
 from rfc3161_client import decode_timestamp_response
 from sigstore._internal.sct import verify_sct
 from sigstore._internal.timestamp import TimestampSource, TimestampVerificationResult
@@ -44,7 +47,6 @@ if TYPE_CHECKING:
 # Without a handler, Python prints the library's warnings between ours.
 logging.getLogger("sigstore").addHandler(logging.NullHandler())
 
-_LISTS: dict[str, list[Any]] = {"tlogs": [], "certificateAuthorities": [], "ctlogs": [], "timestampAuthorities": []}
 _UNTRUSTED = "has an untrusted certificate"
 
 
@@ -65,13 +67,16 @@ class Root:
 
     def __init__(self, content: Mapping[str, Any], where: str) -> None:
         try:
-            self._model = trustroot.TrustedRoot.from_json(json.dumps({**_LISTS, **content}))
+            self._model = trustroot.TrustedRoot.from_json(json.dumps(_fill_defaults(content)))
             self._root = TrustedRoot(self._model)
             self._root.get_timestamp_authorities()
             self._authorities = [CertificateAuthority(each) for each in self._model.certificate_authorities]
             self._logs = [(each.public_key.valid_for, Keyring([each.public_key])) for each in self._model.tlogs]
-            Keyring([each.public_key for each in self._model.ctlogs])
-        except (ValueError, Error, x509.InvalidVersion):
+            # A keyring skips what it cannot load, which is right only for a type of key that is new.
+            for log in (*self._model.tlogs, *self._model.ctlogs):
+                with suppress(UnsupportedAlgorithm):
+                    load_der_public_key(log.public_key.raw_bytes or b"")
+        except (ValueError, TypeError, Error, x509.InvalidVersion):
             why, fix = "a field, key or certificate is malformed", "create it again with `sightline signing trust`"
             raise SightlineError("cannot use the trusted root", where=where, why=why, help=fix) from None
 
@@ -166,6 +171,17 @@ def load_public_root(*, offline: bool) -> Root:
             ) from error
         content = json.loads(read_embedded("trusted_root.json", DEFAULT_TUF_URL))
     return Root(content, DEFAULT_TUF_URL)
+
+
+def _fill_defaults(content: Mapping[str, Any]) -> dict[str, Any]:
+    """Add what the JSON of protobuf leaves out when it is empty, and sigstore-python demands."""
+    filled = dict(content)
+    for name in ("tlogs", "ctlogs"):
+        filled[name] = [{"baseUrl": "", **each} for each in content.get(name, ())]
+    for name in ("certificateAuthorities", "timestampAuthorities"):
+        unnamed = {"subject": {"organization": "", "commonName": ""}}
+        filled[name] = [{"uri": "", **each, **unnamed} for each in content.get(name, ())]
+    return filled
 
 
 def _covers(period: TimeRange | None, time: datetime) -> bool:
