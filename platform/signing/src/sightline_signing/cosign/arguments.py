@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import require_encryption
 from sightline_core.loopback import is_loopback
-from sightline_signing.intoto import Statement, Subject
+from sightline_signing.canonical import canonical
+from sightline_signing.intoto import STATEMENT
 from sightline_signing.policy.model import KeySigner
 
 if TYPE_CHECKING:
@@ -19,11 +20,14 @@ if TYPE_CHECKING:
 
     from sightline_signing.cosign.artifacts import Artifact
     from sightline_signing.cosign.jobs import Job
+    from sightline_signing.cosign.predicate_files import Predicate
     from sightline_signing.policy.model import Trust, TrustedSigner
 
 BUNDLE = "bundle.sigstore.json"
 NO_LOG = "--tlog-upload=false"
 _ROOT, _SERVICES, _STATEMENT = "trusted-root.json", "signing-config.json", "statement.json"
+_SIGNED_AT = "signed-at"
+"""Anybody can get a new timestamp for an old signature by a key, so only a signed time bounds its age."""
 # Without these two files, cosign would ask public Sigstore even for a key.
 _NO_ROOT = {"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}
 _NO_SERVICES = {"mediaType": "application/vnd.dev.sigstore.signingconfig.v0.2+json"}
@@ -40,7 +44,7 @@ class Steps:
     """Empty for a file."""
 
 
-def plan_bundle(job: Job, trust: Trust | None, folder: Path) -> Steps:
+def plan_bundle(job: Job, trust: Trust | None, folder: Path, now: datetime) -> Steps:
     """Return the steps that sign an artifact, or attest a predicate for it.
 
     Raises:
@@ -51,13 +55,12 @@ def plan_bundle(job: Job, trust: Trust | None, folder: Path) -> Steps:
     options += [f"--trusted-root={folder / _ROOT}", f"--signing-config={folder / _SERVICES}"] if inputs else []
     if predicate:
         # From a predicate, cosign would write an in-toto statement of version 0.1.
-        subject = Subject(artifact.name, {"sha256": artifact.digest.removeprefix("sha256:")})
-        inputs[_STATEMENT] = Statement((subject,), predicate.type, predicate.content).dump()
+        inputs[_STATEMENT] = _write_statement(artifact, predicate, now)
         sign = ["attest-blob", *options, f"--statement={folder / _STATEMENT}"]
     elif artifact.file:
         sign = ["sign-blob", *options, str(artifact.file.absolute())]
     else:
-        sign = ["sign", *options, "--upload=false", f"--annotations=repository={artifact.name}", *_name_image(artifact)]
+        sign = ["sign", *options, "--upload=false", *_annotate(artifact, now), *_name_image(artifact)]
     upload = (
         [] if artifact.file else ["attach", "attestation", f"--attestation={folder / BUNDLE}", *_name_image(artifact)]
     )
@@ -86,7 +89,22 @@ def plan_legacy(job: Job, trust: Trust | None, folder: Path, now: datetime) -> t
             if not fulcio:
                 raise _report_missing(trust, "Fulcio")
             options += [f"--fulcio-url={fulcio}"]
-    return ("sign", *_name_signer(signer), *options, *_name_image(artifact))
+    return ("sign", *_name_signer(signer), *options, *_annotate(artifact, now), *_name_image(artifact))
+
+
+def _annotate(artifact: Artifact, now: datetime) -> list[str]:
+    return [f"--annotations=repository={artifact.name}", f"--annotations={_SIGNED_AT}={now:%Y-%m-%dT%H:%M:%SZ}"]
+
+
+def _write_statement(artifact: Artifact, predicate: Predicate, now: datetime) -> bytes:
+    subject = {
+        "name": artifact.name,
+        "digest": {"sha256": artifact.digest.removeprefix("sha256:")},
+        "annotations": {_SIGNED_AT: f"{now:%Y-%m-%dT%H:%M:%SZ}"},
+    }
+    return canonical(
+        {"_type": STATEMENT, "subject": [subject], "predicateType": predicate.type, "predicate": predicate.content}
+    )
 
 
 def _name_signer(signer: TrustedSigner) -> list[str]:

@@ -12,6 +12,8 @@ from sightline_signing.cosign import codes
 from sightline_signing.cosign.codes import RefusalError
 from sightline_signing.registry.evidence import resolve_digest
 from sightline_signing.registry.references import parse_image
+from sightline_signing.verification.messages import open_regular
+from sightline_signing.verification.payloads import LARGEST_LEGACY, is_signed_payload
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -88,6 +90,16 @@ def find_file_or_image(name: str, policy: Policy, environ: Mapping[str, str]) ->
     tagged = ":" in path.name
     is_file = path.is_file() or name.startswith(("/", ".")) or (not tagged and policy.find_file_rules(path.name))
     return find_file(path, policy) if is_file else find_image(name, policy, environ)
+
+
+def require_plain_file(file: Path) -> None:
+    """Raise a `RefusalError` if the signature of this file would be that of an image, or an attestation."""
+    with open_regular(file) as content:
+        start = content.read(LARGEST_LEGACY + 1)
+    if is_signed_payload(start):
+        why = "its signature would count for whatever image or attestation it describes"
+        fix = "find out who put it among the artifacts; for an image, use `sightline sign image`"
+        raise RefusalError(codes.NOT_COVERED, f"{file} is the payload of another signature", why=why, help=fix)
 
 
 def _list_patterns(kind: str, patterns: Iterable[str]) -> str:

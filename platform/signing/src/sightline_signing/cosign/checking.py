@@ -46,7 +46,8 @@ def verify_bundle(job: Job, bundle: Path, policy: Policy, now: datetime) -> Clai
     reasons = [f"{each.message}: {each.note}" for each in findings] + [f"it is by {each.identity}" for each in claims]
     why = "; ".join(reasons).replace(f"found in {bundle}", "").strip(":; ")
     message = f"the new bundle of {artifact} does not verify as `{job.signer.name}`"
-    raise RefusalError(codes.NOT_ACCEPTED, message, why=why)
+    fix = "check that the signer and the trust file are those that signed; nothing was stored"
+    raise RefusalError(codes.NOT_ACCEPTED, message, why=why, help=fix)
 
 
 def find_upload(

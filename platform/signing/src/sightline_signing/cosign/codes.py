@@ -8,7 +8,8 @@ from sightline_core.diagnostics import Diagnostic, Severity, page
 NOT_COVERED = Code(
     "SIG060",
     "the policy would refuse this artifact",
-    "No rule matches the artifact, or its digest is revoked, so no signature would make it pass. Nothing was signed.",
+    "No rule matches the artifact, its digest is revoked, or the file is the payload of another signature. No "
+    "signature would make it pass, and nothing was signed.",
     fix="Correct the name of the artifact, or add it to a rule.",
 )
 WRONG_SIGNER = Code(
@@ -29,6 +30,6 @@ NOT_ACCEPTED = Code(
 class RefusalError(Exception):
     """The policy would not accept the signature. Unlike an error of the environment, the exit code is 1."""
 
-    def __init__(self, code: Code, message: str, *, why: str = "", help: str = "") -> None:  # noqa: A002 - as in `Diagnostic`
+    def __init__(self, code: Code, message: str, *, why: str, help: str) -> None:  # noqa: A002 - as in `Diagnostic`
         super().__init__(message)
-        self.finding = Diagnostic(code, Severity.ERROR, message, help=help or code.fix, note=why, url=page(code))
+        self.finding = Diagnostic(code, Severity.ERROR, message, help=help, note=why, url=page(code))

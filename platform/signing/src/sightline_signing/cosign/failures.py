@@ -41,8 +41,7 @@ _NEXT_STEPS = (
     ("Vault is sealed", "unseal Vault"),
     (
         "could not read data from transit key path|no handler for route",
-        "create the key (`vault write transit/keys/NAME type=ecdsa-p256`); "
-        "for another mount than transit, set TRANSIT_SECRET_ENGINE_PATH",
+        "run `vault write transit/keys/NAME type=ecdsa-p256`; for another mount, set TRANSIT_SECRET_ENGINE_PATH",
     ),
     ("could not parse transit key", "this transit key cannot sign: create one with type=ecdsa-p256"),
     ("kms specification should be", "write awskms:///alias/NAME, awskms:///ARN (three slashes) or hashivault://NAME"),
@@ -71,6 +70,8 @@ _NEXT_STEPS = (
         "log in with the right to push (`docker login`); a GitHub job needs `packages: write` for ghcr.io",
     ),
     ("x509: certificate signed by unknown authority", "name the server's CA in SSL_CERT_FILE, or VAULT_CACERT"),
+    ("unexpected length of digest", "cosign cannot use this kind of key there: use ECDSA P-256"),
+    ("must be hashedrekord", "this Rekor needs cosign 3.1 or newer"),
     ("from TUF", "allow tuf-repo-cdn.sigstore.dev, or pin the instance with `sightline signing trust`"),
     (
         "failed to verify|not enough verified|threshold not met",

@@ -7,9 +7,9 @@ import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from sightline_core import atomic
 from sightline_core.errors import SightlineError
 from sightline_signing.cosign.program import Credentials
+from sightline_signing.cosign.writing import write_file
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -88,15 +88,3 @@ def create_key(cosign: Cosign, file: Path, password: str) -> str:
         cosign.run(["generate-key-pair", f"--output-key-prefix={prefix}"], credentials, where=str(file))
         write_file(file, prefix.with_suffix(".key").read_bytes(), mode=0o600)
         return prefix.with_suffix(".pub").read_text(encoding="ascii")
-
-
-def write_file(file: Path, content: bytes, *, mode: int | None = None) -> None:
-    """Write a file completely or not at all.
-
-    Raises:
-        SightlineError: It cannot be written.
-    """
-    try:
-        atomic.write_bytes(file, content, mode=mode)
-    except OSError as error:
-        raise SightlineError("cannot write a file", where=str(file), why=error.strerror or "") from None

@@ -11,13 +11,15 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.errors import SightlineError
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.arguments import BUNDLE, NO_LOG, plan_bundle, plan_legacy
+from sightline_signing.cosign.artifacts import require_plain_file
 from sightline_signing.cosign.bundle_files import store_bundle
 from sightline_signing.cosign.checking import find_upload, list_missing, verify_bundle
 from sightline_signing.cosign.choosing import choose_signer, list_signers
 from sightline_signing.cosign.codes import RefusalError
 from sightline_signing.cosign.jobs import Job, Signed
-from sightline_signing.cosign.keys import export_public_key, require_name, unlock_key, write_file
+from sightline_signing.cosign.keys import export_public_key, require_name, unlock_key
 from sightline_signing.cosign.program import Credentials
+from sightline_signing.cosign.writing import write_file
 from sightline_signing.policy.model import KeySigner
 from sightline_signing.policy.public_keys import read_public_key
 from sightline_signing.predicates import SIGNATURE
@@ -66,6 +68,8 @@ class Signing:
             require_name(job.signer.private)
             if not dry_run:
                 self._unlock(job.signer)
+        if artifact.file and not predicate:
+            require_plain_file(artifact.file)
         if artifact.file or predicate:
             return [job]
         # Kyverno verifies the index, and podman the image of its own platform.
@@ -74,7 +78,7 @@ class Signing:
 
     def list_commands(self, job: Job, folder: Path) -> list[tuple[str, ...]]:
         """Return the command lines that `perform` runs, with their temporary files in `folder`."""
-        steps = plan_bundle(job, self.policy.trust, folder)
+        steps = plan_bundle(job, self.policy.trust, folder, self.clock())
         return [
             (self.cosign.path, *each) for each in (steps.sign, steps.upload, self._plan_legacy(job, folder)) if each
         ]
@@ -89,7 +93,7 @@ class Signing:
         artifact, policy, where = job.artifact, self.policy, str(job.artifact)
         with tempfile.TemporaryDirectory(prefix="sightline-sign-") as name:
             folder = Path(name)
-            steps, legacy = plan_bundle(job, policy.trust, folder), self._plan_legacy(job, folder)
+            steps, legacy = plan_bundle(job, policy.trust, folder, self.clock()), self._plan_legacy(job, folder)
             for file, content in steps.inputs.items():
                 write_file(folder / file, content)
             bundle = self._sign(job, steps.sign, folder / BUNDLE)

@@ -94,13 +94,23 @@ def _join(root: dict[str, Any], services: dict[str, Any]) -> dict[str, Any]:
 
 def _parse(what: str, text: str | bytes, where: str) -> dict[str, Any]:
     try:
-        _MODELS[what].from_json(text)
         content: dict[str, Any] = json.loads(text)
-    except (ValueError, RecursionError):
+        if _MODELS[what] is TrustedRoot:
+            _add_empty_fields(content)
+        _MODELS[what].from_json(json.dumps(content))
+    except (ValueError, RecursionError, AttributeError, TypeError):
         # The error of the parser quotes the file, which may be a key that was given by mistake.
         fix = "create it with `cosign trusted-root create` or `cosign signing-config create`"
         raise SightlineError(f"not a {what} of Sigstore", where=where, help=fix) from None
     return content
+
+
+def _add_empty_fields(root: dict[str, Any]) -> None:
+    """Add what cosign leaves out because it is empty, and sigstore-python requires."""
+    for name in ("tlogs", "certificateAuthorities", "ctlogs"):
+        root.setdefault(name, [])
+    for authority in (*root["certificateAuthorities"], *root.get("timestampAuthorities", ())):
+        authority["subject"] = {"organization": "", "commonName": ""} | authority.get("subject", {})
 
 
 def _download(updater: Updater, name: str) -> bytes | None:

@@ -33,6 +33,7 @@ def command(private: str, out: Path | None, *, create: bool, as_json: bool) -> i
     """
     from sightline_signing.cosign import keys
     from sightline_signing.cosign.program import find_cosign
+    from sightline_signing.cosign.writing import write_file
 
     def ask(key: str) -> str:
         return str(click.prompt(f"Password of {key}", hide_input=True, confirmation_prompt=create, err=True))
@@ -50,7 +51,7 @@ def command(private: str, out: Path | None, *, create: bool, as_json: bool) -> i
         if out.is_file() and out.stat().st_size and out.read_bytes().split() != pem.encode().split():
             why = "what the old key signed verifies only with the old public key"
             raise SightlineError("the file has other content", where=str(out), why=why, help="choose a new name")
-        keys.write_file(out, pem.encode())
+        write_file(out, pem.encode())
         console.note(f"wrote the public key to {out}; in the policy: key: {{public: {out}, private: {private}}}")
     if as_json:
         console.out(dumps(envelope({"private": private, "public": str(out) if out else pem})), end="")

@@ -1,0 +1,5 @@
+version: sightline/signing/v1
+signers:
+  ci: {github: {repository: acme/shop, workflow: release.yml, ref: refs/heads/main}}
+rules:
+  - {name: shop, files: ["*.tar.gz"], signers: [ci]}
