@@ -66,7 +66,7 @@ def _write_job(policy: Policy, name: str, github: GitHub, rules: list[Rule]) -> 
     step = {"uses": ACTION, "with": {key: value for key, value in inputs.items() if value}}
     notes = [
         f"For the job that builds, in {github.workflow} at {github.ref} of {github.repository}.",
-        "The step follows the checkout and the build (`id: build`, which has pushed). `uses` names Sightline's repository.",
+        "It follows the checkout and the step `build`, which pushes. In `uses`, name Sightline's repository.",
         *(["The runner must reach the instance, which has no public address."] if policy.spec.instance else []),
     ]
     return _comment(notes) + dump({"permissions": permissions, "steps": [step]})

@@ -8,13 +8,13 @@ NOT_USED = Code(
     "The trust file is made of the instance's keys, so it cannot exist before them. While it is missing, only "
     "`instance/` is rendered, and nothing can be signed or verified. With `sigstore: public`, signatures go to the "
     "public log.",
-    fix="Create the keys, write the trust file with `instance/write-trust.sh`, name it in `sigstore`, and render again.",
+    fix="Create the keys, write the trust file with `instance/write-trust.sh`, and name it in `sigstore`.",
 )
 UNKNOWN_ISSUER = Code(
     "SIG041",
     "Fulcio cannot certify this signer",
-    "Fulcio reads the tokens of each issuer in one way, which is derived from the identities of its signers: a workflow "
-    "of GitHub or gitlab.com, a service account, a SPIFFE ID or an e-mail address. It reaches issuers by HTTPS on "
+    "Fulcio reads the tokens of each issuer in one way, which is derived from the identities of its signers: a "
+    "workflow of GitHub or gitlab.com, a service account, a SPIFFE ID or an e-mail address. It reaches issuers by HTTPS on "
     "port 443.",
     fix="Use one of these identities, and only one kind for each issuer; or give the signer a key.",
 )

@@ -96,7 +96,7 @@ def _configure_rekor(instance: Instance, generation: int) -> Json:
             "hostname": REKOR.host(instance, generation),
             "posix": {"storageDir": {"name": "log", "path": STORAGE, "volume": volume}},
             "signer": {"file": {"path": "/etc/rekor/key.pem", "secret": secret}},
-            # A signer waits for the next checkpoint, by default up to ten seconds. And the chart always passes a password.
+            # A signer waits for the next checkpoint. The chart passes a password also for a key without one.
             "extraArgs": ["--checkpoint-interval=1s", "--signer-password="],
         },
     }

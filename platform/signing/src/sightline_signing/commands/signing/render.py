@@ -34,7 +34,7 @@ def _check_clusters(_context: click.Context, _option: click.Parameter, names: tu
     metavar="NAME",
     multiple=True,
     callback=_check_clusters,
-    help="A cluster to monitor; can be repeated.",
+    help="Render monitors for this cluster, by its tag kube_cluster_name; can be repeated.",
 )
 @click.option("--check", is_flag=True, help="Write nothing. Exit code 1 if the directory is not up to date.")
 @json_option
@@ -62,5 +62,7 @@ def command(policy_file: Path, out: Path | None, clusters: tuple[str, ...], *, c
         for line in differs.describe(written=not check):
             console.note(line)
         state = ", up to date" if not differs else ", out of date: render them" if check else ""
+        if not clusters and any(name.startswith("admission/") for name in files):
+            console.note("no monitors: name the clusters with --cluster")
         console.note(f"{len(files)} file{'s' * (len(files) != 1)} in {out}{state}")
     return ExitCode.NO if check and differs else ExitCode.OK

@@ -1,0 +1,1 @@
+"""Tests of what `sightline signing render` writes."""
