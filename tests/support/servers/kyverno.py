@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from .kube_apiserver import KubeApiServer
     from .tuf_mirror import TufMirror
 
-PROGRAMS = ("etcd", "kube-apiserver", "kubectl", "kyverno")
 _MODULE = "github.com/kyverno/kyverno"
+_POLICIES = "/apis/kyverno.io/v1/clusterpolicies"
 _WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 
 
@@ -39,17 +39,29 @@ class Kyverno:
         return ask("GET", self.metrics_url).body.decode()
 
     def apply(self, objects: Sequence[Mapping[str, Any]]) -> None:
-        """Apply policies, and wait until Kyverno calls them ready. The API server may need a moment more."""
+        """Apply policies, and wait for them."""
         for each in objects:
             self.cluster.ask("PATCH", f"{_locate(each)}?fieldManager=test&force=true", each).expect()
+        self.wait_for(objects)
+
+    def wait_for(self, objects: Sequence[Mapping[str, Any]]) -> None:
+        """Wait until Kyverno calls its policies ready. The API server may need a moment more."""
         for each in objects:
             if "kyverno" in each["apiVersion"]:
                 self.server.until(lambda each=each: self._is_ready(each), 90, f"load {each['metadata']['name']}")
 
-    def delete(self, objects: Sequence[Mapping[str, Any]]) -> None:
-        """Delete policies."""
-        for each in objects:
-            self.cluster.ask("DELETE", _locate(each)).expect()
+    def start(self) -> None:
+        """Start it, also after it has ended, and wait until its webhooks answer."""
+        self.server.start()
+        self.server.until(self._is_answering, 120)
+
+    def _is_answering(self) -> bool:
+        rule = {"name": "a", "match": {"resources": {"kinds": ["Pod"]}}, "validate": {"deny": {}}}
+        policy = {"apiVersion": "kyverno.io/v1", "kind": "ClusterPolicy", "metadata": {"name": "a"}}
+        return (
+            self.cluster.ask("GET", f"{_WEBHOOKS}/kyverno-policy-validating-webhook-cfg").ok
+            and self.cluster.ask("POST", f"{_POLICIES}?dryRun=All", policy | {"spec": {"rules": [rule]}}).ok
+        )
 
     def _is_ready(self, policy: Mapping[str, Any]) -> bool:
         status = self.cluster.ask("GET", _locate(policy)).expect().get("status", {})
@@ -82,9 +94,7 @@ def find_source(program: str = "kyverno") -> Path | None:
 
 
 @contextmanager
-def kyverno(
-    cluster: KubeApiServer, folder: Path, tuf: TufMirror, *, program: str = "kyverno", arguments: Sequence[str] = ()
-) -> Iterator[Kyverno]:
+def kyverno(cluster: KubeApiServer, folder: Path, tuf: TufMirror, *, program: str = "kyverno") -> Iterator[Kyverno]:
     """Install Kyverno's definitions in a cluster of the test's own, and run it with the Sigstore of `tuf`."""
     folder.mkdir(parents=True, exist_ok=True)
     config = cluster.kubeconfig(folder / "kubeconfig")
@@ -99,15 +109,15 @@ def kyverno(
     command += ["--webhookServerHost=127.0.0.1", f"--webhookServerPort={webhooks}", "--tlsKeyAlgorithm=ECDSA"]
     command += ["--metricsHost=127.0.0.1", f"--metricsPort={metrics}", "--controllerRuntimeMetricsAddress=0"]
     command += ["--caSecretName=ca", "--tlsSecretName=tls", "--enableTuf", f"--tufMirror={tuf.url}"]
-    command += [f"--tufRoot={tuf.root}", *arguments]
+    command += [f"--tufRoot={tuf.root}"]
     names = ("NAMESPACE", "SERVICEACCOUNT_NAME", "DEPLOYMENT", "POD_NAME")
     environment = {f"KYVERNO_{name}": "kyverno" for name in names}
     environment |= {"INIT_CONFIG": "kyverno", "METRICS_CONFIG": "kyverno-metrics", "AWS_EC2_METADATA_DISABLED": "true"}
     server = Server(program, command, folder, environment)
+    made = Kyverno(cluster, server, kubectl, f"http://127.0.0.1:{metrics}/metrics")
     try:
-        server.start()
-        server.until(lambda: cluster.ask("GET", f"{_WEBHOOKS}/kyverno-policy-validating-webhook-cfg").ok, 180)
-        yield Kyverno(cluster, server, kubectl, f"http://127.0.0.1:{metrics}/metrics")
+        made.start()
+        yield made
     finally:
         server.kill()
         server.close()

@@ -47,8 +47,8 @@ TRUST = Code(
 LEGACY = Code(
     "SIG027",
     "the cluster needs the legacy signature",
-    "This version of Kyverno verifies a key's signature only in the `.sig` tag, and refuses an image without one.",
-    fix="Sign with `sightline sign image --legacy`.",
+    "With this version of Kyverno, a key's signature counts only in the `.sig` tag: an image without one is refused.",
+    fix="Sign with `sightline sign image --legacy`, or use Kyverno 1.19.1.",
 )
 WEAKER = Code(
     "SIG028",

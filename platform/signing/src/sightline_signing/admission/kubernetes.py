@@ -13,14 +13,20 @@ if TYPE_CHECKING:
     from sightline_signing.policy.spec import PolicySpec
 
 _API = "admissionregistration.k8s.io/v1"
+_LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?"
+_PART = "[a-z0-9]+(([.]|__?|-+)[a-z0-9]+)*"
+_TAG = "[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}"
+_REFERENCE = f"^({_LABEL}([.]{_LABEL})*(:[0-9]+)?/)?{_PART}(/{_PART})*(:{_TAG})?(@sha256:[0-9a-f]{{64}})?$"
 
 
 def build_coverage(name: str, spec: PolicySpec) -> dict[str, Any]:
     """Return the policy that refuses revoked images, and those that are neither in a rule nor exempt."""
-    known = match_in_cel("r", [*_list_patterns(spec), *spec.admission.exempt])
-    # A registry in upper case would escape the rules that name it, and still match `**`.
-    unknown = f"[{name_repository_in_cel('i')}].exists(r, r.matches('[A-Z]') || !{known})"
-    checks = {"unknown": (unknown, "no rule of the signing policy matches {}: add one, or add it to admission.exempt")}
+    known = match_in_cel(name_repository_in_cel("i"), [*_list_patterns(spec), *spec.admission.exempt])
+    checks = {
+        # One name that Kyverno cannot parse keeps it from checking the pod, and upper case would escape a rule.
+        "invalid": (f"!i.matches('{_REFERENCE}') || size(i.find('^[^@]*')) > 240", "{} is no image name in lower case"),
+        "unknown": (f"!{known}", "no rule of the signing policy matches {}: add one, or add it to admission.exempt"),
+    }
     if spec.revoked:
         checks["revoked"] = (f"i.find('sha256:[0-9a-f]*$') in {list(spec.revoked)}", "the signing policy revokes {}")
     return _build_policy(name, checks)

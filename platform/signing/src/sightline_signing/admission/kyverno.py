@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.admission.images import CONTAINERS, build_extractors, list_in_cel, to_globs, to_inert_regex
@@ -19,7 +20,14 @@ TIMEOUT_S = 15
 VERDICTS = "kyverno.io/verify-images"
 """The annotation in which Kyverno notes the images that passed."""
 _PROVIDERS = ("default", "amazon", "azure", "github", "google")
-_SOURCE = "buildDefinition.externalParameters.workflow.repository"
+_SOURCES = (
+    "externalParameters.workflow.repository",
+    "externalParameters.source.uri",
+    "externalParameters.source",
+    "externalParameters.repository",
+    "resolvedDependencies[0].uri",
+)
+_SOURCE_URI = r"^(?:git[+])?([a-z]+://[^/]+/[^@#?]*?)(?:[.]git)?/?(?:[@#?].*)?$"
 
 
 def build_policy(name: str, rules: Sequence[dict[str, Any]], *, fail: bool = False, **spec: Any) -> dict[str, Any]:
@@ -84,9 +92,7 @@ def build_check(requirement: Requirement, form: Format, *, lenient: bool = False
     # `attestors` alone accepts any bundle, even an attestation. So a signature is asked for by its predicate type.
     attestation: dict[str, Any] = {"type": requirement.type, "attestors": list_attestors()}
     if requirement.source:
-        key = f"{{{{ regex_match('{to_inert_regex(requirement.source)}', {_SOURCE} || '') }}}}"
-        message = "the provenance names another source"
-        attestation["conditions"] = [{"all": [{"key": key, "operator": "Equals", "value": True, "message": message}]}]
+        attestation["conditions"] = [{"all": [_require_source(requirement.source)]}]
     # Only for `attestors` does Kyverno tell a network error from a missing signature.
     return {"type": "SigstoreBundle", "attestations": [attestation]} | (
         {"attestors": list_attestors()} if lenient else {}
@@ -122,6 +128,19 @@ def _require_changed_images() -> dict[str, Any]:
         for pod in ("object", "oldObject")
     )
     return {"key": f"{{{{ {new} == {old} }}}}", "operator": "Equals", "value": False}
+
+
+def _require_source(pattern: str) -> dict[str, Any]:
+    """Return the condition that finds and trims the source of a provenance as `sightline verify` does."""
+    stated = ", ".join(f"buildDefinition.{path} || ''" for path in _SOURCES)
+    regex = to_inert_regex(re.sub(_SOURCE_URI, r"\1", pattern))
+    steps = [
+        f"[{stated}][?type(@) == 'string' && @ != '']",
+        f"regex_replace_all('{_SOURCE_URI}', [0] || '', '$1')",
+        f"@ != '' && regex_match('{regex}', @) && !contains(split(@, '/'), '..')",
+    ]
+    message = "the provenance names another source"
+    return {"key": f"{{{{ {' | '.join(steps)} }}}}", "operator": "Equals", "value": True, "message": message}
 
 
 def _describe(signer: TrustedSigner) -> dict[str, Any]:

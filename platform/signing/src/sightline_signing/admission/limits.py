@@ -54,6 +54,7 @@ def find_limits(policy: Policy, requirements: Sequence[Requirement]) -> Iterator
 def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Diagnostic]:
     version, place = policy.spec.admission.kyverno, requirement.place
     form = requirement.choose_format(version)
+    why = f"Kyverno {version} cannot both pin digests and verify the bundle of a key"
     if form is None:
         fix = "sign keyless" + (
             ", or let the rule have only keys without `log`, and `legacy: true`"
@@ -62,9 +63,9 @@ def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Dia
         )
         newer = [each for each in read_table() if requirement.choose_format(each)]
         fix = f"use Kyverno {newer[-1]}, or {fix}" if newer else fix
-        yield _report(policy, codes.UNSUPPORTED, place, f"Kyverno {version} verifies no bundle of a key", fix)
+        yield _report(policy, codes.UNSUPPORTED, place, why, fix)
     elif form == "legacy":
-        yield _report(policy, codes.LEGACY, (*place, "signers"), f"Kyverno {version} verifies no bundle of a key")
+        yield _report(policy, codes.LEGACY, (*place, "signers"), why)
     if requirement.max_age is not None:
         yield _report(policy, codes.TIME, (*place, "max_age"), "older evidence would be admitted")
     if requirement.threshold > 1:

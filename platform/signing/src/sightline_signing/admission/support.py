@@ -12,11 +12,11 @@ KIND = "ClusterPolicy"
 
 @cache
 def read_table() -> dict[str, dict[str, dict[str, str]]]:
-    """Return the results by version, kind and case: `yes`, `refuses` the good image, or `admits` a bad one."""
+    """Return the results by version, kind and case: `yes`, `refuses` the good image, `admits` a bad one, `crashes`."""
     table: dict[str, dict[str, dict[str, str]]] = json.loads(files(__package__).joinpath("support.json").read_text())
     return table
 
 
 def is_supported(version: str, case: str) -> bool:
     """Whether a measured version admits the good image of a case, and refuses the bad ones."""
-    return read_table()[version][KIND][case] == "yes"
+    return read_table()[version][KIND].get(case) == "yes"

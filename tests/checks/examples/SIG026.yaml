@@ -1,0 +1,10 @@
+version: sightline/signing/v1
+sigstore: trust.json
+signers:
+  ci: {github: {repository: acme/shop, workflow: release.yml, ref: refs/heads/main}}
+rules:
+  - name: shop
+    images: [ghcr.io/acme/*]
+    signers: [ci]
+admission:
+  namespaces: {shop: enforce}
