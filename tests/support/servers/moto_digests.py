@@ -12,7 +12,7 @@ from typing import Any
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, utils
 
-_HASHES = {"ECDSA_SHA_256": hashes.SHA256, "ECDSA_SHA_384": hashes.SHA384, "ECDSA_SHA_512": hashes.SHA512}
+_HASHES = {"ECDSA_SHA_256": hashes.SHA256(), "ECDSA_SHA_384": hashes.SHA384(), "ECDSA_SHA_512": hashes.SHA512()}
 
 
 def main() -> None:
@@ -27,7 +27,7 @@ def main() -> None:
         # moto checks the key and the algorithm.
         answer, asked = json.loads(sign_message(self)), json.loads(self.body)
         if asked.get("MessageType") == "DIGEST" and asked["SigningAlgorithm"] in _HASHES:
-            digest, algorithm = base64.b64decode(asked["Message"]), _HASHES[asked["SigningAlgorithm"]]()
+            digest, algorithm = base64.b64decode(asked["Message"]), _HASHES[asked["SigningAlgorithm"]]
             if len(digest) != algorithm.digest_size:
                 raise ValidationException(f"Digest is invalid length for algorithm {asked['SigningAlgorithm']}.")
             key = self.kms_backend.describe_key(asked["KeyId"]).private_key.private_key

@@ -20,7 +20,10 @@ from sightline_core.http_client import is_http_url, without_credentials
 PUBLIC_MIRROR = "https://tuf-repo-cdn.sigstore.dev"
 _MEDIA_TYPE = "application/vnd.dev.sigstore.clienttrustconfig.v0.1+json"
 _TRUSTED_ROOT, _SIGNING_CONFIG = "trusted_root.json", "signing_config.v0.2.json"
-_MODELS = {"trusted root": TrustedRoot, "signing configuration": SigningConfig}
+_MODELS: dict[str, type[TrustedRoot | SigningConfig]] = {
+    "trusted root": TrustedRoot,
+    "signing configuration": SigningConfig,
+}
 
 
 def join_trust(trusted_root: Path, signing_config: Path | None) -> dict[str, Any]:
