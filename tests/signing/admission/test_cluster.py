@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.signing.admission.injector import injector
 from tests.signing.admission.stage import SOURCE
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(600)]
@@ -88,6 +89,28 @@ def test_each_place_of_an_image_is_checked(stage, on_failure):
     assert b"no rule" in stage.debug(pod, "unknown.test/web").body
     assert stage.debug(pod, tag).expect()["spec"]["ephemeralContainers"][0]["image"] == pinned
     assert stage.debug(stage.create_pod(enforced, good).expect(), "exempt.test/web").ok
+
+
+@pytest.mark.long
+def test_a_verdict_that_comes_with_a_new_image_is_removed(stage):
+    """Otherwise it would stand whenever the webhook that verifies times out."""
+    enforced, _ = stage.install([write_rule(stage)], exempt=["exempt.test/*"])
+    forged = {"kyverno.io/verify-images": '{"forged":"pass"}'}
+    pod = stage.create_pod(enforced, "exempt.test/a", annotations=forged).expect()
+    containers = [pod["spec"]["containers"][0] | {"image": "exempt.test/b"}]
+    changed = stage.update(pod, metadata={"annotations": forged}, spec={"containers": containers}).expect()
+    assert "forged" not in json.dumps([each["metadata"].get("annotations") for each in (pod, changed)])
+
+
+@pytest.mark.long
+def test_a_sidecar_that_a_later_webhook_injects_is_checked(stage, tmp_path):
+    """The API server calls Kyverno again."""
+    enforced, _ = stage.install([write_rule(stage)])
+    good, bad = stage.sign(stage.registry.push("shop/web", "sidecar")), stage.registry.push("shop/web")
+    with injector(stage.cluster, tmp_path):
+        stage.until(lambda: "shop.signature" in stage.refuse(enforced, good, annotations={"sidecar": bad}))
+        pod = stage.create_pod(enforced, good, annotations={"sidecar": f"{stage.registry.host}/shop/web:sidecar"})
+    assert pod.expect()["spec"]["containers"][1]["image"] == good.replace("@", ":sidecar@")
 
 
 @pytest.mark.long

@@ -3,6 +3,7 @@
 import base64
 import json
 import re
+from dataclasses import fields
 from fnmatch import fnmatchcase
 
 import pytest
@@ -11,6 +12,7 @@ from sightline_core.errors import SightlineError
 from sightline_signing.admission.images import to_globs, to_inert_regex
 from sightline_signing.admission.policies import is_known, render_policies, render_values
 from sightline_signing.policy.patterns import matches
+from sightline_signing.policy.spec import Attestation, Key, Rule, SignerSpec
 from sightline_signing.predicates import PROVENANCE, SIGNATURE
 from tests.signing.policies import make_policy
 
@@ -42,6 +44,14 @@ def test_the_signature_is_required_by_its_type_after_the_tag_is_pinned(folder):
     assert list(checks) == ["pin", "shop.signature", "shop.provenance", "shop.attestation-2", "shop.attestation-3"]
     assert checks["pin"]["mutateDigest"]
     assert [checks[name]["attestations"][0]["type"] for name in list(checks)[1:3]] == [SIGNATURE, PROVENANCE]
+
+
+def test_no_field_of_a_policy_is_overlooked():
+    """A new field must be rendered or refused, and then be added here."""
+    rendered = "name images signers threshold attestations legacy type source github kubernetes keyless key public log"
+    refused, noted, not_for_images = "max_age not_after require_repository", "signed_as", "files min_version private"
+    known = f"{rendered} {refused} {noted} {not_for_images}".split()
+    assert {each.name for part in (Rule, Attestation, SignerSpec, Key) for each in fields(part)} <= set(known)
 
 
 def test_nothing_denies_in_audit(folder):

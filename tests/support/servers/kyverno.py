@@ -6,6 +6,7 @@ import re
 import subprocess
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -48,7 +49,7 @@ class Kyverno:
         """Wait until Kyverno calls its policies ready. The API server may need a moment more."""
         for each in objects:
             if "kyverno" in each["apiVersion"]:
-                self.server.until(lambda each=each: self._is_ready(each), 90, f"load {each['metadata']['name']}")
+                self.server.until(partial(self._is_ready, each), 90, f"load {each['metadata']['name']}")
 
     def start(self) -> None:
         """Start it, also after it has ended, and wait until its webhooks answer."""
@@ -77,7 +78,7 @@ def _locate(manifest: Mapping[str, Any]) -> str:
 def read_version(program: str = "kyverno") -> str:
     """Return the version that a folder of platform/tools pins, such as 1.18.2."""
     text = (CHECKOUT / "platform" / "tools" / program / "go.mod").read_text()
-    return re.findall(rf"{re.escape(_MODULE)} v(\S+)", text)[0]
+    return str(re.findall(rf"{re.escape(_MODULE)} v(\S+)", text)[0])
 
 
 def find_source(program: str = "kyverno") -> Path | None:

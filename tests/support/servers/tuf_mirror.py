@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import socket
 import sys
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from . import ports
+from .asking import ask
 from .process import Server
 
 if TYPE_CHECKING:
@@ -34,15 +34,22 @@ def tuf_mirror(folder: Path, targets: Mapping[str, bytes]) -> Iterator[TufMirror
     server = Server("tuf", command, folder)
     try:
         server.start()
-        server.until(lambda: socket.create_connection(("127.0.0.1", port), 2).close() is None, 30)
+        server.until(lambda: ask("GET", f"http://127.0.0.1:{port}/root.json").ok, 30)
         yield TufMirror(f"http://127.0.0.1:{port}", folder / "repository" / "root.json")
     finally:
         server.close()
 
 
 def _write_repository(folder: Path, targets: Mapping[str, bytes]) -> None:
-    from securesystemslib.signer import CryptoSigner
-    from tuf.api.metadata import Metadata, Root, Snapshot, TargetFile, Targets, Timestamp
+    from securesystemslib.signer import CryptoSigner  # type: ignore[attr-defined]  # no __all__
+    from tuf.api.metadata import (  # type: ignore[attr-defined]  # no __all__
+        Metadata,
+        Root,
+        Snapshot,
+        TargetFile,
+        Targets,
+        Timestamp,
+    )
 
     (folder / "targets").mkdir(parents=True)
     signer, expires = CryptoSigner.generate_ecdsa(), datetime.now(UTC).replace(microsecond=0) + timedelta(days=7)
@@ -50,7 +57,7 @@ def _write_repository(folder: Path, targets: Mapping[str, bytes]) -> None:
     for name, content in targets.items():
         (folder / "targets" / name).write_bytes(content)
         listed.targets[name] = TargetFile.from_data(name, content, ["sha256", "sha512"])
-    roles = (root, listed, Snapshot(expires=expires), Timestamp(expires=expires))
+    roles: tuple[Any, ...] = (root, listed, Snapshot(expires=expires), Timestamp(expires=expires))
     for role in roles:
         root.add_key(signer.public_key, role.type)
     for role in roles:

@@ -106,7 +106,8 @@ def build_gate(name: str, namespaces: Sequence[str]) -> dict[str, Any]:
     verification stays in the shared webhook, which fails open, and Kubernetes requires its verdict. This webhook fails
     closed, runs first by its name, and removes any verdict that the pod came with.
     """
-    new = f"oldObject == null || ({list_in_cel('object')}) != ({list_in_cel('oldObject')})"
+    # Kyverno evaluates the conditions again, with an `oldObject` that is never null.
+    new = f"request.operation == 'CREATE' || ({list_in_cel('object')}) != ({list_in_cel('oldObject')})"
     conditions = [
         {"name": "enforced", "expression": f"request.namespace in {list(namespaces)}"},
         {"name": "new-images", "expression": new},
