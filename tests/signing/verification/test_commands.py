@@ -21,7 +21,7 @@ def run(world, monkeypatch, capsys):
 
 
 def test_a_verified_file_is_printed_with_who_signed_what_and_when(world, run):
-    """stdout has only its name."""
+    """Only its name is on stdout."""
     world.make_policy()
     world.write(world.sign(CI, make_statement("sbom")), world.sign())
     lines = [f"  {kind} by ci ({CI}) at 2025-06-01T11:00:00Z\n" for kind in ("signature", "sbom")]

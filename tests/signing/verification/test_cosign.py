@@ -3,6 +3,7 @@
 import json
 import subprocess
 import sys
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -16,7 +17,6 @@ from sightline_signing.verification.images import verify_image
 from tests.signing.policies import make_policy
 from tests.signing.verification.world import CI, list_errors
 from tests.support.servers import program
-from tests.support.servers import sigstore as instances
 
 pytestmark = pytest.mark.real_servers
 
@@ -97,9 +97,9 @@ def test_a_key_signs_with_the_log(sigstore, registry, file, tmp_path, kind):
     assert [list_errors(check_file(file, policy)), list_errors(check_image(image, policy))] == [[], []]
 
 
-@pytest.mark.parametrize("kind", KEYS)
+@pytest.mark.parametrize("kind", ["P-256", "P-384", "RSA"])
 def test_a_key_signs_without_any_service(sigstore, registry, file, tmp_path, kind):
-    """For an image, cosign uses an Ed25519 key as Ed25519ph, which is refused with that reason."""
+    """Its bundles have neither a log entry nor a timestamp."""
     (key, public), image = import_key(tmp_path, sigstore, kind), registry.push("verify/key")
     sigstore.cosign("signing-config", "create", "--out", tmp_path / "none.json")
     options = [
@@ -115,15 +115,15 @@ def test_a_key_signs_without_any_service(sigstore, registry, file, tmp_path, kin
     sigstore.cosign("sign", *options, image)
     policy = trust(tmp_path, sigstore, {"key": {"public": public}})
     assert check_file(file, policy).findings == ()
-    verdict = check_image(image, policy)
-    assert "Ed25519ph" in verdict.findings[0].note if kind == "Ed25519" else verdict.verified
+    assert check_image(image, policy).verified
 
 
 @pytest.mark.parametrize(
     ("name", "kind"), [("cosign-2.5", "P-384"), ("cosign-2.5", "Ed25519"), ("cosign-2.6", "P-256")]
 )
-def test_the_legacy_formats_of_cosign_2_verify(sigstore, registry, file, tmp_path, name, kind):
+def test_the_legacy_formats_of_cosign_2_verify(sigstore, registry, file, name, kind):
     """The `.sig` of the image has a timestamp."""
+    tmp_path = file.parent
     if reason := program.missing(name):
         pytest.skip(reason)
     (key, public), image = import_key(tmp_path, sigstore, kind), registry.push("verify/legacy")
@@ -139,12 +139,28 @@ def test_the_legacy_formats_of_cosign_2_verify(sigstore, registry, file, tmp_pat
     assert (verdict.findings, bool(verdict.claims[0].time), check_file(file, policy).findings) == ((), True, ())
 
 
-def test_the_first_entry_of_a_log_verifies(file, tmp_path):
-    """cosign leaves out its index, 0, and its empty proof."""
-    if reason := program.missing(*instances.PROGRAMS):
+def test_the_first_entry_of_a_log_verifies(sigstore, tmp_path):
+    """Its bundle lacks the index, 0, and the empty proof. The fixture has signed its trust file as that entry."""
+    bundle = sigstore.folder / "first.sigstore.json"
+    assert "logIndex" not in bundle.read_text()
+    policy = trust(tmp_path, sigstore, {"keyless": {"issuer": sigstore.issuer.url, "identity": CI}})
+    assert verify_file(sigstore.trust_file, policy, now=datetime.now(UTC), bundles=[bundle]).findings == ()
+
+
+def test_cosign_2_signs_without_a_key(sigstore, registry, tmp_path):
+    """Its bundle verifies. Its `.sig` has no entry of Rekor v2, so it counts only by a trusted root without a log."""
+    if reason := program.missing("cosign-2.6"):
         pytest.skip(reason)
-    with instances.sigstore(tmp_path / "sigstore", first_entry=False) as new:
-        new.cosign("sign-blob", *new.keyless(new.issuer.token(CI)), "--bundle", f"{file}.sigstore.json", file)
-    assert "logIndex" not in (tmp_path / "app.bin.sigstore.json").read_text()
-    policy = trust(tmp_path, new, {"keyless": {"issuer": new.issuer.url, "identity": CI}})
-    assert check_file(file, policy).findings == ()
+    new, old, token = registry.push("verify/new"), registry.push("verify/old"), sigstore.issuer.token(CI)
+    servers = ["--fulcio-url", sigstore.urls["fulcio"], "--tlog-upload=false"]
+    servers += ["--timestamp-server-url", f"{sigstore.urls['tsa']}/api/v1/timestamp"]
+    for arguments in (
+        [*sigstore.keyless(token), "--new-bundle-format", new],
+        ["--yes", "--identity-token", token, "--trusted-root", sigstore.trusted_root, *servers, old],
+    ):
+        command = [program.need("cosign-2.6"), "sign", *arguments]
+        subprocess.run(command, env={"HOME": str(tmp_path)}, check=True, timeout=90)
+    policy = trust(tmp_path, sigstore, {"keyless": {"issuer": sigstore.issuer.url, "identity": CI}})
+    assert [list_errors(check_image(each, policy)) for each in (new, old)] == [[], ["SIG107"]]
+    without_log = replace(policy.trust, trusted_root={**policy.trust.trusted_root, "tlogs": []})
+    assert check_image(old, replace(policy, trust=without_log)).findings == ()

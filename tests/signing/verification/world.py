@@ -158,11 +158,11 @@ class World:
         self.write(*bundles)
         return verify_file(self.file, policy, now=NOW)
 
-    def verify_image(self, policy, *evidence, repository=REPOSITORY, problems=()):
+    def verify_image(self, policy, *evidence, repository=REPOSITORY, problems=(), platforms=()):
         """Return the verdict on the image with these bundles and legacy signatures."""
         legacy = tuple(each for each in evidence if isinstance(each, LegacySignature))
         bundles = tuple(StoredBundle(f"{repository}@sha256:…", _dump(each)) for each in evidence if each not in legacy)
-        return verify_evidence(repository, Evidence(DIGEST, bundles, legacy, problems), policy, now=NOW)
+        return verify_evidence(repository, Evidence(DIGEST, bundles, legacy, problems, platforms), policy, now=NOW)
 
 
 def _dump(bundle):

@@ -17,7 +17,7 @@ from sightline_signing.predicates import SIGNATURE
 from sightline_signing.verification import codes, payloads
 from sightline_signing.verification.certificates import read_certificate
 from sightline_signing.verification.entries import check_entry
-from sightline_signing.verification.keys import verify_signature
+from sightline_signing.verification.keys import verify_certified, verify_signature
 from sightline_signing.verification.messages import LARGEST_WHOLE, Content
 from sightline_signing.verification.refusals import RefusalError, format_time
 from sightline_signing.verification.results import Claim
@@ -154,7 +154,7 @@ class Collector:
         if not signers:
             why = f"its certificate names {certificate.describe()}"
             raise RefusalError(codes.OTHER_SIGNER, "is by an identity that the policy does not name", why)
-        if not verify_signature(certificate.parsed.public_key(), bundle.signature, message):
+        if not verify_certified(certificate.parsed.public_key(), bundle.signature, message):
             raise RefusalError(codes.ALTERED, _INVALID, f"its certificate names {certificate.describe()}")
         root = self._load_root(signers)
         witnesses = _verify_witnesses(root, bundle, message, certificate.key)

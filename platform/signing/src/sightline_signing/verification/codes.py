@@ -11,7 +11,7 @@ NO_RULE = Code(
 REVOKED = Code(
     "SIG101",
     "the artifact is revoked",
-    "The policy lists the digest under `revoked`, so no signature counts.",
+    "The policy lists the digest, or that of an image in the index, under `revoked`, so no signature counts.",
     fix="Use another version; the history of the policy file should say why this one was revoked.",
 )
 UNSIGNED = Code(
@@ -135,5 +135,5 @@ RENEWABLE = Code(
     "A timestamp proves that a signature existed, not that it was new: whoever can replace the bundle can get a new "
     "timestamp for an old signature. A certificate, or the signed time that `sightline sign image` adds, prevents it. "
     "This is a warning.",
-    fix="Sign without a key, or list old artifacts under `revoked`.",
+    fix="Use a keyless signer, or list old artifacts under `revoked`.",
 )

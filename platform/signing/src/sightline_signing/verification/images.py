@@ -49,8 +49,9 @@ def verify_evidence(
     names = tuple(rule.name for rule in rules)
     if not rules:
         return Verdict(name, evidence.digest, (), (), (refuse_unmatched(repository, "images", policy),))
-    if evidence.digest in policy.spec.revoked:
-        return Verdict(name, evidence.digest, names, (), (refuse_revoked(evidence.digest, policy),))
+    # An index stands for its images, of which a runtime pulls one.
+    if revoked := [each for each in (evidence.digest, *evidence.platforms) if each in policy.spec.revoked]:
+        return Verdict(name, evidence.digest, names, (), (refuse_revoked(revoked[0], policy),))
     found = Collector(evidence.digest, None, "image", policy, now, () if offline else list_signers(rules))
     for bundle in evidence.bundles:
         found.add(bundle.where, partial(read_bundle, bundle.content))

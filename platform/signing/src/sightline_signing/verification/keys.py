@@ -10,8 +10,6 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, padding, rsa
 from cryptography.hazmat.primitives.asymmetric.utils import Prehashed
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
-from securesystemslib.exceptions import UnverifiedSignatureError
-from securesystemslib.signer import Signature, SSlibKey
 
 if TYPE_CHECKING:
     from cryptography.hazmat.primitives.asymmetric.types import PublicKeyTypes
@@ -52,7 +50,18 @@ def verify_signature(key: PublicKeyTypes, signature: bytes, message: Message) ->
     return False
 
 
+def verify_certified(key: PublicKeyTypes, signature: bytes, message: Message) -> bool:
+    """As `verify_signature`, for the key of a certificate: P-256 is verified as sigstore-python does it."""
+    if isinstance(key, ec.EllipticCurvePublicKey) and key.curve.name == "secp256r1":
+        return _verify_digest(key, hashes.SHA256(), signature, message)
+    return verify_signature(key, signature, message)
+
+
 def _verify_content(key: PublicKeyTypes, scheme: str | None, signature: bytes, content: bytes | None) -> bool:
+    # Imported here, because it imports boto3 if that is installed, which takes long.
+    from securesystemslib.exceptions import UnverifiedSignatureError
+    from securesystemslib.signer import Signature, SSlibKey  # type: ignore[attr-defined]
+
     if content is None:
         return False
     try:

@@ -76,14 +76,16 @@ def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
     expected = _describe_expected(case, rule, rule.signers)
     sign = f"`sightline sign {'image' if case.repository else 'blob'} {shlex.quote(case.name)}`"
     attested = [each.predicate_type for each in case.claims if each.predicate_type != SIGNATURE]
+    # What cannot be read may be the signature, and nobody must be told to sign an artifact that was tampered with.
+    is_absent = not rejected and all(each.predicate_type for each in case.rejections)
     if count:
         signed = ", ".join(f"`{name}`" for name in rule.signers if any(name in each.signers for each in accepted))
         message = f"only {count} of the {rule.threshold} required signers signed"
         yield make_finding(codes.BELOW_THRESHOLD, message, f"signed by {signed}; {expected}")
-    elif attested and not rejected:
+    elif attested and is_absent:
         note = f"{name_evidence(attested[0])} is not a signature; {expected}"
         yield make_finding(codes.OTHER_KIND, "there are attestations, but no signature", note, f"sign it with {sign}")
-    elif not rejected and not any(not each.predicate_type for each in case.rejections):
+    elif is_absent:
         elsewhere = (
             "if it was copied, copy its signatures too" if case.repository else "or name its bundle with --bundle"
         )
@@ -99,13 +101,13 @@ def _judge_attestation(case: Case, rule: Rule, need: Attestation) -> Iterator[Di
         yield from _warn_of_age(case, accepted, rule, need)
         return
     expected = _describe_expected(case, rule, names)
+    yield from _report(case, rejected, expected)
     if not rejected:
         others = sorted({name_predicate_type(each.predicate_type) for each in case.claims} - {"signature"})
         note = f"{expected}; there is only {', '.join(map(quote, others[:_MOST_REASONS]))}" if others else expected
         options = f"--type {name_predicate_type(need.type)} --predicate FILE"
         fix = f"attach it with `sightline sign attest {shlex.quote(case.name)} {options}`"
         yield make_finding(codes.NO_ATTESTATION, f"{name_evidence(need.type)} is missing", note, fix)
-    yield from _report(case, rejected, expected)
 
 
 def _sort_claims(case: Case, rule: Rule, need: Attestation | None) -> tuple[list[Claim], list[Rejection]]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import chain
 from typing import TYPE_CHECKING
 
 from sightline_signing.policy.model import KeySigner
@@ -44,7 +45,7 @@ def count_signers(claims: Iterable[Claim], names: Collection[str], policy: Polic
 
 def list_signers(rules: Iterable[Rule]) -> set[str]:
     """Return the names of all signers whose signatures or attestations the rules ask for."""
-    return {name for rule in rules for part in (rule, *rule.attestations) for name in part.signers}
+    return {name for rule in rules for name in chain(rule.signers, *(each.signers for each in rule.attestations))}
 
 
 def describe_signer(signer: TrustedSigner) -> str:

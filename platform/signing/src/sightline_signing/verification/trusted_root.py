@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any
 from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.serialization import load_der_public_key
+from cryptography.x509.oid import ExtendedKeyUsageOID
 from rfc3161_client import decode_timestamp_response
 from sigstore._internal.sct import verify_sct
 from sigstore._internal.timestamp import TimestampSource, TimestampVerificationResult
@@ -76,8 +77,11 @@ class Root:
             for log in (*self._model.tlogs, *self._model.ctlogs):
                 with suppress(UnsupportedAlgorithm):
                     load_der_public_key(log.public_key.raw_bytes or b"")
-        except (ValueError, TypeError, Error, x509.InvalidVersion):
-            why, fix = "a field, key or certificate is malformed", "create it again with `sightline signing trust`"
+        except (ValueError, TypeError, Error, x509.InvalidVersion) as error:
+            # Only the place, because pydantic's own text quotes the value.
+            place = ".".join(map(str, error.errors()[0]["loc"])) if hasattr(error, "errors") else ""
+            why = f"`{place}` is missing, unknown or malformed" if place else "a list, key or certificate is malformed"
+            fix = "create it again with `sightline signing trust`"
             raise SightlineError("cannot use the trusted root", where=where, why=why, help=fix) from None
 
     @property
@@ -135,7 +139,7 @@ class Root:
         with refusing(codes.CERTIFICATE, _UNTRUSTED, "it is not for code signing"):
             usage = certificate.extensions.get_extension_for_class(x509.KeyUsage).value
             purposes = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
-            if not usage.digital_signature or x509.ExtendedKeyUsageOID.CODE_SIGNING not in purposes:
+            if not usage.digital_signature or ExtendedKeyUsageOID.CODE_SIGNING not in purposes:
                 raise ValueError("another purpose")
         if logs := [each.public_key for each in self._model.ctlogs]:
             with refusing(codes.CERTIFICATE, _UNTRUSTED, "no certificate log of the trusted root has it"):
