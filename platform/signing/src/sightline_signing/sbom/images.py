@@ -42,7 +42,7 @@ def describe_image(name: str, environ: Mapping[str, str], *, platform: str | Non
     command = [find_program("syft", environ), "scan", source, "--source-name", shown]
     command += ["--output", f"cyclonedx-json@{SPEC_VERSION}", *([f"--platform={platform}"] if platform else [])]
     fix = "check the name; for a private registry, run `docker login`"
-    output = run_program(command, {**environ, **settings}, failure="syft cannot read the image", where=name, fix=fix)
+    output, _ = run_program(command, {**environ, **settings}, failure="syft cannot read the image", where=name, fix=fix)
     try:
         return normalise(json.loads(output))
     except (ValueError, KeyError, AttributeError) as error:

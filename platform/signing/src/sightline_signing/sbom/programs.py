@@ -11,9 +11,10 @@ from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
-    from pathlib import Path
 
 _CREDENTIALS = re.compile(r"(?<=://)[^/\s]*@")
+_DECORATION = re.compile(r"\x1b\[[0-9;]*m|^\[[0-9]{4}\] +[A-Z]+ ", re.MULTILINE)
+"""The colours, times and levels in the messages of syft and grype."""
 
 
 def find_program(name: str, environ: Mapping[str, str]) -> str:
@@ -33,28 +34,22 @@ def find_program(name: str, environ: Mapping[str, str]) -> str:
 
 
 def run_program(
-    command: Sequence[str],
-    environ: Mapping[str, str],
-    *,
-    failure: str,
-    where: str,
-    fix: str = "",
-    cwd: Path | None = None,
-) -> bytes:
-    """Return the standard output of a program.
+    command: Sequence[str], environ: Mapping[str, str], *, failure: str, where: str, fix: str = ""
+) -> tuple[bytes, list[str]]:
+    """Return the standard output of a program, and the lines of its messages.
 
     Raises:
         SightlineError: It failed; the cause has the end of its messages.
     """
     try:
-        done = subprocess.run(command, env=environ, cwd=cwd, stdin=subprocess.DEVNULL, capture_output=True, check=False)  # noqa: S603 - no shell
+        done = subprocess.run(command, env=environ, stdin=subprocess.DEVNULL, capture_output=True, check=False)  # noqa: S603 - no shell
     except OSError as error:
         raise SightlineError(failure, where=command[0], why=error.strerror or "") from error
+    said = _DECORATION.sub("", remove_credentials(done.stderr.decode(errors="replace"))).strip().splitlines()
     if done.returncode:
-        said = "\n".join(done.stderr.decode(errors="replace").strip().splitlines()[-6:])[-1500:]
-        why = remove_credentials(said) or f"exit code {done.returncode}"
+        why = "\n".join(said[-6:])[-1500:] or f"exit code {done.returncode}"
         raise SightlineError(failure, where=where, why=why, help=fix)
-    return done.stdout
+    return done.stdout, said
 
 
 def remove_credentials(text: str) -> str:

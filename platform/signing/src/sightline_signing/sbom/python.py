@@ -79,7 +79,7 @@ def _run_cyclonedx(kind: str, source: Path, environ: Mapping[str, str], *, where
     # PYTHONPATH would add packages that are not in the environment.
     kept = {name: value for name, value in environ.items() if kind != "environment" or name != "PYTHONPATH"}
     fix = "name a virtual environment, a lock file or a wheel"
-    output = run_program(
+    output, _ = run_program(
         [*command, "--output-reproducible", "--no-validate"], kept, failure="cannot list packages", where=where, fix=fix
     )
     return {"components": [], **json.loads(output)}

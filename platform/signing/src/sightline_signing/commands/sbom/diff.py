@@ -1,0 +1,47 @@
+"""Compare two SBOMs, or the SBOMs of two releases.
+
+OLD and NEW are SBOMs in the JSON of CycloneDX or SPDX, Sigstore bundles with one, or two folders with such files.
+Signatures are not verified. Exit codes: 0 no differences, 1 differences, 2 not compared.
+"""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from pathlib import Path
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.envelope import dumps, envelope
+from sightline_core.exit_codes import ExitCode
+from sightline_signing.commands._options import json_option
+
+
+@click.command("diff", help=__doc__)
+@click.argument("old", type=click.Path(exists=True, path_type=Path))
+@click.argument("new", type=click.Path(exists=True, path_type=Path))
+@click.option("--format", "form", type=click.Choice(["text", "markdown", "json"]), default="text", show_default=True)
+@json_option
+def command(old: Path, new: Path, form: str, *, as_json: bool) -> int:
+    """Print the differences."""
+    from sightline_signing.sbom.comparing import compare_releases, compare_sboms, name_artifact
+    from sightline_signing.sbom.printing import describe_comparisons, describe_in_markdown
+    from sightline_signing.sbom.reading import read_folder, read_sbom
+
+    console = Console.detect()
+    if old.is_dir() != new.is_dir():
+        raise click.UsageError("Give two files or two folders.")
+    if old.is_dir():
+        before, after = read_folder(old), read_folder(new)
+        comparisons = compare_releases(before, after)
+    else:
+        before, after = [read_sbom(old)], [read_sbom(new)]
+        comparisons = [compare_sboms(before, after, name_artifact(after[0]))]
+    if as_json or form == "json":
+        console.out(dumps(envelope({"artifacts": [asdict(each) for each in comparisons]})), end="")
+    else:
+        for line in (describe_in_markdown if form == "markdown" else describe_comparisons)(comparisons):
+            console.out(line)
+        if any(each.attested for each in (*before, *after)):
+            console.note("signatures were not verified; `sightline verify` does that")
+    return ExitCode.NO if any(each.changes or each.only_in for each in comparisons) else ExitCode.OK

@@ -1,0 +1,63 @@
+"""The codes of the requirements of SLSA that an artifact's evidence does not meet."""
+
+from sightline_core.codes import Code
+
+NO_PROVENANCE = Code(
+    "SIG160",
+    "no provenance",
+    "Build L1 needs an in-toto statement whose subject is the artifact's digest, and whose predicate is SLSA "
+    "provenance with a builder and a build type.",
+    fix="Run `sightline slsa provenance` in the build, and `sightline sign attest --type provenance`.",
+)
+NOT_AUTHENTIC = Code(
+    "SIG161",
+    "the provenance is not authentic",
+    "Anybody can write provenance. Build L2 needs a valid signature by a signer of the policy.",
+    fix="Sign the provenance in the build, as one of the policy's `signers`.",
+)
+BUILDER = Code(
+    "SIG162",
+    "the builder is not trusted for the level",
+    "The policy gives each pair of builder and signer a highest level, whatever the evidence says. Any other builder "
+    "gets Build L1.",
+    fix="Assess the builder, and name its id, signer and `max_level` in the policy's `builders`.",
+)
+CONTRADICTED = Code(
+    "SIG163",
+    "the provenance contradicts its certificate",
+    "A job writes its provenance, but the certificate has what the platform knows: repository, commit, workflow and "
+    "runner. Provenance that says something else was made for another build, or is forged.",
+    fix="Write and sign the provenance in the run that builds; in a reusable workflow, give --builder-id.",
+)
+NOT_HOSTED = Code(
+    "SIG164",
+    "the build was not hosted",
+    "Build L2 needs a hosted build platform. A self-hosted runner can be anybody's workstation.",
+    fix="Build and sign on a runner that the platform hosts.",
+)
+NOT_ISOLATED = Code(
+    "SIG165",
+    "the build can forge its provenance",
+    "At Build L3 the steps that a project defines can neither sign provenance nor change it.",
+    fix="Build and sign in a reusable workflow that callers cannot change, or on a platform that signs by itself.",
+)
+NO_REVISION = Code(
+    "SIG166",
+    "the revision is not established",
+    "A Source level belongs to a commit. It holds for an artifact only if authentic provenance of a trusted builder "
+    "says that the artifact was built from that commit, unchanged.",
+    fix="Build from a clean checkout, with signed provenance of one of the policy's `builders`.",
+)
+NO_SUMMARY = Code(
+    "SIG167",
+    "no trusted summary of the source",
+    "A revision has Source level 0 unless its source control system signed a verification summary that names the "
+    "commit and the repository, and that passed.",
+    fix="Add the commit's signed verification summary to the evidence, and its issuer to `source_systems`.",
+)
+SOURCE_LEVEL = Code(
+    "SIG168",
+    "the source does not have the level",
+    "The Source level is the lower of the summary's `verifiedLevels` and the `max_level` of its issuer in the policy.",
+    fix="Enforce the level's controls in the source control system, and trust it for the level in `source_systems`.",
+)

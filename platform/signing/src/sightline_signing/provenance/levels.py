@@ -1,0 +1,76 @@
+"""The SLSA levels of an artifact, and how they are shown."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import Severity
+from sightline_signing.provenance.build_track import assess_build
+from sightline_signing.provenance.source_track import assess_source
+from sightline_signing.verification.refusals import make_finding
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_signing.provenance.gathering import Dossier
+    from sightline_signing.provenance.requirements import Track
+
+
+@dataclass(frozen=True, slots=True)
+class Levels:
+    """Both tracks, by one provenance."""
+
+    build: Track
+    source: Track
+
+
+def find_levels(digest: str, dossier: Dossier, repository: str = "") -> Levels:
+    """Return the levels by the best provenance. Pieces of different provenance never add up.
+
+    Raises:
+        SightlineError: The trusted root cannot be read.
+    """
+    policy, found = dossier.policy, []
+    for provenance, why in dossier.find_provenance(digest, repository):
+        build = assess_build(provenance, policy, why_unverified=why)
+        summaries, why_none = dossier.find_summaries(provenance.commit) if provenance.claim else ([], "")
+        found.append(Levels(build, assess_source(provenance, build, summaries, policy, why_none=why_none)))
+    nothing = assess_build(None, policy, why_none=dossier.explain_no_provenance())
+    return max(found, key=_rank, default=Levels(nothing, assess_source(None, nothing, (), policy)))
+
+
+def _rank(levels: Levels) -> tuple[int, int, int]:
+    return levels.build.level, levels.source.level, sum(each.state == "met" for each in levels.build.requirements)
+
+
+def report_missing(track: Track, least: int = 0) -> list[Diagnostic]:
+    """Return a finding for each missing requirement; it is an error if the level `least` needs it."""
+    return [
+        make_finding(
+            each.code,
+            f"{track.name} L{each.level} needs: {each.name}",
+            each.why,
+            severity=Severity.ERROR if each.level <= least else Severity.INFO,
+        )
+        for each in track.requirements
+        if each.state == "missing"
+    ]
+
+
+def describe_track(track: Track) -> Iterator[str]:
+    """Yield the level and a line for each requirement, with how to meet those that are missing."""
+    yield f"{track.name} L{track.level}"
+    helped = set()
+    for each in track.requirements:
+        yield f"  {each.state:9}  L{each.level}  {each.name}" + (f": {each.why}" if each.why else "")
+        if each.state == "missing" and each.code not in helped:
+            helped.add(each.code)
+            yield f"{'':17}{each.code}: {each.code.fix}"
+
+
+def dump_track(track: Track) -> dict[str, Any]:
+    """Return a track as JSON."""
+    listed = [asdict(each) | ({} if each.state == "met" else {"help": each.code.fix}) for each in track.requirements]
+    return {"level": track.level, "requirements": listed}

@@ -1,0 +1,90 @@
+"""The Source track of SLSA 1.2: https://slsa.dev/spec/v1.2/verifying-source."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_signing.provenance import codes
+from sightline_signing.provenance.reading import split_source
+from sightline_signing.provenance.requirements import UNCHECKED, Requirement, Track, find_cap
+from sightline_signing.provenance.unverified import pick_list, pick_text
+from sightline_signing.verification.refusals import quote
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sightline_signing.policy.model import Policy
+    from sightline_signing.provenance.reading import Provenance
+    from sightline_signing.provenance.requirements import Outcome
+    from sightline_signing.verification.results import Claim
+
+_LEVELS = {
+    1: "version controlled",
+    2: "history and provenance",
+    3: "continuous technical controls",
+    4: "two-party review",
+}
+_LEVEL = re.compile("SLSA_SOURCE_LEVEL_([0-4])")
+
+
+def assess_source(
+    provenance: Provenance | None, build: Track, summaries: Sequence[Claim], policy: Policy, *, why_none: str = ""
+) -> Track:
+    """Return the requirements of Source L1 to L4. `summaries` are verified, and about the provenance's commit."""
+    revision, summary = _check_revision(provenance, build, policy), UNCHECKED
+    levels = dict.fromkeys(_LEVELS, UNCHECKED)
+    if provenance and revision[0] == "met":
+        summary, stated, cap = _choose_summary(summaries, provenance, policy, why_none)
+        if summary[0] == "met":
+            levels = {level: _check_level(level, stated, cap) for level in _LEVELS}
+    requirements = (
+        Requirement(1, "revision is established", codes.NO_REVISION, *revision),
+        Requirement(1, "summary is trusted", codes.NO_SUMMARY, *summary),
+        *(Requirement(level, name, codes.SOURCE_LEVEL, *levels[level]) for level, name in _LEVELS.items()),
+    )
+    return Track("Source", requirements)
+
+
+def _check_revision(provenance: Provenance | None, build: Track, policy: Policy) -> Outcome:
+    agrees = any(each.code == codes.CONTRADICTED and each.state == "met" for each in build.requirements)
+    if not (provenance and provenance.claim and agrees):
+        return "missing", "there is no authentic provenance that agrees with its certificate"
+    if not find_cap(policy.spec.builders, provenance.builder, provenance.claim):
+        return "missing", "the builder is not trusted"
+    if not (provenance.repository and provenance.commit):
+        return "missing", "the provenance names no repository or no commit"
+    if provenance.dirty:
+        return "missing", f"the working tree differed from {provenance.commit[:12]}"
+    return "met", f"{provenance.commit[:12]} of {quote(provenance.repository)}"
+
+
+def _choose_summary(
+    summaries: Sequence[Claim], provenance: Provenance, policy: Policy, why_none: str
+) -> tuple[Outcome, int, int]:
+    """Return the best summary with its level and its cap. A trusted one that failed outweighs all that passed."""
+    passed, reasons = [], []
+    for claim in summaries:
+        predicate = claim.statement.predicate if claim.statement else {}
+        verifier, resource = pick_text(predicate, "verifier", "id"), pick_text(predicate, "resourceUri")
+        found = [_LEVEL.fullmatch(each) for each in pick_list(predicate, "verifiedLevels") if isinstance(each, str)]
+        if not (cap := find_cap(policy.spec.source_systems, verifier, claim)):
+            reasons.append(f"{quote(verifier)} with the signer `{claim.signers[0]}` is not in `source_systems`")
+        elif split_source(resource)[0] != provenance.repository:
+            reasons.append(f"{claim.where} is about the repository {quote(resource)}")
+        elif (result := pick_text(predicate, "verificationResult")) != "PASSED":
+            return ("missing", f"the result in {claim.where} is {quote(result)}"), 0, 0
+        else:
+            # It must have only one level; of several, the lowest is certain.
+            passed.append((min((int(each[1]) for each in found if each), default=0), cap, claim.where))
+    if not passed:
+        return ("missing", next(iter(reasons), why_none or "the evidence has none about this commit")), 0, 0
+    stated, cap, where = max(passed, key=lambda each: min(each[:2]))
+    return ("met", where), stated, cap
+
+
+def _check_level(level: int, stated: int, cap: int) -> Outcome:
+    reasons = [f"the summary says L{stated}"] * (stated < level) + [f"`max_level` of its issuer is {cap}"] * (
+        cap < level
+    )
+    return ("missing", "; ".join(reasons)) if reasons else ("met", "")
