@@ -20,6 +20,9 @@ from tests.signing.instance.node import Node
 from tests.signing.policies import write_policy
 from tests.support.servers.issuer import issuer
 from tests.support.servers.kube_apiserver import kube_apiserver
+from tests.support.servers.kyverno import kyverno
+from tests.support.servers.registry import registry
+from tests.support.servers.tuf_mirror import TufMirror
 
 pytestmark = pytest.mark.timeout(1500)
 
@@ -31,7 +34,10 @@ class Operator:
         charts = need_charts()
         self.folder, self.account = folder, stack.enter_context(serve_account(folder / "moto"))
         github = stack.enter_context(issuer(folder / "issuer"))
-        cluster = stack.enter_context(kube_apiserver(folder / "cluster"))
+        cluster = self.cluster = stack.enter_context(kube_apiserver(folder / "cluster"))
+        self.registry = stack.enter_context(registry(folder / "registry"))
+        self.policy = POLICY | {"rules": [POLICY["rules"][0] | {"images": [f"{self.registry.host}/shop"]}]}
+        self.images = {}
         environment = ENVIRONMENT | {"AWS_ENDPOINT_URL": self.account.url, "CHARTS": str(charts)}
         environment |= {"KUBECONFIG": str(cluster.kubeconfig(folder / "kubeconfig"))}
         environment |= {"HTTPS_PROXY": github.url, "SSL_CERT_FILE": str(github.ca), "NO_PROXY": "127.0.0.1"}
@@ -40,14 +46,17 @@ class Operator:
         (folder / "token").write_text(github.github_token())
         self.account.create_cluster("hub", REGION)
 
-    def add(self, *generations):
-        """Bring up the last of these generations."""
-        write_policy(
-            self.folder, **POLICY, sigstore="sigstore.json", instance=INSTANCE | {"generations": list(generations)}
-        )
+    def deploy(self, *generations):
+        """Render the policy with these generations, and deploy the template."""
+        instance = INSTANCE | {"generations": list(generations)}
+        write_policy(self.folder, **self.policy, sigstore="sigstore.json", instance=instance)
         self.shell("sightline signing render")
         template = (self.folder / "rendered/instance/cloudformation.json").read_text()
         self.account.deploy(template, "sigstore", REGION, **PARAMETERS)
+
+    def add(self, *generations):
+        """Bring up the last of these generations."""
+        self.deploy(*generations)
         said = self.shell(
             "kubectl apply -f rendered/instance/namespace.yaml\n"
             "bash rendered/instance/create-keys.sh $N sigstore 2>&1\n"
@@ -62,8 +71,8 @@ class Operator:
     def trust(self, generation):
         self.shell(f"bash rendered/instance/write-trust.sh {generation} sigstore sigstore.json")
 
-    def sign(self, name):
-        """Sign a new file, with the servers' addresses in place of DNS; return the log's entry."""
+    def sign(self, name, *, image=False):
+        """Sign a new file and maybe an image, with the servers' addresses in place of DNS; return the log's entry."""
         trust = json.loads((self.folder / "sigstore.json").read_text())
         urls = json.dumps(trust["signingConfig"])
         self.switch_tsa(re.search(r"//(tsa-\d+)", urls)[1])
@@ -71,9 +80,12 @@ class Operator:
             urls = urls.replace(f"https://{server}.{INSTANCE['domain']}", url)
         (self.folder / "local").mkdir(exist_ok=True)
         (self.folder / "local/sigstore.json").write_text(json.dumps(trust | {"signingConfig": json.loads(urls)}))
-        write_policy(self.folder / "local", **POLICY, sigstore="sigstore.json")
+        write_policy(self.folder / "local", **self.policy, sigstore="sigstore.json")
         (self.folder / name).write_text(name)
         self.shell(f"sightline sign blob {name} --token-file token --policy local/signing.yaml")
+        if image:
+            self.images[name] = self.registry.push("shop", name)
+            self.shell(f"sightline sign image {self.images[name]} --token-file token --policy local/signing.yaml")
         bundle = json.loads((self.folder / f"{name}.sigstore.json").read_text())
         return bundle["verificationMaterial"]["tlogEntries"][0]
 
@@ -109,7 +121,7 @@ def test_an_instance_signs_is_restored_and_rotates_its_keys(tmp_path):
         assert operator.node.attempt("bash rendered/instance/create-keys.sh 1 sigstore").returncode == 1
         check_restore(operator, entry)
         check_rotation(operator)
-        check_tuf(operator, stack)
+        check_admission(operator, check_tuf(operator, stack), stack)
     public = [
         *(tmp_path / "rendered").rglob("*.*"),
         *(tmp_path / "sigstore").glob("*/*"),
@@ -155,14 +167,22 @@ def check_rotation(operator):
     operator.shell("sightline signing tuf tuf")
     operator.add(1, 2)
     operator.trust(1)
-    assert "rekor-1." in operator.sign("between.whl")["inclusionProof"]["checkpoint"]["envelope"]
+    assert "rekor-1." in operator.sign("between.whl", image=True)["inclusionProof"]["checkpoint"]["envelope"]
     ended = datetime.now(UTC) + timedelta(seconds=1)
     operator.trust(2)
-    assert "rekor-2." in operator.sign("new.whl")["inclusionProof"]["checkpoint"]["envelope"]
+    assert "rekor-2." in operator.sign("new.whl", image=True)["inclusionProof"]["checkpoint"]["envelope"]
     operator.trust(1)
-    operator.sign("late.whl")
+    operator.sign("late.whl", image=True)
     (folder / "sigstore/1/end").write_text(f"{ended:%Y-%m-%dT%H:%M:%SZ}\n")
     operator.trust(2)
+    operator.shell(
+        "helm -n sigstore uninstall fulcio-1 tsa-1 rekor-1\n"
+        # No controller removes the finalizers of the claims here.
+        "kubectl delete -f rendered/instance/1/servers.yaml -f rendered/instance/1/volumes.yaml --wait=false\n"
+        "kubectl -n sigstore delete secret sigstore-rekor-1 sigstore-ctlog-1"
+    )
+    operator.deploy(2)
+    assert operator.shell("kubectl -n sigstore get deployments -o name").count("-2\n") == 4
     verified = {name: operator.verifies(f"{name}.whl") for name in ("old", "between", "new", "late")}
     assert verified == {"old": True, "between": True, "new": True, "late": False}
 
@@ -187,3 +207,24 @@ def check_tuf(operator, stack):
         'sightline signing trust --mirror "$URL" --root tuf/1.root.json --check',
         URL=f"http://127.0.0.1:{server.server_port}",
     )
+    return TufMirror(f"http://127.0.0.1:{server.server_port}", operator.folder / "tuf/1.root.json")
+
+
+def check_admission(operator, tuf, stack):
+    """Kyverno has a TUF client of its own."""
+    cluster, folder = operator.cluster, operator.folder
+    running = stack.enter_context(kyverno(cluster, folder / "kyverno", tuf))
+    cluster.namespace("shop")
+    cluster.service_account("shop", "default")
+    admission = {"namespaces": {"shop": "enforce"}, "tuf": {"mirror": tuf.url, "root": str(tuf.root)}}
+    write_policy(folder, **operator.policy, sigstore="sigstore.json", admission=admission)
+    operator.shell("sightline signing render -o cluster-files\nkubectl apply -f cluster-files/admission/policies.yaml")
+    assert "rootRaw" in (folder / "cluster-files/admission/values/kyverno.yaml").read_text()
+
+    def refuse(name):
+        return operator.node.attempt(
+            f"kubectl -n shop run probe --image {operator.images[name]} --dry-run=server"
+        ).stderr
+
+    running.server.until(lambda: "sightline-images-enforce" in refuse("late.whl"), 120, "refuse")
+    assert (refuse("between.whl"), refuse("new.whl")) == ("", "")

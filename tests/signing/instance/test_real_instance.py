@@ -11,7 +11,7 @@ from tests.signing.instance.examples import need_charts
 from tests.support.servers import program
 from tests.support.servers.sigstore import PROGRAMS
 
-MISSING = program.missing(*PROGRAMS, "helm", "kubectl", "etcd", "kube-apiserver")
+MISSING = program.missing(*PROGRAMS, "crane", "kyverno", "helm", "kubectl", "etcd", "kube-apiserver")
 pytestmark = [
     pytest.mark.real_servers,
     pytest.mark.long,

@@ -10,8 +10,8 @@ from tuf.api.exceptions import DownloadHTTPError, ExpiredMetadataError
 from tuf.ngclient import FetcherInterface, Updater
 
 from sightline_core.errors import SightlineError
-from sightline_signing.instance.tuf import publish, renew
 from sightline_signing.policy.model import Trust
+from sightline_signing.publishing.tuf import publish, renew
 
 ROOT, ONLINE, OTHER = (CryptoSigner.generate_ecdsa() for _ in range(3))
 

@@ -14,8 +14,8 @@ UNKNOWN_ISSUER = Code(
     "SIG041",
     "Fulcio cannot certify this signer",
     "Fulcio reads the tokens of each issuer in one way, which is derived from the identities of its signers: a "
-    "workflow of GitHub or gitlab.com, a service account, a SPIFFE ID or an e-mail address. It reaches issuers by HTTPS on "
-    "port 443.",
+    "workflow of GitHub or gitlab.com, a service account, a SPIFFE ID or an e-mail address. It reaches issuers by "
+    "HTTPS on port 443.",
     fix="Use one of these identities, and only one kind for each issuer; or give the signer a key.",
 )
 NO_IDENTITY = Code(

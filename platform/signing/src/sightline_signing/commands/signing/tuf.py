@@ -12,7 +12,7 @@ from sightline_core.errors import SightlineError
 from sightline_signing.commands._options import json_option, policy_option, require_policy
 
 if TYPE_CHECKING:
-    from sightline_signing.instance.tuf import Update
+    from sightline_signing.publishing.tuf import Update
 
 
 @click.command("tuf", help=__doc__)
@@ -29,9 +29,9 @@ def command(folder: Path, policy_file: Path, *, renew: bool, as_json: bool) -> N
     from datetime import UTC, datetime
 
     from sightline_core.envelope import dumps, envelope
-    from sightline_signing.instance import tuf
     from sightline_signing.instance.aws import TUF_ONLINE_KEY, TUF_ROOT_KEY
-    from sightline_signing.instance.kms import open_key
+    from sightline_signing.publishing import tuf
+    from sightline_signing.publishing.kms import open_key
 
     console, now = Console.detect(), datetime.now(UTC)
     policy = require_policy(policy_file, console, as_json=as_json)

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING
 
 import boto3  # type: ignore[import-untyped]  # boto3 ships none
 from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[import-untyped]  # botocore ships none
-from securesystemslib.signer import AWSSigner
+from securesystemslib.signer import AWSSigner  # type: ignore[attr-defined]  # no __all__
 
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from securesystemslib.signer import Signature, Signer
+    from securesystemslib.signer import Signature, Signer  # type: ignore[attr-defined]  # no __all__
 
 
 class _Signer(AWSSigner):
