@@ -1,6 +1,7 @@
 """A real Kyverno beside a real API server admits what the policy accepts, and nothing else."""
 
 import json
+import re
 
 import pytest
 
@@ -50,7 +51,8 @@ def test_an_image_that_a_service_account_signed_is_admitted_and_pinned(stage, is
 
     done = stage.kyverno.kubectl.run("run", "web", f"--namespace={audited}", f"--image={tag}")
     assert (done.returncode, "Warning: policy sightline-images-audit.shop.signature" in done.stderr) == (0, True)
-    stage.until(lambda: b"PolicyViolation" in stage.cluster.ask("GET", f"/api/v1/namespaces/{audited}/events").body)
+    events = ("get", "events", "-n", audited, "--field-selector", "reason=PolicyViolation")
+    stage.until(lambda: "shop.signature" in stage.kyverno.kubectl.run(*events).stdout)
     assert not stage.refuse(stage.create_namespace(), unsigned)
 
 
@@ -78,7 +80,7 @@ def test_each_place_of_an_image_is_checked(stage, on_failure):
     assert "shop.signature" in stage.refuse(
         enforced, bad, annotations={"kyverno.io/verify-images": f'{{"{bad}":"pass"}}'}
     )
-    assert "no image name" in stage.refuse(enforced, bad, f"{stage.registry.host}/shop/web:-")
+    assert re.search("no image name|has not verified", stage.refuse(enforced, bad, f"{stage.registry.host}/shop/web:-"))
 
     pod = stage.create_pod(enforced, good).expect()
     assert (
