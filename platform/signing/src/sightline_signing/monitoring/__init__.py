@@ -1,0 +1,1 @@
+"""Monitors and SLOs of admission, for Datadog."""

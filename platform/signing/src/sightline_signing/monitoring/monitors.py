@@ -1,0 +1,170 @@
+"""The monitors of admission in a cluster."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.documents import Document, Kind
+from sightline_signing.admission.policies import PREFIX, TIMEOUT_S
+from sightline_signing.monitoring.metrics import DURATIONS, RULES, SLOW_S, WEBHOOKS, Counts
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_signing.policy.admission import Admission
+
+SERVICE = "admission"
+UNAVAILABLE, REFUSED = "admission-unavailable", "pod-refused"
+"""Runbooks."""
+
+
+@dataclass(frozen=True, slots=True)
+class Routing:
+    """Who is told, and how.
+
+    Args:
+        notify: the handles of the recipients.
+        runbooks: the address of the folder docs/runbooks/signing.
+        team: the tag `team`.
+        pages: whether trouble in an enforced namespace is urgent.
+    """
+
+    notify: tuple[str, ...] = ()
+    runbooks: str = "https://runbooks.example/signing"
+    team: str = "platform"
+    pages: bool = True
+
+    def link(self, runbook: str) -> str:
+        """Return the address of a runbook."""
+        return f"{self.runbooks.rstrip('/')}/{runbook}.md"
+
+
+@dataclass(frozen=True, slots=True)
+class Monitor:
+    """A monitor whose query ends with its threshold. With `silent`, missing data is an alert, too."""
+
+    name: str
+    title: str
+    query: str
+    says: str
+    runbook: str = UNAVAILABLE
+    urgent: bool = False
+    silent: bool = False
+
+
+def list_monitors(admission: Admission, cluster: str) -> list[Monitor]:
+    """Return the monitors for the modes that the namespaces have."""
+    counts = Counts(cluster)
+    return [*_watch_kyverno(admission, counts), *_watch_verdicts(admission, counts)]
+
+
+def name_key(monitor: Monitor, cluster: str) -> str:
+    """Return the key of a monitor's document."""
+    return f"{SERVICE}-{monitor.name}-{cluster}"
+
+
+def build_document(monitor: Monitor, cluster: str, routing: Routing) -> Document:
+    """Return a monitor in the form of Datadog's API."""
+    urgent = monitor.urgent and routing.pages
+    options: dict[str, Any] = {
+        "thresholds": {"critical": int(monitor.query.rpartition(" ")[2])},
+        "require_full_window": False,
+        "on_missing_data": "show_and_notify_no_data" if monitor.silent else "default",
+    }
+    if urgent:
+        options |= {"renotify_interval": 60, "renotify_statuses": ["alert", "no data"]}
+    paragraphs = (monitor.says, f"Runbook: {routing.link(monitor.runbook)}", " ".join(routing.notify))
+    body = {
+        "type": "query alert",
+        "name": f"Admission in {cluster}: {monitor.title}",
+        "query": monitor.query,
+        "message": "\n\n".join(filter(None, paragraphs)),
+        "tags": [f"env:{cluster}", f"runbook:{monitor.runbook}", f"service:{SERVICE}", f"team:{routing.team}"],
+        "priority": 1 if urgent else 3,
+        "options": options,
+    }
+    return Document(Kind.MONITOR, name_key(monitor, cluster), body)
+
+
+def choose_policy(admission: Admission) -> str:
+    """Return the name of Kyverno's policy for the strictest mode in use."""
+    return f"{PREFIX}-{'enforce' if _list_names(admission, 'enforce') else 'audit'}"
+
+
+def describe_failure(admission: Admission) -> str:
+    """Return what happens to pods that cannot be checked."""
+    enforced = _list_names(admission, "enforce")
+    if not enforced:
+        return "New pods start without being audited."
+    if admission.on_failure == "deny":
+        return f"New pods in {enforced} are refused (`on_failure: deny`): do not drain nodes."
+    return f"New pods in {enforced} start unverified (`on_failure: allow`): verify their images afterwards."
+
+
+def _watch_kyverno(admission: Admission, counts: Counts) -> Iterator[Monitor]:
+    effect, urgent = describe_failure(admission), bool(_list_names(admission, "enforce"))
+    yield Monitor(
+        "unanswered",
+        "Kyverno does not answer",
+        # One call can be lost while a pod of Kyverno ends. With `allow`, even that one has let a pod pass.
+        f"sum(last_10m):{_add(counts.unanswered)} > {0 if urgent and admission.on_failure == 'allow' else 2}",
+        f"{{{{value}}}} calls of the API server got no answer in 10 minutes. {effect}",
+        urgent=urgent,
+    )
+    policy = choose_policy(admission)
+    yield Monitor(
+        "silent",
+        "no Kyverno reports the policy",
+        f"max(last_10m):max:{RULES}{{kube_cluster_name:{counts.cluster},policy_name:{policy}}} < 1",
+        f"If {policy} was deleted, no signature is checked. Otherwise Kyverno or its Datadog Agent is down. "
+        f"While Kyverno is down: {effect}",
+        urgent=urgent,
+        silent=True,
+    )
+    yield Monitor(
+        "errors",
+        "images cannot be verified",
+        f"sum(last_10m):{_add(counts.errors)} > 0",
+        f"Kyverno could not evaluate {{{{value}}}} rules in 10 minutes, as when a registry is away. {effect}",
+        urgent=urgent,
+    )
+    ended, in_time = (counts.count(DURATIONS, WEBHOOKS, f"upper_bound:{bound}") for bound in ("none", SLOW_S))
+    yield Monitor(
+        "slow",
+        "Kyverno is near its timeout",
+        f"sum(last_30m):default_zero({ended}) - default_zero({in_time}) > 2",
+        f"In 30 minutes, {{{{value}}}} calls took over {SLOW_S:g} seconds. After {TIMEOUT_S} seconds: {effect}",
+    )
+
+
+def _watch_verdicts(admission: Admission, counts: Counts) -> Iterator[Monitor]:
+    if enforced := _list_names(admission, "enforce"):
+        yield Monitor(
+            "refused",
+            "pods are refused",
+            # A ReplicaSet tries again after up to 17 minutes.
+            f"sum(last_30m):{_add(counts.count_calls('code:400'), counts.count_checks('deny'))} > 0",
+            f"In 30 minutes, {{{{value}}}} requests for pods in {enforced} were refused: an image is not signed as the "
+            "policy requires, or its signatures could not be read.",
+            REFUSED,
+            urgent=True,
+        )
+    if audited := _list_names(admission, "audit"):
+        failed = counts.count_results("rule_result:fail", policy="audit")
+        yield Monitor(
+            "violations",
+            "audited pods would be refused",
+            f"sum(last_1h):{_add(failed, counts.count_checks('warn'))} > 0",
+            f"Pods in {audited} failed {{{{value}}}} checks in an hour. They run, but `enforce` would refuse them.",
+            REFUSED,
+        )
+
+
+def _add(*queries: str) -> str:
+    """Return the sum of counters, none of which has a series before its first event."""
+    return " + ".join(f"default_zero({each})" for each in queries)
+
+
+def _list_names(admission: Admission, mode: str) -> str:
+    return ", ".join(sorted(name for name, its_mode in admission.namespaces.items() if its_mode == mode))

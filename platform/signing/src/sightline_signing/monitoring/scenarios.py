@@ -1,0 +1,78 @@
+"""Tests of the monitors for `sightline datadog test`: an hour of health, half an hour of trouble, and health again."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_signing.admission.policies import PREFIX
+from sightline_signing.monitoring.metrics import CALLS, CHECKS, DURATIONS, RESULTS, RULES, SLOW_S
+from sightline_signing.monitoring.monitors import choose_policy, list_monitors, name_key
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_signing.policy.admission import Admission
+
+_WEBHOOK = "name:mutate.kyverno.svc-ignore"
+_RESULT = "rule_execution_cause:admission_request"
+_ALWAYS, _IN_TROUBLE, _IN_HEALTH = "5x179", "_x60 5x29 _x90", "5x59 _x30 5x89"
+
+
+@dataclass(frozen=True, slots=True)
+class _Trouble:
+    """The values by metric and tags that differ from health, and the one monitor that they trigger."""
+
+    name: str
+    monitor: str
+    series: dict[tuple[str, str], str]
+    state: str = "ALERT"
+
+
+def list_tests(admission: Admission, cluster: str) -> Iterator[dict[str, Any]]:
+    """Yield a test for each trouble: its monitor triggers and recovers, and the others stay quiet."""
+    monitors, policy = list_monitors(admission, cluster), choose_policy(admission)
+    health = {
+        (CALLS, f"{_WEBHOOK} code:200"): _ALWAYS,
+        (DURATIONS, f"{_WEBHOOK} upper_bound:none"): _ALWAYS,
+        (DURATIONS, f"{_WEBHOOK} upper_bound:{SLOW_S}"): _ALWAYS,
+        (RESULTS, f"policy_name:{policy} {_RESULT} rule_result:pass"): _ALWAYS,
+        (RULES, f"policy_name:{policy}"): "1x179",
+    }
+    for trouble in _list_troubles(policy):
+        if trouble.monitor in {"", *(each.name for each in monitors)}:
+            triggers = {"states": {"15m..59m": "OK", "75m..89m": trouble.state, "155m..179m": "OK"}}
+            quiet = {"states": {"15m..179m": "OK"}}
+            yield {
+                "name": f"{cluster}: {trouble.name}",
+                "lasts": "3h",
+                "series": [_describe(cluster, *key, values) for key, values in (health | trouble.series).items()],
+                "expect": [
+                    {"monitor": name_key(each, cluster), **(triggers if each.name == trouble.monitor else quiet)}
+                    for each in monitors
+                ],
+            }
+
+
+def _list_troubles(policy: str) -> Iterator[_Trouble]:
+    def add(name: str, monitor: str, metric: str, tags: str) -> _Trouble:
+        return _Trouble(name, monitor, {(metric, tags): _IN_TROUBLE})
+
+    gate, known = f"name:mutate.kyverno.svc-fail-finegrained-{PREFIX}-gate", f"policy:{PREFIX}-known"
+    yield add("another webhook is away", "", CALLS, "name:vault.hashicorp.com code:503")
+    yield add("Kyverno refuses a policy", "", CALLS, "name:validate-policy.kyverno.svc code:400")
+    yield add("a call fails open", "unanswered", CALLS, f"{_WEBHOOK} code:503 rejected:false")
+    yield add("a call fails closed", "unanswered", CALLS, f"{gate} code:503 rejected:true")
+    yield _Trouble("Kyverno is down", "silent", {(RULES, f"policy_name:{policy}"): "1x59 _x30 1x89"}, "NO DATA")
+    yield add("a registry is away", "errors", RESULTS, f"policy_name:{policy} {_RESULT} rule_result:error")
+    yield _Trouble("a registry is slow", "slow", {(DURATIONS, f"{_WEBHOOK} upper_bound:{SLOW_S}"): _IN_HEALTH})
+    yield add("an image is not signed", "refused", CALLS, f"{_WEBHOOK} code:400 rejected:true")
+    yield add("an image is revoked", "refused", CHECKS, f"{known} enforcement_action:deny")
+    failed = f"policy_name:{PREFIX}-audit {_RESULT} rule_result:fail"
+    yield add("an audited image is not signed", "violations", RESULTS, failed)
+    yield add("an audited image has no rule", "violations", CHECKS, f"{known} enforcement_action:warn")
+
+
+def _describe(cluster: str, metric: str, tags: str, values: str) -> dict[str, Any]:
+    kind = "gauge" if metric == RULES else "count"
+    return {"metric": metric, "type": kind, "tags": [f"kube_cluster_name:{cluster}", *tags.split()], "values": values}
