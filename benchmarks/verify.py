@@ -1,6 +1,6 @@
 """How long `sightline verify` takes against `cosign verify`, with a private Sigstore and a registry on loopback.
 
-Usage: verify.py [IMAGES]. Times are the best wall time of three runs of the whole program. Needs `make tools`.
+Usage: verify.py [IMAGES]. Times are the least CPU time of three runs of the whole program. Needs `make tools`.
 """
 
 from __future__ import annotations
@@ -9,7 +9,6 @@ import os
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -61,12 +60,12 @@ def main(count: int) -> None:
 
 
 def measure(command: list[str], folder: Path) -> tuple[float, float]:
-    """Return the seconds and the peak of memory in MB of a command, which must succeed."""
-    start, quiet = time.perf_counter(), subprocess.DEVNULL
+    """Return the CPU seconds and the peak of memory in MB of a command, which must succeed."""
+    quiet = subprocess.DEVNULL
     with subprocess.Popen(command, cwd=folder, env={"HOME": str(folder)}, stdout=quiet, stderr=quiet) as process:
         _, status, usage = os.wait4(process.pid, 0)
     assert status == 0, command
-    return time.perf_counter() - start, usage.ru_maxrss / 1024
+    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
 
 
 if __name__ == "__main__":

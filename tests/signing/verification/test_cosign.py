@@ -147,20 +147,20 @@ def test_the_first_entry_of_a_log_verifies(sigstore, tmp_path):
     assert verify_file(sigstore.trust_file, policy, now=datetime.now(UTC), bundles=[bundle]).findings == ()
 
 
-def test_cosign_2_signs_without_a_key(sigstore, registry, tmp_path):
+def test_cosign_2_signs_without_a_key(sigstore, registry, file, tmp_path):
     """Its bundle verifies. Its `.sig` has no entry of Rekor v2, so it counts only by a trusted root without a log."""
     if reason := program.missing("cosign-2.6"):
         pytest.skip(reason)
-    new, old, token = registry.push("verify/new"), registry.push("verify/old"), sigstore.issuer.token(CI)
+    old, token = registry.push("verify/old"), sigstore.issuer.token(CI)
     servers = ["--fulcio-url", sigstore.urls["fulcio"], "--tlog-upload=false"]
     servers += ["--timestamp-server-url", f"{sigstore.urls['tsa']}/api/v1/timestamp"]
     for arguments in (
-        [*sigstore.keyless(token), "--new-bundle-format", new],
-        ["--yes", "--identity-token", token, "--trusted-root", sigstore.trusted_root, *servers, old],
+        ["sign-blob", *sigstore.keyless(token), "--new-bundle-format", "--bundle", f"{file}.sigstore.json", file],
+        ["sign", "--yes", "--identity-token", token, "--trusted-root", sigstore.trusted_root, *servers, old],
     ):
-        command = [program.need("cosign-2.6"), "sign", *arguments]
+        command = [program.need("cosign-2.6"), *arguments]
         subprocess.run(command, env={"HOME": str(tmp_path)}, check=True, timeout=90)
     policy = trust(tmp_path, sigstore, {"keyless": {"issuer": sigstore.issuer.url, "identity": CI}})
-    assert [list_errors(check_image(each, policy)) for each in (new, old)] == [[], ["SIG107"]]
+    assert [list_errors(check_file(file, policy)), list_errors(check_image(old, policy))] == [[], ["SIG107"]]
     without_log = replace(policy.trust, trusted_root={**policy.trust.trusted_root, "tlogs": []})
     assert check_image(old, replace(policy, trust=without_log)).findings == ()
