@@ -139,9 +139,8 @@ jobs:
           tar -xf "$RUNNER_TEMP/first/dist.tar" -C dist/first
           tar -xf "$RUNNER_TEMP/second/dist.tar" -C dist/second
           .venv/bin/sightline slsa reproduce dist/first dist/second
-      - uses: anchore/sbom-action/download-syft@e22c389904149dbc22b58101806040fa8d37a610 # v0.24.0
-        with:
-          syft-version: v1.44.0
+      - name: Install syft by its checksum, as the action for users does
+        run: GITHUB_ACTION_PATH="$PWD/.github/actions/sign" SBOM=true IMAGES=all REF="" .github/actions/sign/install
       - run: make release ARGS="sbom --out dist/first"
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:

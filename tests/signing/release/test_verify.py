@@ -70,6 +70,7 @@ def require(version):
 FORGERIES = {
     "no manifest": ("SIG140", "has no file", lambda _, folder: (folder / LISTING).unlink()),
     "manifest is a pipe": ("SIG140", "has no file", replace(LISTING, lambda _, path: os.mkfifo(path))),
+    "huge manifest": ("SIG140", "too large", lambda _, folder: os.truncate(folder / LISTING, 2**40)),
     "two manifests": ("SIG140", "several", take("tool.release.json", name="tool")),
     "unsigned manifest": ("SIG102", "", lambda _, folder: (folder / f"{LISTING}.sigstore.json").unlink()),
     "manifest by a stranger": ("SIG105", "", lambda publisher, folder: publisher.sign(folder / LISTING, KeyHolder())),

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.errors import SightlineError
-from sightline_core.files import read_text
+from sightline_core.files import LARGEST, read_text
 from sightline_signing.release import codes
 from sightline_signing.release.manifest import SUFFIX, hash_file, is_plain_file, list_folder, parse_manifest
 
@@ -37,6 +37,8 @@ def find_manifest(folder: Path) -> Path | Diagnostic:
         return refuse(codes.NO_MANIFEST, f"{folder} has several manifests", _name_some(found))
     if not found or not is_plain_file(found[0]):
         return refuse(codes.NO_MANIFEST, f"{folder} has no file NAME{SUFFIX}")
+    if found[0].stat().st_size > LARGEST:
+        return refuse(codes.NO_MANIFEST, f"`{found[0].name}` is too large for a manifest")
     return found[0]
 
 
