@@ -1,0 +1,1 @@
+provenance: {builder: "https://ci.example.com"}

@@ -1,0 +1,1 @@
+certificate: {source_repository_uri: "https://github.com/acme/fork"}

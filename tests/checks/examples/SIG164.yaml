@@ -1,0 +1,1 @@
+certificate: {runner_environment: self-hosted}

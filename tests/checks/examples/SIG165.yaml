@@ -1,0 +1,1 @@
+certificate: {build_config_uri: "https://github.com/acme/builders/.github/workflows/build.yml@refs/heads/main"}

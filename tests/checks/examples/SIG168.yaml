@@ -1,0 +1,1 @@
+summary: {verifiedLevels: [SLSA_SOURCE_LEVEL_3]}
