@@ -22,4 +22,5 @@ access:
     - {persona: break-glass, role: arn:aws:iam::111111111111:role/break-glass}
     - {persona: sre, role: arn:aws:iam::111111111111:role/sre}
     - {persona: viewer, role: arn:aws:iam::111111111111:role/auditor}
+signing: {policy: signing.yaml, namespaces: {vault: audit}}
 budget: {monthly_usd: 1600, notify: [platform@sightline.example]}

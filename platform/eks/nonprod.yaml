@@ -18,4 +18,5 @@ access:
     - {persona: viewer, role: arn:aws:iam::222222222222:role/auditor}
     - {persona: ci, role: arn:aws:iam::222222222222:role/ci}
 shop: {host: shop.nonprod.sightline.example}
+signing: {policy: signing.yaml, namespaces: {shop: audit}}
 budget: {monthly_usd: 1300, notify: [platform@sightline.example]}

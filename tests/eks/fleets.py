@@ -43,6 +43,8 @@ def copy_specs(folder, **changes):
     for name, fields in changes.items():
         file = folder / f"{name}.yaml"
         merged = yaml.safe_load(file.read_text()) | fields
+        if fields.get("shop", {}) is None and "signing" not in fields:
+            merged["signing"] = None  # It names the shop's namespace.
         kept = {key: value for key, value in merged.items() if value is not None}
         file.write_text(yaml.safe_dump(kept, sort_keys=False))
     return folder

@@ -21,7 +21,7 @@ from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
 
 pytestmark = pytest.mark.real_servers
-ADDONS = ("aws-load-balancer-controller", "external-dns", "karpenter", "metrics-server", "velero")
+ADDONS = ("aws-load-balancer-controller", "external-dns", "karpenter", "kyverno", "metrics-server", "velero")
 CALLERS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "APIService")
 WITHOUT_NETWORK = {"datadog-csi-driver-node-server"}
 WITHOUT_RESOURCES = {"csi-node-driver-registrar"}  # Its chart has no value for them.
@@ -90,6 +90,11 @@ def test_webhooks_lead_to_the_declared_pods_and_ports(renderings):
                 target = port.get("targetPort", port["port"])
                 number = next((number for name, _, number in pod.ports() if name == target), target)
                 found.add((str(each), pod.owner.name, number))
+        # Kyverno registers its webhooks when it runs, for the port 443 of this Service.
+        for service in (one for one in each.bundle.of("Service") if one.name == "kyverno-svc"):
+            (target,) = (one["targetPort"] for one in service.items("spec", "ports") if one["port"] == 443)
+            for pod in (pod for pod in each.pods if equals(service.get("spec", "selector"), pod.labels)):
+                found |= {(str(each), pod.owner.name, number) for name, _, number in pod.ports() if name == target}
         for hook in each.part.webhooks:
             names = [pod.owner.name for pod in select(each.pods, hook.pods.labels)] or ["no pod"]
             declared |= {(str(each), name, hook.port) for name in names}

@@ -127,7 +127,7 @@ def test_a_chart_renders_what_its_component_declares(helm, pinned, name):
 @pytest.mark.real_servers
 @pytest.mark.parametrize(
     ("name", "component"),
-    [("karpenter", "karpenter"), ("cert_manager", "cert-manager"), ("velero", "velero"), ("argocd", "argocd")],
+    [("cert_manager", "cert-manager"), *((each, each) for each in ("argocd", "karpenter", "kyverno", "velero"))],
 )
 def test_a_check_finds_its_container_and_port_in_the_chart(helm, name, component):
     """Optional: SIGHTLINE_CHARTS."""

@@ -21,7 +21,8 @@ END = BEFORE + DURING + AFTER
 
 
 def list_files(env):
-    return {Path(path).name: text for part in datadog.build(env) for path, text in part.files.items()}
+    files = {Path(path): text for part in datadog.build(env) for path, text in part.files.items()}
+    return {path.name: text for path, text in files.items() if path.parent.name == "datadog"}
 
 
 def write_files(env, folder):

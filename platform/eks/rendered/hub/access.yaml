@@ -7,3 +7,4 @@ grants:
   role: arn:aws:iam::111111111111:role/sre
 - persona: viewer
   role: arn:aws:iam::111111111111:role/auditor
+signing: true

@@ -13,3 +13,4 @@ grants:
   role: arn:aws:iam::222222222222:role/ci
 applications:
 - shop
+signing: true

@@ -8,6 +8,7 @@ subjects:
 - default
 - external-dns
 - karpenter
+- kyverno
 - metrics-server
 - secret-sample
 - shop
@@ -137,6 +138,14 @@ peers:
     namespace: karpenter
     labels:
       app.kubernetes.io/name: karpenter
+  kyverno-admission-controller:
+    namespace: kyverno
+    labels:
+      app.kubernetes.io/component: admission-controller
+  kyverno-reports-controller:
+    namespace: kyverno
+    labels:
+      app.kubernetes.io/component: reports-controller
   load-balancers:
     cidrs:
     - 10.1.200.0/23
@@ -360,6 +369,11 @@ flows:
   - 8000
   why: webhook datadog-webhook
 - from: api-server+control-plane
+  to: kyverno-admission-controller
+  ports:
+  - 9443
+  why: webhook kyverno
+- from: api-server+control-plane
   to: metrics-server
   ports:
   - 10250
@@ -418,6 +432,11 @@ flows:
   ports:
   - 8080
   why: the check karpenter of karpenter
+- from: datadog-agent
+  to: kyverno-admission-controller
+  ports:
+  - 8000
+  why: the check kyverno of kyverno-admission-controller
 - from: datadog-agent
   to: nodes
   ports:
@@ -563,6 +582,52 @@ flows:
   ports:
   - 443
   why: Karpenter starts instances, and reads the AMI's ID from SSM.
+- from: kyverno-admission-controller
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Kyverno reads its policies, and writes webhooks and reports.
+- from: kyverno-admission-controller
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: kyverno-admission-controller
+  to: internet
+  ports:
+  - 443
+  why: Kyverno reaches other registries, ECR's S3 and Sigstore's TUF.
+- from: kyverno-admission-controller
+  to: vpc-endpoints
+  ports:
+  - 443
+  why: Kyverno reads images and signatures in ECR.
+- from: kyverno-reports-controller
+  to:
+  - api-server
+  - api-server+control-plane
+  ports:
+  - 443
+  why: Kyverno reads its policies, and writes webhooks and reports.
+- from: kyverno-reports-controller
+  to: dns
+  ports:
+  - 53/UDP
+  - 53
+  why: DNS
+- from: kyverno-reports-controller
+  to: internet
+  ports:
+  - 443
+  why: Kyverno reaches other registries, ECR's S3 and Sigstore's TUF.
+- from: kyverno-reports-controller
+  to: vpc-endpoints
+  ports:
+  - 443
+  why: Kyverno reads images and signatures in ECR.
 - from: load-balancers
   to: shop-storefront
   ports:

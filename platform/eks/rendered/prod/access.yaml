@@ -13,3 +13,4 @@ grants:
   role: arn:aws:iam::333333333333:role/ci
 applications:
 - shop
+signing: true

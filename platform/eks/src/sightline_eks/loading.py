@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import has_errors, ordered
 from sightline_eks.access import validation as access
 from sightline_eks.assembly import assemble
+from sightline_eks.components.kyverno import validation as kyverno
 from sightline_eks.gitops import validation as gitops
 from sightline_eks.infrastructure import validation as infrastructure
 from sightline_eks.model.reading import Reading, read_fleet
@@ -34,6 +35,7 @@ def load(folder: Path) -> Reading:
         findings += access.validate(fleet)
     if not has_errors(findings):
         findings += gitops.validate(fleet, assemble(fleet))
+        findings += kyverno.validate(fleet, assemble(fleet))
     if not has_errors(findings):
         findings += infrastructure.validate(fleet)
     return Reading(None if has_errors(findings) else fleet, ordered(findings), reading.sources)

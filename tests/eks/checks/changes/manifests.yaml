@@ -328,3 +328,20 @@
     kind: Pod
     metadata: {name: shell, namespace: datadog}
     spec: {containers: [{name: shell}], volumes: [{name: root, hostPath: {path: /}}]}
+- change: Every branch may sign for prod
+  caught: EKS243
+  file: prod/kubernetes/image-policies/manifests/policies.yaml
+  replace: [refs/tags/v, refs/heads/]
+- change: An image without a rule only gives a warning in prod
+  caught: EKS243
+  file: prod/kubernetes/image-policies/manifests/policies.yaml
+  in: ValidatingAdmissionPolicyBinding/sightline-images-known-enforce
+  set: {spec validationActions: [Warn]}
+- change: Kyverno checks no pod of a ReplicaSet
+  caught: EKS243
+  file: prod/kubernetes/kyverno/values.yaml
+  set: {config excludeGroups: ["system:serviceaccounts:kube-system"]}
+- change: Kyverno has one pod
+  caught: EKS218
+  file: prod/kubernetes/kyverno/values.yaml
+  set: {admissionController replicas: 1}

@@ -22,20 +22,24 @@ DECLARATION, VERSION = "access.yaml", "sightline/eks-access/v1"
 
 @spec_class
 class Declaration:
-    """The section `access` of a spec. `applications` are the namespaces of a grant that names none."""
+    """The section `access` of a spec.
+
+    `applications` are the namespaces of a grant that names none. `signing` is whether the cluster has Kyverno.
+    """
 
     grants: tuple[Grant, ...]
     applications: tuple[Label, ...] = ()
     personas: Mapping[str, Persona] = field(default_factory=dict)
     waivers: tuple[Waiver, ...] = ()
+    signing: bool = False
 
 
 def declare(env: Environment, parts: Iterable[Component]) -> Declaration:
     """Return the declaration of an environment with these components."""
     namespaces = {part.namespace.name for part in parts if part.namespace and part.namespace.application}
     namespaces |= {each.name for each in env.spec.applications}
-    access = env.spec.access
-    return Declaration(access.grants, tuple(sorted(namespaces)), access.personas, access.waivers)
+    access, signing = env.spec.access, env.spec.signing is not None
+    return Declaration(access.grants, tuple(sorted(namespaces)), access.personas, access.waivers, signing)
 
 
 def dump_declaration(declared: Declaration) -> str:

@@ -66,7 +66,8 @@ ESCALATIONS = {
     ),
     "admission": Escalation(
         "webhooks, admission policies and API extensions see, change and admit all objects",
-        _allow(_CHANGE, ".admissionregistration.k8s.io .apiregistration.k8s.io .apiextensions.k8s.io"),
+        _allow(_CHANGE, ".admissionregistration.k8s.io .apiregistration.k8s.io .apiextensions.k8s.io")
+        | _allow(_CHANGE, ".kyverno.io .policies.kyverno.io"),
     ),
     "certificates": Escalation(
         "a certificate of the cluster's or the platform's CA is an identity",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import cache
 from typing import Literal
 
@@ -18,22 +19,27 @@ Right = tuple[str, str]
 @spec_class
 class _File:
     personas: Mapping[str, Persona]
+    with_signing: Mapping[str, Persona]
 
 
 @cache
-def read_builtin_personas() -> Personas:
-    """Return the personas of this release."""
+def read_builtin_personas(*, signing: bool = False) -> Personas:
+    """Return the personas of this release; with `signing`, those of a cluster that has Kyverno."""
     file = DATA / "personas.yaml"
     text, version = file.read_text("utf-8"), "sightline/eks-personas/v1"
     spec, findings = read_spec_text(_File, text, str(file), Codes(INVALID), version=version)
     if spec is None:
         raise ValueError(f"{findings[0].span}: {findings[0].message}")
-    return spec.value.personas
+    personas = dict(spec.value.personas)
+    for name, more in spec.value.with_signing.items() if signing else ():
+        own = personas[name]
+        personas[name] = replace(own, cluster=own.cluster + more.cluster, namespaced=own.namespaced + more.namespaced)
+    return personas
 
 
-def merge_personas(own: Personas) -> Personas:
+def merge_personas(own: Personas, *, signing: bool = False) -> Personas:
     """Return the personas of a spec and the built-in ones, which cannot be replaced."""
-    return {**own, **read_builtin_personas()}
+    return {**own, **read_builtin_personas(signing=signing)}
 
 
 def list_included(name: str, personas: Personas) -> set[str]:

@@ -33,9 +33,12 @@ _NAMESPACED = {
     "cert-manager.io": "certificaterequests certificates issuers",
     "datadoghq.com": "datadogagentprofiles datadogagents",
     "elbv2.k8s.aws": "targetgroupbindings",
+    "kyverno.io": "policies policyexceptions",
     "networking.k8s.aws": "policyendpoints",
+    "policies.kyverno.io": "policyexceptions",
     "velero.io": "backups backupstoragelocations deletebackuprequests downloadrequests restores schedules "
     "volumesnapshotlocations",
+    "wgpolicyk8s.io": "policyreports",
 }
 _CLUSTER = {
     "": "componentstatuses namespaces/finalize,status nodes/proxy,status persistentvolumes/status",
@@ -59,6 +62,8 @@ _CLUSTER = {
     "elbv2.k8s.aws": "ingressclassparams",
     "karpenter.k8s.aws": "ec2nodeclasses",
     "karpenter.sh": "nodeclaims nodepools",
+    "kyverno.io": "clusterpolicies",
+    "policies.kyverno.io": "imagevalidatingpolicies mutatingpolicies validatingpolicies",
 }
 AUTHORIZED_ONLY = ("users", "groups", "signers.certificates.k8s.io", "nodes/log", "nodes/metrics", "nodes/stats")
 """Resources that occur in rules, but that the API server does not list."""

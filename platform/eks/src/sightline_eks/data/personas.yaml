@@ -68,3 +68,18 @@ personas:
       - {verbs: [create], resources: [pods/eviction]}
       - {verbs: [patch], resources: [nodes]}
       - {verbs: [get, update, patch], resources: [deployments.apps/scale, statefulsets.apps/scale]}
+
+# What they get beyond that in a cluster with `signing`.
+with_signing:
+  developer:
+    why: Reads why images are not trusted.
+    namespaced:
+      - {verbs: [get, list, watch], resources: [policyreports.wgpolicyk8s.io]}
+
+  viewer:
+    why: Reads Kyverno's policies and their results.
+    cluster:
+      - verbs: [get, list, watch]
+        resources: [clusterpolicies.kyverno.io, imagevalidatingpolicies.policies.kyverno.io,
+                    mutatingpolicies.policies.kyverno.io, validatingpolicies.policies.kyverno.io,
+                    policyreports.wgpolicyk8s.io]

@@ -73,6 +73,13 @@ charts:
     version: 1.14.1
     kubernetes: ["1.30", "1.36"]
     source: https://github.com/aws/karpenter-provider-aws/blob/1d927085d/website/content/en/v1.14/upgrading/compatibility.md
+  kyverno:
+    repository: https://kyverno.github.io/kyverno
+    chart: kyverno
+    version: 3.8.2
+    # The minors of Kyverno 1.18 (https://endoflife.date/kyverno).
+    kubernetes: ["1.33", "1.35"]
+    source: https://github.com/kyverno/kyverno/blob/v1.18.2/charts/kyverno/Chart.yaml
   metrics-server:
     repository: https://kubernetes-sigs.github.io/metrics-server
     chart: metrics-server
@@ -143,6 +150,18 @@ images:
     repository: public.ecr.aws/karpenter/controller
     tag: 1.14.1
     source: https://github.com/aws/karpenter-provider-aws/tree/v1.14.1
+  kyverno:
+    repository: reg.kyverno.io/kyverno/kyverno
+    tag: v1.18.2
+    source: https://github.com/kyverno/kyverno/blob/v1.18.2/charts/kyverno/values.yaml
+  kyverno-pre:
+    repository: reg.kyverno.io/kyverno/kyvernopre
+    tag: v1.18.2
+    source: https://github.com/kyverno/kyverno/blob/v1.18.2/charts/kyverno/values.yaml
+  kyverno-reports:
+    repository: reg.kyverno.io/kyverno/reports-controller
+    tag: v1.18.2
+    source: https://github.com/kyverno/kyverno/blob/v1.18.2/charts/kyverno/values.yaml
   metrics-server:
     repository: registry.k8s.io/metrics-server/metrics-server
     tag: v0.8.1

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from sightline_eks.model.addresses import AddressPlan, HubService
     from sightline_eks.model.spec import EnvironmentSpec, Hub
     from sightline_eks.model.versions import Versions
+    from sightline_signing.policy.model import Policy
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +54,7 @@ class Environment:
         document: the spec with its positions, for findings.
         outputs: the outputs of its stack; empty until it is deployed.
         needs: the AWS resources of `addons.needs`.
+        policy: the file of `signing.policy`, as it is written.
     """
 
     spec: EnvironmentSpec
@@ -60,6 +62,7 @@ class Environment:
     document: Located = field(repr=False)
     outputs: Mapping[str, str]
     needs: tuple[AwsNeeds, ...]
+    policy: Policy | None = field(default=None, repr=False)
 
     @property
     def name(self) -> str:
@@ -70,6 +73,14 @@ class Environment:
     def addresses(self) -> AddressPlan:
         """The subnets."""
         return plan_addresses(self.spec.network.cidr)
+
+    @cached_property
+    def admission(self) -> Policy | None:
+        """The signing policy with this environment's namespaces; None without `signing`."""
+        if self.policy is None or self.spec.signing is None:
+            return None
+        admission = replace(self.policy.spec.admission, namespaces=self.spec.signing.namespaces)
+        return replace(self.policy, spec=replace(self.policy.spec, admission=admission))
 
     @property
     def prefix(self) -> str:
@@ -103,6 +114,7 @@ class Member:
     document: Located
     outputs: Mapping[str, str] = field(default_factory=dict)
     needs: tuple[AwsNeeds, ...] = ()
+    policy: Policy | None = None
 
 
 @dataclass(frozen=True, eq=False)
@@ -128,7 +140,9 @@ class Fleet:
     @cached_property
     def environments(self) -> tuple[Environment, ...]:
         """The hub, then the others by name."""
-        return tuple(Environment(each.spec, self, each.document, each.outputs, each.needs) for each in self.members)
+        return tuple(
+            Environment(each.spec, self, each.document, each.outputs, each.needs, each.policy) for each in self.members
+        )
 
     @property
     def hub(self) -> Environment:

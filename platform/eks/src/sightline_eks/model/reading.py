@@ -2,6 +2,7 @@
 
 FOLDER/NAME.yaml            one spec for each environment
 FOLDER/vault.yaml           the user's part of Vault's spec
+FOLDER/signing.yaml         optional: the signing policy that specs name
 FOLDER/versions.yaml        optional: entries that replace those of the table of versions
 FOLDER/images.lock          the digests, written by `sightline eks lock`
 FOLDER/outputs/NAME.json    the outputs of a deployed stack, as `aws cloudformation describe-stacks` prints them
@@ -26,17 +27,19 @@ from sightline_eks.model import versions
 from sightline_eks.model.fleet import Fleet, Member
 from sightline_eks.model.spec import VERSION, EnvironmentSpec
 from sightline_eks.model.validation import CONFLICT, validate
+from sightline_signing.policy.loading import read_policy
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_core.located import Located
+    from sightline_signing.policy.model import Policy
 
 LOCK, LOCK_VERSION = "images.lock", "sightline/eks-images/v1"
 CA = "outputs/ca.crt"
 _CODES = Codes(versions.INVALID)
 _OTHER_FORMAT = re.compile(
-    r"""^["']?version["']?: *["']?sightline/(eks-versions|eks-prices|vault-cluster|aws-needs)/""", re.MULTILINE
+    r"""^["']?version["']?: *["']?sightline/(eks-versions|eks-prices|vault-cluster|aws-needs|signing)/""", re.MULTILINE
 )
 _CERTIFICATES = re.compile(r"(-----BEGIN CERTIFICATE-----\n[A-Za-z0-9+/=\n]+-----END CERTIFICATE-----\n*)+")
 
@@ -129,7 +132,16 @@ class _Reader:
             declared += [needs] if needs else []
             self.findings.extend(findings)
         outputs = self.folder / "outputs" / f"{spec.value.name}.json"
-        return Member(spec.value, spec.document, _read_outputs(outputs) if outputs.exists() else {}, tuple(declared))
+        policy = self._read_policy(self.folder / spec.value.signing.policy) if spec.value.signing else None
+        found = _read_outputs(outputs) if outputs.exists() else {}
+        return Member(spec.value, spec.document, found, tuple(declared), policy)
+
+    def _read_policy(self, file: Path) -> Policy | None:
+        fix = "check `signing.policy`; `sightline signing init` writes a policy"
+        reading = read_policy(self._read_text(file, fix), file)
+        # Environments share the file.
+        self.findings.extend([each for each in reading.findings if each not in self.findings])
+        return reading.policy
 
     def _read_vault(self, file: Path) -> Located | None:
         fix = "`sightline eks init` writes an example; `hub.vault` names the file"

@@ -224,6 +224,16 @@ class SyncWindow:
 
 
 @spec_class
+class Signing:
+    """Kyverno, which admits only the images that a signing policy trusts."""
+
+    policy: Annotated[str, Doc("The signing policy, relative to this file.")]
+    namespaces: Annotated[
+        Mapping[str, Literal["audit", "enforce"]], Doc("The mode of each checked namespace, instead of the policy's.")
+    ]
+
+
+@spec_class
 class EnvironmentSpec:
     """An environment. Its name is also that of its cluster and of its Argo CD agent."""
 
@@ -245,6 +255,7 @@ class EnvironmentSpec:
     shop: Shop | None = None
     applications: tuple[Application, ...] = ()
     sync_windows: tuple[SyncWindow, ...] = ()
+    signing: Signing | None = None
 
     @property
     def is_hub(self) -> bool:

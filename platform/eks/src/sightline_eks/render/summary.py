@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 from dataclasses import asdict
 from typing import TYPE_CHECKING
 
 from sightline_eks.assembly import components_of
+from sightline_eks.components.kyverno import POLICIES
 from sightline_eks.infrastructure.endpoints import list_endpoints
 from sightline_eks.infrastructure.needs import list_needs
 from sightline_eks.infrastructure.ports import list_rules
@@ -50,7 +53,26 @@ def summarise(env: Environment) -> Json:
         "webhooks": [asdict(webhook) for part in parts for webhook in part.webhooks],
         "images": {image.name: image.digest or "unresolved" for part in parts for image in part.images},
         "components": {part.name: _summarise_component(env, part) for part in parts},
+        **_summarise_signing(env),
     }
+
+
+def hash_policy(policy: object) -> str:
+    """Return a digest of an admission policy, however it is formatted."""
+    return hashlib.sha256(json.dumps(policy, sort_keys=True, default=str).encode()).hexdigest()
+
+
+def _summarise_signing(env: Environment) -> Json:
+    if env.admission is None:
+        return {}
+    admission = env.admission.spec.admission
+    files = (objects for part in components_of(env) if part.name == POLICIES for objects in part.manifests.values())
+    signing = {
+        "namespaces": dict(admission.namespaces),
+        "tuf_mirror": admission.tuf.mirror if admission.tuf else "",
+        "policies": {f"{one['kind']}//{one['metadata']['name']}": hash_policy(one) for each in files for one in each},
+    }
+    return {"signing": signing}
 
 
 def _summarise_infrastructure(env: Environment) -> Json:

@@ -99,8 +99,11 @@ def _read_options(arguments: Node) -> dict[str, tuple[str | None, Node]]:
 )
 def check_argocd(env: Rendered) -> Iterator[Finding]:
     """Check the values of the chart, and the policy that keeps Argo CD from deleting data."""
+    # EKS243 judges those for images.
+    for_images = env.summary.signing.policies if env.summary.signing else {}
     for binding in env.of("ValidatingAdmissionPolicyBinding"):
-        yield from require(binding["spec"], {"validationActions": ["Deny"], "matchResources": EMPTY})
+        if f"ValidatingAdmissionPolicyBinding//{binding['metadata.name'].text}" not in for_images:
+            yield from require(binding["spec"], {"validationActions": ["Deny"], "matchResources": EMPTY})
     for policy in env.of("ValidatingAdmissionPolicy"):
         yield from expect(policy["spec.failurePolicy"], one_of(None, "Fail"))
     if ARGOCD in env.values:

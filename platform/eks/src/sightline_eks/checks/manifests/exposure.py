@@ -28,6 +28,7 @@ _NO_PASSWORD = re.compile(r"\bhost\w*( +\S+){3,4} +trust\b|^ *user .*\bnopass\b(
 _PORT_VALUES = {
     "aws-load-balancer-controller": ("webhookBindPort", 9443),
     "cert-manager": ("webhook.securePort", 10250),
+    "kyverno": ("admissionController.webhookServer.port", 9443),
     "metrics-server": ("containerPort", 10250),
     "vault-injector": ("injector.port", 8080),
 }

@@ -27,7 +27,7 @@ NO_DIGEST = Code(
     "environments, and a warning in others.",
     fix="Run `sightline eks lock` where the registry can be reached, then `sightline eks render`.",
 )
-_OTHER_REGISTRY = {"imageRegistry", "imageNamespace", "imageOverride", "registry"}
+_OTHER_REGISTRY = {"defaultRegistry", "imageRegistry", "imageNamespace", "imageOverride", "registry"}
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,6 +27,7 @@ _REPLICAS = {
     },
     "datadog-operator": {"replicaCount": unless_unset(between(1))},
     "karpenter": {"replicas": unless_unset(between(2))},
+    "kyverno": {"admissionController.replicas": between(2)},
     "metrics-server": {"replicas": between(2)},
     "vault-injector": {"injector.replicas": between(2), "injector.podDisruptionBudget": SET},
 }

@@ -58,6 +58,15 @@ class Part:
 
 
 @spec_class
+class Signing:
+    """The checked namespaces with their modes, and the digest of each policy by its entry in `Part.objects`."""
+
+    namespaces: Mapping[str, str]
+    policies: Mapping[str, str]
+    tuf_mirror: str = ""
+
+
+@spec_class
 class Summary:
     """An environment, as `render.files` describes it."""
 
@@ -91,6 +100,7 @@ class Summary:
     public_hosts: tuple[str, ...]
     injected: tuple[str, ...]
     cpu_limit: int
+    signing: Signing | None = None
 
     @property
     def is_hub(self) -> bool:

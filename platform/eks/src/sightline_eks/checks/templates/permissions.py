@@ -20,14 +20,17 @@ if TYPE_CHECKING:
 # https://docs.aws.amazon.com/service-authorization/latest/reference/reference.html lists the resources of each action.
 _WITHOUT_RESOURCE = re.compile(
     r"(ec2|elasticloadbalancing):Describe(?!InstanceAttribute|LaunchTemplateVersions)\w+|acm:ListCertificates"
-    r"|arc-zonal-shift:GetManagedResource|iam:ListInstanceProfiles"
+    r"|arc-zonal-shift:GetManagedResource|ecr:GetAuthorizationToken|iam:ListInstanceProfiles"
     r"|logs:DescribeLogGroups|pricing:GetProducts|route53:ListHostedZones|ssmmessages:(Create|Open)(Control|Data)Channel",
     re.IGNORECASE,
 )
 """The actions for which AWS offers nothing narrower than `*`."""
+_PULL = r"ecr:(BatchGetImage|GetDownloadUrlForLayer)"
+"""One registry serves all accounts, and its own policy must agree."""
 _WITHOUT_TAGS = {
     r"acm:DescribeCertificate": r"certificate/\*",
     r"ec2:(CreateFleet|RunInstances)": r"(image|snapshot)/\*",
+    _PULL: r"repository/.+",
     r"elasticloadbalancing:\w+": r"listener(-rule)?/\*",
     r"iam:GetInstanceProfile": r"instance-profile/\*",
     r"ssm:GetParameter": r"parameter/aws/service/.+",
@@ -40,6 +43,7 @@ _SAFE_ACTIONS = {
     "arc-zonal-shift": r"GetManagedResource",
     "ec2": r"Describe\w+|GetSecurityGroupsForVpc|AcceptVpcPeeringConnection|(Create|Delete)(Tags|Snapshot|SecurityGroup"
     r"|LaunchTemplate)|CreateFleet|CreateVolume|(Run|Terminate)Instances|(Authorize|Revoke)SecurityGroupIngress",
+    "ecr": r"BatchGetImage|GetAuthorizationToken|GetDownloadUrlForLayer",
     "eks": r"(Describe|List)\w+",
     "elasticloadbalancing": r"\w+",
     "iam": r"(Get|List)\w+|PassRole|CreateServiceLinkedRole",
@@ -81,7 +85,8 @@ def check_actions(template: Template, _env: Rendered) -> Iterator[Finding]:
     "EKS141",
     "action on all resources",
     "`*` is only allowed where AWS offers nothing narrower. A pattern for resources needs a condition on their tags, "
-    "unless it is for the objects of one of the stack's buckets. No resource is in another account.",
+    "unless it is for the objects of one of the stack's buckets. No resource is in another account, except images "
+    "that are pulled.",
     fix="Name the resources, or restore the condition.",
 )
 def check_resources(template: Template, env: Rendered) -> Iterator[Finding]:
@@ -90,6 +95,7 @@ def check_resources(template: Template, env: Rendered) -> Iterator[Finding]:
         if statement["NotResource"].value is not None:
             yield flag(statement["NotResource"], "allows all other resources", "name the resources")
         narrowed = any(map(_NARROWING.fullmatch, read_bindings(statement)))
+        only_pulls = all(re.fullmatch(_PULL, each) for each in statement["Action"].texts)
         for resource in statement["Resource"]:
             wide = [each for each in statement["Action"].texts if _is_wide(each, resource.text, narrowed=narrowed)]
             account = [*resource.text.split(":"), *[""] * 4][4]
@@ -97,7 +103,7 @@ def check_resources(template: Template, env: Rendered) -> Iterator[Finding]:
                 yield flag(
                     resource, f"is `{resource.text}` for {wide[0]}", "name the resources, or restore the condition"
                 )
-            elif account not in {"", env.summary.account}:
+            elif account not in {"", env.summary.account} and not only_pulls:
                 yield flag(resource, f"is in the account {account}", "name a resource of this account")
 
 

@@ -139,7 +139,7 @@ def _override_cluster_agent(env: Environment) -> Json:
     return {
         **_override(env.fleet.image(CLUSTER_AGENT_IMAGE), containers),
         **_replicate(CLUSTER_AGENTS),
-        "extraConfd": {"configDataMap": checks.render_cluster_checks()},
+        "extraConfd": {"configDataMap": checks.render_cluster_checks(env)},
     }
 
 

@@ -10,9 +10,11 @@ from typing import TYPE_CHECKING
 
 from sightline_core import yaml_text
 from sightline_eks.components.datadog.pods import AGENTS
+from sightline_eks.components.kyverno import values as kyverno
 from sightline_eks.model import argocd
 from sightline_eks.model.component import Flow, Pods
 from sightline_eks.model.peers import Peers
+from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -111,11 +113,13 @@ _COPIED_CERTIFICATE = Check(
     {"server": "%%host%%", "port": 6379, "tls_verify": False, "tls_validate_hostname": False},
     endpoint="",
 )
+_KYVERNO = Check("kyverno", kyverno.ADMISSION, "kyverno", kyverno.METRICS_PORT)
 
 
 def list_checks(env: Environment) -> tuple[Check, ...]:
     """Return the checks of the nodes' agents."""
-    return _EVERYWHERE if env.spec.is_hub else (*_EVERYWHERE, _COPIED_CERTIFICATE)
+    checks = _EVERYWHERE if env.spec.is_hub else (*_EVERYWHERE, _COPIED_CERTIFICATE)
+    return (*checks, _KYVERNO) if env.spec.signing else checks
 
 
 def list_flows(env: Environment) -> Iterator[Flow]:
@@ -130,7 +134,7 @@ def render_node_checks(env: Environment) -> dict[str, str]:
     return {f"{check.name}.yaml": yaml_text.dump(_configure(env, check)) for check in list_checks(env)}
 
 
-def render_cluster_checks() -> dict[str, str]:
+def render_cluster_checks(env: Environment) -> dict[str, str]:
     """Return the files for the Cluster Agent, which gives the check of each API server to a runner."""
     instance = {
         "prometheus_url": "https://%%host%%:%%port%%/metrics",
@@ -142,6 +146,7 @@ def render_cluster_checks() -> dict[str, str]:
         "tls_use_host_header": True,
         # By default, buckets are gauges with the sum since the server's start, of which no SLO can be made.
         "send_distribution_counts_as_monotonic": True,
+        **(API_SERVER_OPTIONS if env.spec.signing else {}),
     }
     config = {
         "advanced_ad_identifiers": [{"kube_endpoints": {"name": "kubernetes", "namespace": "default"}}],

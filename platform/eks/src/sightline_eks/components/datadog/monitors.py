@@ -15,6 +15,7 @@ from sightline_datadog.documents import Document, Kind
 from sightline_eks.components.datadog.pods import AGENTS, NAME
 from sightline_eks.components.datadog.runbooks import link_runbook
 from sightline_eks.model import argocd
+from sightline_signing.monitoring.metrics import WEBHOOKS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -41,7 +42,7 @@ class Monitor:
 def list_monitors(env: Environment) -> list[Document]:
     """Return the monitors of an environment."""
     at = f"kube_cluster_name:{env.name}"
-    subjects = (_watch_workloads(at), _watch_capacity(env, at), _watch_gitops(env, at), _watch_expiry(env, at))
+    subjects = (_watch_workloads(env, at), _watch_capacity(env, at), _watch_gitops(env, at), _watch_expiry(env, at))
     monitors = (each for subject in (*subjects, _watch_agents(at)) for each in subject)
     return [Document(Kind.MONITOR, each.key, _build_body(env, each)) for each in monitors]
 
@@ -69,7 +70,7 @@ def _build_body(env: Environment, monitor: Monitor) -> Json:
     }
 
 
-def _watch_workloads(at: str) -> Iterator[Monitor]:
+def _watch_workloads(env: Environment, at: str) -> Iterator[Monitor]:
     yield Monitor(
         "nodes-not-ready",
         "nodes are not ready",
@@ -96,7 +97,9 @@ def _watch_workloads(at: str) -> Iterator[Monitor]:
         "pods-crashing",
         urgent=True,
     )
-    rejected = f"kube_apiserver.apiserver_admission_webhook_request_total.count{{{at},rejected:true}}"
+    # Admission by Kyverno has monitors of its own.
+    others = f",!{WEBHOOKS}" if env.spec.signing else ""
+    rejected = f"kube_apiserver.apiserver_admission_webhook_request_total.count{{{at},rejected:true{others}}}"
     yield Monitor(
         "webhook-rejections",
         "a webhook rejects requests",

@@ -6,9 +6,14 @@ from urllib.parse import urlsplit
 
 
 def link_runbook(repository: str, name: str) -> str:
-    """Return the page of a runbook on the default branch, as GitHub and GitLab show it."""
+    """Return the page of a runbook of the clusters."""
+    return f"{link_runbooks(repository, 'eks')}/{name}.md"
+
+
+def link_runbooks(repository: str, folder: str) -> str:
+    """Return a folder of runbooks on the default branch, as GitHub and GitLab show it."""
     url = urlsplit(repository if "://" in repository else f"ssh://{repository.replace(':', '/', 1)}")
     host = url.netloc.rpartition("@")[2]
     if url.scheme == "ssh":
         host = host.partition(":")[0]
-    return f"https://{host}{url.path.rstrip('/').removesuffix('.git')}/blob/HEAD/docs/runbooks/eks/{name}.md"
+    return f"https://{host}{url.path.rstrip('/').removesuffix('.git')}/blob/HEAD/docs/runbooks/{folder}"

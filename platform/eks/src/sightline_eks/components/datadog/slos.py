@@ -75,17 +75,22 @@ def _count(metric: str, where: str) -> str:
 
 @cache
 def _compile_cluster() -> tuple[Slo, ...]:
-    return _compile({"api-server.yaml": yaml_text.dump(_describe_cluster())})
+    return compile_slos({"api-server.yaml": yaml_text.dump(_describe_cluster())})
 
 
 @cache
 def _compile_shop() -> tuple[Slo, ...]:
     # No journeys run in the cluster.
-    slos = _compile(read_texts([str(shop_path("slo/specs/shop"))]))
+    slos = compile_slos(read_texts([str(shop_path("slo/specs/shop"))]))
     return tuple(each for each in slos if each.kind != "journey")
 
 
-def _compile(sources: Mapping[str, str]) -> tuple[Slo, ...]:
+def compile_slos(sources: Mapping[str, str]) -> tuple[Slo, ...]:
+    """Return the SLOs of our own specs.
+
+    Raises:
+        ValueError: They have errors.
+    """
     compiled = compile_specs(sources)
     if compiled.broken:
         raise ValueError("; ".join(f"{each.span}: {each.message}" for each in compiled.findings))

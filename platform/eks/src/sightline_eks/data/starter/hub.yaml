@@ -22,4 +22,5 @@ access:
   grants:
     - {persona: break-glass, role: arn:aws:iam::111111111111:role/break-glass}
     - {persona: sre, role: arn:aws:iam::111111111111:role/sre}
+signing: {policy: signing.yaml, namespaces: {vault: audit}}
 budget: {monthly_usd: 2000, notify: []}

@@ -15,5 +15,6 @@ access:
     - {persona: break-glass, role: arn:aws:iam::222222222222:role/break-glass}
     - {persona: sre, role: arn:aws:iam::222222222222:role/sre}
     - {persona: developer, role: arn:aws:iam::222222222222:role/developer}
-shop: {replicas: 2}  # remove it if you do not want the sample shop
+shop: {replicas: 2}  # if you do not want the sample shop, remove it here and in `signing`
+signing: {policy: signing.yaml, namespaces: {shop: audit}}
 budget: {monthly_usd: 1500, notify: []}

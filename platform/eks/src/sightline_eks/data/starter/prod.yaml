@@ -16,5 +16,6 @@ access:
     - {persona: break-glass, role: arn:aws:iam::333333333333:role/break-glass}
     - {persona: sre, role: arn:aws:iam::333333333333:role/sre}
     - {persona: developer, role: arn:aws:iam::333333333333:role/developer}
-shop: {replicas: 2}  # remove it if you do not want the sample shop
+shop: {replicas: 2}  # if you do not want the sample shop, remove it here and in `signing`
+signing: {policy: signing.yaml, namespaces: {shop: enforce}}  # needs images that your release workflow signed
 budget: {monthly_usd: 2500, notify: []}

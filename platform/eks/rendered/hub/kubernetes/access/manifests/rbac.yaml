@@ -236,6 +236,14 @@ rules:
   - list
   - watch
 - apiGroups:
+  - kyverno.io
+  resources:
+  - clusterpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
   - metrics.k8s.io
   resources:
   - nodes
@@ -257,6 +265,16 @@ rules:
   - ingressclasses
   - ingresses
   - networkpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - policies.kyverno.io
+  resources:
+  - imagevalidatingpolicies
+  - mutatingpolicies
+  - validatingpolicies
   verbs:
   - get
   - list
@@ -307,6 +325,14 @@ rules:
   - restores
   - schedules
   - volumesnapshotlocations
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - wgpolicyk8s.io
+  resources:
+  - policyreports
   verbs:
   - get
   - list
@@ -494,6 +520,14 @@ rules:
   - list
   - watch
 - apiGroups:
+  - kyverno.io
+  resources:
+  - clusterpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
   - metrics.k8s.io
   resources:
   - nodes
@@ -515,6 +549,16 @@ rules:
   - ingressclasses
   - ingresses
   - networkpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - policies.kyverno.io
+  resources:
+  - imagevalidatingpolicies
+  - mutatingpolicies
+  - validatingpolicies
   verbs:
   - get
   - list
@@ -565,6 +609,14 @@ rules:
   - restores
   - schedules
   - volumesnapshotlocations
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - wgpolicyk8s.io
+  resources:
+  - policyreports
   verbs:
   - get
   - list

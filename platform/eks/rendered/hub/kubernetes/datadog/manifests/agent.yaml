@@ -263,6 +263,15 @@ spec:
               - awscni_total_ip_addresses: total_ip_addresses
               tags:
               - kube_cluster_name:hub
+          kyverno.yaml: |
+            cel_selector:
+              containers:
+              - container.pod.namespace == "kyverno" && container.name == "kyverno" && container.image.reference != ""
+            init_config: {}
+            instances:
+            - openmetrics_endpoint: http://%%host%%:8000/metrics
+              tags:
+              - kube_cluster_name:hub
     clusterAgent:
       image:
         name: registry.datadoghq.com/cluster-agent:7.81.2
@@ -333,6 +342,9 @@ spec:
                 Host: kubernetes.default.svc
               tls_use_host_header: true
               send_distribution_counts_as_monotonic: true
+              metrics:
+              - apiserver_admission_webhook_request_total: apiserver_admission_webhook_request_total.count
+              - apiserver_validating_admission_policy_check_total: validating_admission_policy_checks.count
     clusterChecksRunner:
       image:
         name: registry.datadoghq.com/agent:7.81.2

@@ -153,6 +153,16 @@ spec:
     - protocol: TCP
       port: 8080
   - to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: kyverno
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: admission-controller
+    ports:
+    - protocol: TCP
+      port: 8000
+  - to:
     - ipBlock:
         cidr: 10.0.0.0/18
     - ipBlock:

@@ -23,6 +23,8 @@ spec:
   - name: in-cluster
     namespace: kube-system
   - name: in-cluster
+    namespace: kyverno
+  - name: in-cluster
     namespace: metrics-server
   - name: in-cluster
     namespace: vault
@@ -53,6 +55,8 @@ spec:
     kind: EC2NodeClass
   - group: karpenter.sh
     kind: NodePool
+  - group: kyverno.io
+    kind: ClusterPolicy
   - group: networking.k8s.io
     kind: IngressClass
   - group: rbac.authorization.k8s.io
@@ -121,5 +125,6 @@ spec:
   - https://git.example.com/sightline.git
   - https://helm.datadoghq.com
   - https://kubernetes-sigs.github.io/metrics-server
+  - https://kyverno.github.io/kyverno
   - https://vmware-tanzu.github.io/helm-charts
   - public.ecr.aws/karpenter

@@ -27,6 +27,8 @@ spec:
   - name: nonprod
     namespace: kube-system
   - name: nonprod
+    namespace: kyverno
+  - name: nonprod
     namespace: metrics-server
   - name: nonprod
     namespace: secret-sample
@@ -61,6 +63,8 @@ spec:
     kind: EC2NodeClass
   - group: karpenter.sh
     kind: NodePool
+  - group: kyverno.io
+    kind: ClusterPolicy
   - group: networking.k8s.io
     kind: IngressClass
   - group: rbac.authorization.k8s.io
@@ -135,6 +139,7 @@ spec:
   - https://helm.releases.hashicorp.com
   - https://kubernetes-sigs.github.io/external-dns
   - https://kubernetes-sigs.github.io/metrics-server
+  - https://kyverno.github.io/kyverno
   - https://vmware-tanzu.github.io/helm-charts
   - public.ecr.aws/karpenter
 ---

@@ -278,6 +278,14 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - wgpolicyk8s.io
+  resources:
+  - policyreports
+  verbs:
+  - get
+  - list
+  - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -516,6 +524,14 @@ rules:
   - list
   - watch
 - apiGroups:
+  - kyverno.io
+  resources:
+  - clusterpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
   - metrics.k8s.io
   resources:
   - nodes
@@ -537,6 +553,16 @@ rules:
   - ingressclasses
   - ingresses
   - networkpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - policies.kyverno.io
+  resources:
+  - imagevalidatingpolicies
+  - mutatingpolicies
+  - validatingpolicies
   verbs:
   - get
   - list
@@ -587,6 +613,14 @@ rules:
   - restores
   - schedules
   - volumesnapshotlocations
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - wgpolicyk8s.io
+  resources:
+  - policyreports
   verbs:
   - get
   - list
@@ -774,6 +808,14 @@ rules:
   - list
   - watch
 - apiGroups:
+  - kyverno.io
+  resources:
+  - clusterpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
   - metrics.k8s.io
   resources:
   - nodes
@@ -795,6 +837,16 @@ rules:
   - ingressclasses
   - ingresses
   - networkpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - policies.kyverno.io
+  resources:
+  - imagevalidatingpolicies
+  - mutatingpolicies
+  - validatingpolicies
   verbs:
   - get
   - list
@@ -845,6 +897,14 @@ rules:
   - restores
   - schedules
   - volumesnapshotlocations
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - wgpolicyk8s.io
+  resources:
+  - policyreports
   verbs:
   - get
   - list

@@ -113,6 +113,16 @@ spec:
     - protocol: TCP
       port: 8080
   - to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: kyverno
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/component: admission-controller
+    ports:
+    - protocol: TCP
+      port: 8000
+  - to:
     - ipBlock:
         cidr: 10.2.0.0/18
     - ipBlock:

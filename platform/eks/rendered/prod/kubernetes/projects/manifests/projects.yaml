@@ -27,6 +27,8 @@ spec:
   - name: prod
     namespace: kube-system
   - name: prod
+    namespace: kyverno
+  - name: prod
     namespace: metrics-server
   - name: prod
     namespace: secret-sample
@@ -61,6 +63,8 @@ spec:
     kind: EC2NodeClass
   - group: karpenter.sh
     kind: NodePool
+  - group: kyverno.io
+    kind: ClusterPolicy
   - group: networking.k8s.io
     kind: IngressClass
   - group: rbac.authorization.k8s.io
@@ -135,6 +139,7 @@ spec:
   - https://helm.releases.hashicorp.com
   - https://kubernetes-sigs.github.io/external-dns
   - https://kubernetes-sigs.github.io/metrics-server
+  - https://kyverno.github.io/kyverno
   - https://vmware-tanzu.github.io/helm-charts
   - public.ecr.aws/karpenter
   syncWindows:
@@ -152,7 +157,9 @@ spec:
     - prod-datadog-csi-driver
     - prod-datadog-operator
     - prod-external-dns
+    - prod-image-policies
     - prod-karpenter
+    - prod-kyverno
     - prod-metrics-server
     - prod-namespaces
     - prod-network-policies

@@ -1,0 +1,50 @@
+"""The rule for Kyverno and its policies."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.rules import Finding, rule
+from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, flag, require
+from sightline_eks.checks.reading.node import Node
+from sightline_eks.checks.reading.summary import name_object
+from sightline_eks.components.kyverno.values import NAME, select_namespaces
+from sightline_eks.render.summary import hash_policy
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_eks.checks.reading.rendered import Rendered
+
+_EXCEPTIONS = "excludeGroups excludeUsernames excludeRoles excludeClusterRoles matchConditions resourceFilters"
+_FILTERS = "resourceFiltersInclude resourceFiltersIncludeNamespaces webhooks.objectSelector"
+
+
+@rule(
+    "EKS243",
+    "admission is weakened",
+    "The admission policies are those of the signing policy. Kyverno's webhooks are for exactly the checked "
+    "namespaces: with fewer, pods would pass, and with more, the add-ons would wait for Kyverno. It makes no "
+    "exception for a user or an object, and does not ignore failures.",
+    fix="Restore the setting. Change `signing` in the spec, or its policy, instead.",
+)
+def check_admission(env: Rendered) -> Iterator[Finding]:
+    """Compare the policies with their digests in `environment.json`, and check the values of Kyverno."""
+    if (declared := env.summary.signing) is None:
+        return
+    for each in env.bundle.manifests:
+        node = Node.of_object(each)
+        if name_object(each) in declared.policies and declared.policies[name_object(each)] != hash_policy(node.value):
+            yield flag(node["spec"], "is not what the signing policy gives", "change the policy, and render again")
+    wanted = {
+        "config.create": NOT_OFF,
+        "config.webhooks.namespaceSelector": select_namespaces(declared.namespaces),
+        **{f"config.{name}": EMPTY for name in f"{_EXCEPTIONS} {_FILTERS}".split()},
+        "admissionController.container.extraArgs": EMPTY,
+        "admissionController.featuresOverride": EMPTY,
+        "features.autoUpdateWebhooks.enabled": NOT_OFF,
+        "features.forceFailurePolicyIgnore.enabled": OFF,
+        "features.policyExceptions.enabled": OFF,
+        "features.tuf.mirror": declared.tuf_mirror or EMPTY,
+    }
+    yield from require(env.values[NAME], wanted) if NAME in env.values else ()

@@ -1,0 +1,122 @@
+"""Finds what the section `signing` cannot check, and what its policy would refuse of the platform's own pods."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.suggest import suggestion
+from sightline_eks.components.kyverno.values import NAME
+from sightline_eks.model.injection import VAULT
+from sightline_eks.model.validation import CONFLICT
+from sightline_eks.model.versions import read_builtin_versions
+from sightline_signing.admission.policies import is_known, render_policies
+from sightline_signing.registry.references import parse_image
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_core.diagnostics import Span
+    from sightline_eks.model.component import Component
+    from sightline_eks.model.fleet import Environment, Fleet, ImageRef
+    from sightline_signing.policy.model import Policy
+
+UNCHECKABLE = Code(
+    "EKS070",
+    "namespace that cannot be checked",
+    "`signing.namespaces` names none, one that the cluster lacks, or one of the add-ons. These start, repair and watch "
+    "Kyverno, so they must not wait for it. Their images are pinned by the lock file instead.",
+    fix="Name the namespaces of the shop and of `applications`, or in the hub `vault`.",
+)
+REFUSED = Code(
+    "EKS071",
+    "the policy refuses an image of the platform",
+    "A checked namespace has pods that Sightline renders, or gets Vault's agent as a sidecar, and the signing policy "
+    "does not admit that image. This is an error where it is enforced, unless the image is revoked.",
+    fix="Add a rule for your own images, and the repositories of other makers to `admission.exempt`.",
+)
+_PUBLIC_HTTPS = re.compile(r"https://[^/:]+(:443)?(/.*)?")
+
+
+def validate(fleet: Fleet, components: Mapping[str, Sequence[Component]]) -> list[Diagnostic]:
+    """Return the findings of all environments, each once: they share the policy."""
+    found: list[Diagnostic] = []
+    for env in fleet.environments:
+        if (policy := env.admission) is None:
+            continue
+        own = list(_check_namespaces(env, policy, components[env.name])) or [
+            *(each for each in render_policies(policy).findings if each.severity != Severity.INFO),
+            *_check_installation(env, policy),
+            *_check_images(env, policy, components[env.name]),
+        ]
+        found += [each for each in own if each not in found]
+    return found
+
+
+def _check_namespaces(env: Environment, policy: Policy, parts: Sequence[Component]) -> Iterator[Diagnostic]:
+    present = {part.namespace for part in parts if part.namespace}
+    allowed = sorted(each.name for each in present if each.application or each.injection or each.name == VAULT)
+    modes, listing = policy.spec.admission.namespaces, f"use one of {', '.join(allowed)}"
+    if not modes:
+        yield _report(UNCHECKABLE, "no namespace is checked", env.document.span_of(("signing", "namespaces")), listing)
+    for name in modes:
+        if name.startswith("kube-") or name in {each.name for each in present} - {*allowed}:
+            yield _report(UNCHECKABLE, f"`{name}` must start without Kyverno", _locate(env, name), listing)
+        elif name not in {*allowed, "default"}:
+            fix = suggestion(name, allowed, listing)
+            yield _report(UNCHECKABLE, f"`{env.name}` has no namespace `{name}`", _locate(env, name), fix)
+    # Whoever enforces a namespace in the policy file expects that to count.
+    for name, mode in env.policy.spec.admission.namespaces.items() if env.policy else ():
+        if mode == "enforce" and name in allowed and name not in modes:
+            span, fix = env.document.span_of(("signing", "namespaces")), f"add `{name}: enforce` or `{name}: audit`"
+            yield _report(UNCHECKABLE, f"the policy enforces `{name}`, but only these modes count", span, fix)
+
+
+def _check_installation(env: Environment, policy: Policy) -> Iterator[Diagnostic]:
+    admission, installed = policy.spec.admission, env.fleet.image(NAME).tag.removeprefix("v")
+    if admission.kyverno != installed:
+        message = f"the policy is for Kyverno {admission.kyverno}, but the table of versions has {installed}"
+        fix = "give `admission.kyverno` and the chart and images in versions.yaml one version"
+        yield _report(CONFLICT, message, policy.document.span_of(("admission", "kyverno")), fix)
+    if admission.tuf and not _PUBLIC_HTTPS.fullmatch(admission.tuf.mirror):
+        span = policy.document.span_of(("admission", "tuf", "mirror"))
+        yield _report(CONFLICT, "Kyverno cannot reach this mirror", span, "serve it by HTTPS on port 443")
+
+
+def _check_images(env: Environment, policy: Policy, parts: Sequence[Component]) -> Iterator[Diagnostic]:
+    for name, mode in policy.spec.admission.namespaces.items():
+        here = [part for part in parts if part.namespace and part.namespace.name == name]
+        images = [image for part in here for image in part.images]
+        # Datadog's webhook adds only volumes and variables.
+        images += [env.fleet.image(VAULT) for part in here if part.namespace and part.namespace.injection]
+        for image in dict.fromkeys(images):
+            if image.digest in policy.spec.revoked:
+                # No error, as a revocation must not wait for a new release.
+                message, fix = f"`{name}` runs {image.name}, which is revoked", "deploy another version"
+                yield _report(REFUSED, message, _locate(env, name), fix, Severity.WARNING)
+            elif fix := _find_obstacle(env, policy, image):
+                severity = Severity.ERROR if mode == "enforce" else Severity.WARNING
+                yield _report(REFUSED, f"`{name}` would refuse {image.name}", _locate(env, name), fix, severity)
+
+
+def _find_obstacle(env: Environment, policy: Policy, image: ImageRef) -> str:
+    """Return how to have an image admitted; an empty string if only its signatures decide."""
+    repository, ours = (parse_image(each.repository).repository for each in (image, env.fleet.own_image("storefront")))
+    upstream = image.repository in {each.repository for each in read_builtin_versions().images.values()}
+    if not is_known(policy, repository):
+        where = "`admission.exempt`" if upstream else "the `images` of a rule"
+        return f"add {repository} to {where} in {policy.file.name}"
+    shared = [rule.name for rule in policy.find_image_rules(repository) if rule in policy.find_image_rules(ours)]
+    if upstream and shared:
+        return f"your signers cannot sign it there: narrow the rule `{shared[0]}`, and exempt the repository"
+    return ""
+
+
+def _locate(env: Environment, namespace: str) -> Span:
+    return env.document.key_span(("signing", "namespaces", namespace))
+
+
+def _report(code: Code, message: str, span: Span, fix: str, severity: Severity = Severity.ERROR) -> Diagnostic:
+    return Diagnostic(code, severity, message, span, help=fix, url=page(code))

@@ -1,0 +1,3 @@
+signing:
+  policy: signing.yaml
+  namespaces: {secret-sample: enforce}
