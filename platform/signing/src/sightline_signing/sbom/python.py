@@ -87,7 +87,8 @@ def _run_cyclonedx(kind: str, source: Path, environ: Mapping[str, str], *, where
 
 def _clean(bom: Json) -> Json:
     """Remove paths and credentials, and make each component's package URL its reference."""
-    renamed, components = {}, {}
+    renamed: dict[str, str] = {}
+    components: dict[str, Json] = {}
     for component in bom["components"]:
         references = [each for each in component.pop("externalReferences", []) if _REMOTE.match(each["url"])]
         if references:

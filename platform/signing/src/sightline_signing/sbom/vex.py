@@ -105,7 +105,7 @@ def _read_statement(statement: Any, document: Any, where: str) -> VexStatement:
     except ValueError:
         raise refuse("add a `timestamp` such as 2027-03-01T12:00:00Z to it, or to the document") from None
     why = ": ".join(filter(None, [justification, explanation or pick_text(statement, "status_notes")]))
-    names = frozenset(map(str.upper, [name, *aliases]))
+    names = frozenset(each.strip().upper() for each in (name, *aliases))
     return VexStatement(where, names, products, status, why, time if time.tzinfo else time.replace(tzinfo=UTC))
 
 

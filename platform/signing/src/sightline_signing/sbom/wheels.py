@@ -114,7 +114,7 @@ def narrow_to_wheel(bom: Json, wheel: Wheel, environment: Path, installed: Json)
     folders = [*environment.glob("lib*/*/site-packages"), *environment.glob("Lib/site-packages")]
     known = {identify(each): each for each in installed["components"]}
     present = {each["name"] for each in bom["components"] if identify(each) in known}
-    requires = {
+    requires: dict[str, tuple[Requirement, ...]] = {
         canonicalize_name(each.name): tuple(map(Requirement, each.requires or ()))
         for each in distributions(path=list(map(str, folders)))
         if canonicalize_name(each.name or "") in present
