@@ -20,10 +20,10 @@ def test_the_page_is_true(name, tmp_path):
     """The bad example gives the output on the page, and the good one no finding."""
 
     def check(text):
-        """Put the section at the top of the sample that has it, or else of nonprod."""
+        """Put the section at the top of the sample that has it, or else of nonprod; its registry has no signer."""
         section = text.partition(":")[0]
         file = copy_some(tmp_path) / ("hub.yaml" if section == "hub" else "nonprod.yaml")
-        file.write_text(text + re.sub(rf"(?m)^{section}:\n( .*\n)*", "", (SPECS / file.name).read_text()))
+        file.write_text(text + re.sub(rf"(?m)^{section}:\n( .*\n)*|^signing:.*\n", "", (SPECS / file.name).read_text()))
         return list(load(tmp_path).findings), str(file)
 
     code, bad = name.partition(".")[0], (EXAMPLES / name).read_text()
