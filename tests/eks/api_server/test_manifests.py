@@ -42,7 +42,15 @@ def test_a_pod_of_every_template_is_admitted(cluster, record_property):
     pods = list_pods(cluster)
     record_property("pods", len(pods))
     assert pods
-    assert [(name_of(pod), text) for pod in pods for text in cluster.client.try_create(pod).complaints] == []
+    found = [(name_of(pod), text) for pod in pods for text in cluster.client.try_create(pod).complaints]
+    unverified = [each for each in found if "Kyverno has not verified" in each[1]]
+    assert [each for each in found if each not in unverified] == []
+    # No Kyverno runs here, so an enforced namespace is closed to our own images, and to no others.
+    enforced = {name for name, mode in cluster.env.spec.signing.namespaces.items() if mode == "enforce"}
+    ours = [pod for pod in pods if cluster.env.fleet.shared.registry in pod["spec"]["containers"][0]["image"]]
+    assert [name for name, _ in unverified] == [
+        name_of(pod) for pod in ours if pod["metadata"]["namespace"] in enforced
+    ]
 
 
 def test_a_pod_with_a_folder_of_its_node_is_refused(cluster):
