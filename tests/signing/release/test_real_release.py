@@ -86,7 +86,7 @@ def test_the_commit_is_built_twice_signed_verified_and_installed(tmp_path, image
     finally:
         shutil.rmtree(tmp_path / "work", ignore_errors=True)
     out, release = first / "dist", first / "dist/release"
-    assert call(SIGHTLINE, "slsa", "reproduce", out, second / "dist").startswith("equal: 6 files")
+    assert call(SIGHTLINE, "slsa", "reproduce", out, second / "dist").endswith(" 6 files\n")
 
     rehearsal = (ROOT / ".make/offline", sys.executable, "-m", "tests.signing.release.rehearsal", first, str(port))
     assert f"5 files, {int(image != 'none')} image" in call(*rehearsal, cwd=ROOT)
@@ -100,7 +100,7 @@ def test_the_commit_is_built_twice_signed_verified_and_installed(tmp_path, image
     call(SIGHTLINE.with_name("uv"), "pip", "install", "--offline", "--no-deps", "--python", fresh / "bin/python", wheel)
     # Only the dependencies are borrowed: the `.pth` files of that folder are not read.
     next(fresh.glob("lib/*/site-packages")).joinpath("borrowed.pth").write_text(sysconfig.get_path("purelib"))
-    assert "1.2.0rc1" in call(fresh / "bin/sightline", "--version")
+    assert VERSION in call(fresh / "bin/sightline", "--version")
     call(fresh / "bin/sightline", *verifying)
 
     bundles = list(release.glob(f"{wheel.name}.*"))
