@@ -10,7 +10,7 @@ BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
 # What `make tools` built is found before an older one of the machine.
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 
-.PHONY: help demo test test-slow test-long test-platform test-platform-next test-signing test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images compose-test clean
+.PHONY: help demo test test-slow test-long test-platform test-platform-next test-signing test-release test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images release compose-test clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-15s %s\n", $$1, $$2}' Makefile
@@ -37,6 +37,9 @@ test-platform-next: install ## the tests of Vault against the newer Vault of `ma
 
 test-signing: install tools ## all tests of signing: a private Sigstore, Vault, KMS and Kyverno, with no network but loopback
 	@.make/offline $(CLEAN) $(PY) -m pytest -q -rs --durations=10 $(or $(ARGS),tests/signing)
+
+test-release: install ## build the release twice, then sign, verify and install it (root, Docker, minutes)
+	@$(CLEAN) $(PY) -m pytest tests/signing/release -m long -q -rs $(ARGS)
 
 test-kubernetes: install ## install Vault in a Kubernetes with real kubelets (root, minutes; see CONTRIBUTING.md)
 	@$(CLEAN) $(PY) -m pytest tests/vault/kubernetes/test_installation.py -q -rs --durations=10 $(ARGS)
@@ -89,6 +92,9 @@ bench: install ## the benchmarks, one table each
 
 images: ## build the container images (ARGS="vault-helper --registry registry.example.com/team --push", or --help)
 	@.make/images $(ARGS)
+
+release: install ## build the release of this commit in dist/ (ARGS="build", "sbom", "sign", or --help)
+	@$(CLEAN) $(PY) .make/release $(ARGS)
 
 compose-test: install ## build the images and serve an order, where a Docker engine is
 	@$(CLEAN) .make/compose-test

@@ -58,12 +58,18 @@ WRITTEN = {
     "slo plan --out": "slo.yaml",
     "slo sloth generate --out": "--input sloth.yaml",
     "slo status --output": "--format html",
+    "slsa provenance --out": f"--builder-id https://ci.example/a --repository https://git.example/a --commit {'a' * 40}",
     "vault audit-ship --to": f"{HUB} audit.log --once --statsd=",
 }
 """What is written in one go, and the rest of a command line that writes it."""
 ELSEWHERE = {
     "load run --ledger": "tests/synthetics/load/test_ledger.py",
     "local status-page --out": "needs a server; `atomic` writes it",
+    "sbom image --out": "needs syft; `atomic` writes it",
+    "sbom python --out": "needs the extra `sbom`; `atomic` writes it",
+    "sbom scan --out": "needs grype; `atomic` writes it",
+    "signing key --out": "needs cosign; `atomic` writes it",
+    "signing trust --out": "read again by --check, which a pipe cannot be",
     "vault audit-ship --position": "read again by the next run, which a pipe cannot be",
     "vault init --to": "read again by the next run; tests/vault/seal/test_commands.py",
     "vault kms-probe --alive": "touched, never written",

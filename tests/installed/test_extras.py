@@ -21,7 +21,7 @@ EXTRA = os.environ.get("SIGHTLINE_EXTRA", "all")
 BRINGS = {
     "base": {""},
     **{extra: {"", "service", extra} for extra in ("browser", "ddtrace", "load", "otel", "postgres")},
-    "demo": {"", *EXTRAS} - {"eks", "postgres", "vault"},
+    "demo": {"", *EXTRAS} - {"eks", "postgres", "sbom", "signing", "vault"},
     "eks": {"", "eks", "vault"},
     "local": {"", "local", "datadog"},  # its tests bring the vendor's client
     "all": {"", *EXTRAS},
@@ -31,6 +31,7 @@ INSTALLED = BRINGS.get(EXTRA, {"", EXTRA})
 SPECS = str(shop_path("slo/specs/shop"))
 HUB = str(Path(__file__).parents[2] / "platform/vault/clusters/hub.yaml")
 FLEET = str(Path(__file__).parents[2] / "platform/eks")
+SIGNING = str(Path(__file__).parents[2] / "platform/signing/signing.yaml")
 NOBODY = "http://127.0.0.1:1"
 JOBS = [
     ("", ("slo", "validate", SPECS), 0),
@@ -49,6 +50,9 @@ JOBS = [
     ("vault", ("vault", "snapshot", "verify", HUB, "none.snap"), 2),
     ("", ("eks", "init", "--company", "acme"), 0),
     ("eks", ("eks", "render", FLEET, "--env", "nonprod", "--check"), 0),
+    ("", ("signing", "init", "--github", "acme/shop"), 0),
+    ("signing", ("verify", "blob", SIGNING, "--policy", SIGNING, "--offline"), 1),
+    ("sbom", ("sbom", "python", str(Path(__file__).parents[2] / "requirements.lock"), "--out", "sbom.json"), 0),
     ("demo", ("demo", "--rate", "3", "--dir", "/dev/null/no"), 2),
 ]
 """An extra, a command that needs it, and how it ends where the extra is there."""

@@ -7,7 +7,6 @@ from datetime import timedelta
 import pytest
 
 from sightline_signing import dsse, intoto
-from sightline_signing.policy.spec import Rule
 from tests.signing.verification.authorities import ISSUER, NOW, encode
 from tests.signing.verification.world import (
     CI,
@@ -156,8 +155,6 @@ def test_a_signature_without_a_repository_has_a_warning(world):
     bundle = world.sign("alice", make_statement(name=""))
     verdict = world.verify_image(world.make_policy("alice"), bundle)
     assert (verdict.verified, [each.code for each in verdict.findings]) == (True, ["SIG119"])
-    if "require_repository" not in Rule.__annotations__:
-        pytest.skip("rules have no field `require_repository`")
     assert list_errors(world.verify_image(world.make_policy("alice", require_repository=True), bundle)) == ["SIG119"]
 
 

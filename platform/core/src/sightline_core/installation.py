@@ -24,7 +24,7 @@ EXTRAS = {
     "postgres": ("psycopg",),
     "sbom": ("cyclonedx", "cyclonedx_py", "packageurl"),
     "service": ("flask", "gunicorn", "redis", "sqlalchemy", "structlog", "werkzeug"),
-    "signing": ("securesystemslib", "sigstore", "tuf"),
+    "signing": ("rfc3161_client", "securesystemslib", "sigstore", "sigstore_models", "tuf"),
     "vault": ("boto3", "botocore", "cryptography", "pysequoia"),
 }
 """The modules of each extra."""

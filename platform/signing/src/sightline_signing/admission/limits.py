@@ -66,7 +66,7 @@ def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Dia
         yield _report(policy, codes.UNSUPPORTED, place, why, fix)
     elif form == "legacy":
         yield _report(policy, codes.LEGACY, (*place, "signers"), why)
-    if requirement.type == SIGNATURE and getattr(requirement.rule, "require_repository", False):
+    if requirement.type == SIGNATURE and requirement.rule.require_repository:
         why, fix = "it does not read the repository in a signature", "leave this field to `sightline verify`"
         yield _report(policy, codes.UNSUPPORTED, (*place, "require_repository"), why, fix)
     if requirement.max_age is not None:

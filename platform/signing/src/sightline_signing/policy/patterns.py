@@ -26,6 +26,8 @@ def matches(pattern: str, text: str) -> bool:
                 reached.add(state)
             elif token == character:
                 reached.add(state + 1)
+        if not reached:
+            return False
         states = _skip_wildcards(tokens, reached)
     return len(tokens) in states
 

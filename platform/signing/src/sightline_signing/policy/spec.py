@@ -131,6 +131,7 @@ class Rule:
     signed_as: Annotated[
         tuple[Repositories, ...], Doc("For mirrors: other repositories that a signature may name.")
     ] = ()
+    require_repository: Annotated[bool, Doc("Whether the signature of an image must name its repository.")] = False
     min_version: Annotated[Word, Doc("For releases: the oldest version that is accepted.")] = ""
 
 

@@ -130,7 +130,7 @@ def _check_claim(case: Case, claim: Claim, rule: Rule, need: Attestation | None)
         conditions.check_repository(claim, case.repository, rule)
     if claim.legacy and not rule.legacy:
         raise RefusalError(codes.LEGACY, "has the legacy format", f"the rule `{rule.name}` has `legacy: false`")
-    if case.repository and not need and not claim.repositories and getattr(rule, "require_repository", False):
+    if case.repository and not need and not claim.repositories and rule.require_repository:
         why = f"the rule `{rule.name}` has `require_repository: true`"
         raise RefusalError(codes.UNBOUND, "names no repository", why)
     conditions.check_age(claim, (need or rule).max_age, case.now)
