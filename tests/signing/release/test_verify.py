@@ -8,8 +8,9 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
+from sightline_signing.files import hash_file
 from sightline_signing.release.contents import require_complete
-from sightline_signing.release.manifest import hash_file, write_manifest
+from sightline_signing.release.manifest import write_manifest
 from tests.signing.forgeries.parties import KeyHolder
 from tests.signing.registry.memory import serve_registry
 from tests.signing.release.publisher import COMMIT, LISTING

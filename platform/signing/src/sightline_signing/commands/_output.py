@@ -7,9 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from sightline_core import atomic
 from sightline_core.envelope import dumps
-from sightline_core.errors import SightlineError
+from sightline_signing.files import write_file
 
 if TYPE_CHECKING:
     from sightline_core.console import Console
@@ -27,8 +26,5 @@ def write_document(document: Any, out: Path | None, console: Console) -> None:
     """
     if out is None or str(out) == "-":
         console.out(dumps(document), end="")
-        return
-    try:
-        atomic.write_text(out, dumps(document))
-    except OSError as error:
-        raise SightlineError("cannot write a file", where=str(out), why=error.strerror or "") from error
+    else:
+        write_file(out, dumps(document).encode())

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -10,6 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.codes import RefusalError
+from sightline_signing.files import hash_file
 from sightline_signing.registry.evidence import resolve_digest
 from sightline_signing.registry.references import parse_image
 from sightline_signing.verification.messages import open_regular
@@ -58,12 +58,7 @@ def find_file(file: Path, policy: Policy) -> Artifact:
         why = _list_patterns("files", (pattern for rule in policy.spec.rules for pattern in rule.files))
         fix = f"add it to `files` of a rule in {policy.file}"
         raise RefusalError(codes.NOT_COVERED, f"no rule matches {file.name}", why=why, help=fix)
-    try:
-        with file.open("rb") as content:
-            digest = hashlib.file_digest(content, "sha256").hexdigest()
-    except OSError as error:
-        raise SightlineError("cannot read a file", where=str(file), why=error.strerror or "") from None
-    return _require_unrevoked(Artifact(file.name, f"sha256:{digest}", rules, file), policy)
+    return _require_unrevoked(Artifact(file.name, hash_file(file), rules, file), policy)
 
 
 def find_image(name: str, policy: Policy, environ: Mapping[str, str]) -> Artifact:

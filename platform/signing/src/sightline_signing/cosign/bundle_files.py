@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
-from sightline_signing.cosign.writing import write_file
+from sightline_signing.files import write_file
 from sightline_signing.predicates import SIGNATURE, name_predicate_type
 from sightline_signing.verification.files import verify_file
 

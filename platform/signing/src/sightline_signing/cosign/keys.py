@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_signing.cosign.program import Credentials
-from sightline_signing.cosign.writing import write_file
+from sightline_signing.files import write_file
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

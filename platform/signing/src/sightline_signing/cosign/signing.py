@@ -19,7 +19,7 @@ from sightline_signing.cosign.codes import RefusalError
 from sightline_signing.cosign.jobs import Job, Signed
 from sightline_signing.cosign.keys import export_public_key, require_name, unlock_key
 from sightline_signing.cosign.program import Credentials
-from sightline_signing.cosign.writing import write_file
+from sightline_signing.files import write_file
 from sightline_signing.policy.model import KeySigner
 from sightline_signing.policy.public_keys import read_public_key
 from sightline_signing.predicates import SIGNATURE

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
+from sightline_signing.files import hash_file
 from sightline_signing.provenance.checkout import name_repository
 from sightline_signing.registry.references import parse_image
 
@@ -78,12 +78,11 @@ def describe_dependency(text: str) -> dict[str, Any]:
         return {"uri": f"oci://{image.retag(image.tag)}", "digest": {"sha256": digest}}
     file = Path(text)
     try:
-        with file.open("rb") as content:
-            digest = hashlib.file_digest(content, "sha256").hexdigest()
-    except OSError as error:
+        digest = hash_file(file).removeprefix("sha256:")
+    except SightlineError as error:
         fix = "name a file, or an image with its digest: IMAGE@sha256:…"
         where = name_repository(text) if "://" in text else text
-        raise SightlineError("cannot read a dependency", where=where, why=error.strerror or "", help=fix) from error
+        raise SightlineError("cannot read a dependency", where=where, why=error.why, help=fix) from error
     whole, here = file.resolve(), Path.cwd()
     name = whole.relative_to(here).as_posix() if whole.is_relative_to(here) else file.name
     return {"name": name, "digest": {"sha256": digest}}

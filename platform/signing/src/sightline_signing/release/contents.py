@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.errors import SightlineError
 from sightline_core.files import LARGEST, read_text
+from sightline_signing.files import hash_file
 from sightline_signing.release import codes
-from sightline_signing.release.manifest import SUFFIX, hash_file, is_plain_file, list_folder, parse_manifest
+from sightline_signing.release.manifest import SUFFIX, is_plain_file, list_folder, parse_manifest
 
 if TYPE_CHECKING:
     from pathlib import Path

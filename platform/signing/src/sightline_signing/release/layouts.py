@@ -8,13 +8,13 @@ from itertools import zip_longest
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
+from sightline_signing.files import hash_file
 from sightline_signing.release.differences import (
     LARGEST_JSON,
     compare_files,
     compare_values,
     report_missing,
 )
-from sightline_signing.release.manifest import hash_file
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import re
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Annotated
 
-from sightline_core.atomic import write_text
 from sightline_core.errors import SightlineError
 from sightline_core.spec import Codes, Pattern, Range, read_spec_text, spec_class
+from sightline_signing.files import hash_file, write_file
 from sightline_signing.policy.spec import Digest, Name
 from sightline_signing.release import codes
 
@@ -86,7 +85,7 @@ def write_manifest(folder: Path, *, name: str, release: str, commit: str, images
     """List the folder's files, without their evidence, in a manifest. The same input gives the same bytes.
 
     Raises:
-        SightlineError: A value is invalid, or the folder has something else than files.
+        SightlineError: A value is invalid, the folder has anything but files, or it cannot be written to.
     """
     target = folder / f"{name}{SUFFIX}"
     files = []
@@ -100,7 +99,7 @@ def write_manifest(folder: Path, *, name: str, release: str, commit: str, images
     manifest = Manifest(name, re.sub("^v", "", release), commit, tuple(files), tuple(sorted(set(images))))
     text = json.dumps({"version": VERSION, **asdict(manifest)}, indent=2) + "\n"
     parse_manifest(text.encode(), str(folder))
-    write_text(target, text)
+    write_file(target, text.encode())
     return target
 
 
@@ -120,16 +119,3 @@ def list_folder(folder: Path) -> list[Path]:
 def is_plain_file(path: Path) -> bool:
     """Whether it is a file, and no link, folder, pipe or device."""
     return not path.is_symlink() and path.is_file()
-
-
-def hash_file(path: Path) -> str:
-    """Return the digest of a file, with `sha256:`.
-
-    Raises:
-        SightlineError: It cannot be read.
-    """
-    try:
-        with path.open("rb") as file:
-            return f"sha256:{hashlib.file_digest(file, 'sha256').hexdigest()}"
-    except OSError as error:
-        raise SightlineError("cannot read a file", where=str(path), why=error.strerror or "") from error

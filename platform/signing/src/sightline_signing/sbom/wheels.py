@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 import zipfile
 import zlib
@@ -17,6 +16,7 @@ from packaging.utils import canonicalize_name
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import LARGEST
+from sightline_signing.files import hash_file
 from sightline_signing.sbom.normal_form import SPEC_VERSION
 from sightline_signing.sbom.python import Json, identify
 
@@ -46,8 +46,6 @@ def read_wheel(file: Path) -> Wheel:
         SightlineError: It is no wheel.
     """
     try:
-        with file.open("rb") as content:
-            digest = hashlib.file_digest(content, "sha256").hexdigest()
         with zipfile.ZipFile(file) as archive:
             found = list(filter(_METADATA.fullmatch, archive.namelist()))
             with archive.open(found[0] if len(found) == 1 else "*.dist-info/METADATA") as member:
@@ -62,7 +60,7 @@ def read_wheel(file: Path) -> Wheel:
         licence = {"expression": str(expression)}
     elif (text := str(fields.get("License", ""))) and "\n" not in text:
         licence = {"license": {"name": text}}
-    return Wheel(name, version, digest, licence, requires)
+    return Wheel(name, version, hash_file(file).removeprefix("sha256:"), licence, requires)
 
 
 def describe_wheel(wheel: Wheel, locked: Json | None) -> Json:

@@ -42,7 +42,7 @@ def command(
     **signer: Any,
 ) -> int:
     """Write the file, unless it exists or the options give an invalid policy."""
-    from sightline_core import atomic
+    from sightline_signing.files import write_file
     from sightline_signing.policy.loading import read_policy
     from sightline_signing.policy.starter import write_starter
 
@@ -57,10 +57,7 @@ def command(
     text = write_starter(fields, images, files, os.path.relpath(sigstore, folder) if sigstore else "public")
     reading = read_policy(text, policy_file)
     if reading.policy:
-        try:
-            atomic.write_text(policy_file, text)
-        except OSError as error:
-            raise SightlineError("cannot write the policy", where=str(policy_file), why=str(error.strerror)) from error
+        write_file(policy_file, text.encode())
     if as_json:
         console.out(dumps(envelope({"file": str(policy_file)} if reading.policy else None, reading.findings)), end="")
     else:

@@ -33,7 +33,7 @@ def command(private: str, out: Path | None, *, create: bool, as_json: bool) -> i
     """
     from sightline_signing.cosign import keys
     from sightline_signing.cosign.program import find_cosign
-    from sightline_signing.cosign.writing import write_file
+    from sightline_signing.files import write_file
 
     def ask(key: str) -> str:
         return str(click.prompt(f"Password of {key}", hide_input=True, confirmation_prompt=create, err=True))

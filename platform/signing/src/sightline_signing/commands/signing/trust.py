@@ -44,7 +44,7 @@ def command(
     if signing_config and not trusted_root:
         raise click.UsageError("--signing-config needs --trusted-root")
     from sightline_signing.cosign.trust_files import PUBLIC_MIRROR, compare_trust, fetch_trust, join_trust
-    from sightline_signing.cosign.writing import write_file
+    from sightline_signing.files import write_file
 
     console = Console.detect()
     trust = join_trust(trusted_root, signing_config) if trusted_root else fetch_trust(mirror or PUBLIC_MIRROR, root)

@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_signing.commands._options import json_option, policy_option, require_policy
-
-if TYPE_CHECKING:
-    from sightline_signing.publishing.tuf import Update
 
 
 @click.command("tuf", help=__doc__)
@@ -29,6 +25,7 @@ def command(folder: Path, policy_file: Path, *, renew: bool, as_json: bool) -> N
     from datetime import UTC, datetime
 
     from sightline_core.envelope import dumps, envelope
+    from sightline_signing.files import write_file
     from sightline_signing.instance.aws import TUF_ONLINE_KEY, TUF_ROOT_KEY
     from sightline_signing.publishing import tuf
     from sightline_signing.publishing.kms import open_key
@@ -43,7 +40,8 @@ def command(folder: Path, policy_file: Path, *, renew: bool, as_json: bool) -> N
         update = tuf.renew(folder, online_key, now)
     else:
         update = tuf.publish(folder, policy.trust, open_key(TUF_ROOT_KEY, instance.region), online_key, now)
-    _write(folder, update)
+    for name, content in update.files.items():
+        write_file(folder / name, content)
     if as_json:
         expires = {role: time.isoformat(timespec="seconds") for role, time in update.expires.items()}
         console.out(dumps(envelope({"files": list(update.files), "expires": expires})), end="")
@@ -52,13 +50,3 @@ def command(folder: Path, policy_file: Path, *, renew: bool, as_json: bool) -> N
         console.note(f"wrote {len(update.files)} files to {folder}; {ends}")
     if (update.expires["root"] - now).days < 60:
         console.warn("the root expires soon: run this command without --renew, as a key administrator")
-
-
-def _write(folder: Path, update: Update) -> None:
-    from sightline_core.atomic import write_bytes
-
-    for name, content in update.files.items():
-        try:
-            write_bytes(folder / name, content)
-        except OSError as error:
-            raise SightlineError("cannot write the file", where=str(folder / name), why=str(error.strerror)) from error
