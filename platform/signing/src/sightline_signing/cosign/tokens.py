@@ -17,6 +17,7 @@ from sightline_core.files import read_text
 from sightline_core.http_client import HttpClient, RetryPolicy, require_encryption, secret_text, secret_variable
 from sightline_signing.policy.model import GITHUB_ISSUER
 from sightline_signing.policy.patterns import matches
+from sightline_signing.unverified import pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -112,8 +113,8 @@ def decode_token(text: str, where: str, *, now: datetime) -> Token:
         why = f"it was valid until {expires:%Y-%m-%d %H:%M:%S} UTC"
         raise SightlineError("the token has expired", where=where, why=why, help="get a new one right before signing")
     # Sigstore's own login passes on the provider that the person chose, and Fulcio certifies that one.
-    issuer = _pick(claims, "federated_claims", "connector_id") or claims["iss"]
-    return Token(text, issuer, _predict_identity(claims), _pick(claims, "repository"), expires)
+    issuer = pick_text(claims, "federated_claims", "connector_id") or claims["iss"]
+    return Token(text, issuer, _predict_identity(claims), pick_text(claims, "repository"), expires)
 
 
 def _read_claims(text: str) -> Any:
@@ -127,20 +128,14 @@ def _read_claims(text: str) -> Any:
 def _predict_identity(claims: Mapping[str, Any]) -> str:
     """Follow Fulcio: https://github.com/sigstore/fulcio/blob/main/docs/oidc.md."""
     if claims["iss"] == GITHUB_ISSUER:
-        return f"https://github.com/{_pick(claims, 'job_workflow_ref')}"
-    if pipeline := _pick(claims, "ci_config_ref_uri"):
+        return f"https://github.com/{pick_text(claims, 'job_workflow_ref')}"
+    if pipeline := pick_text(claims, "ci_config_ref_uri"):
         return f"https://{pipeline}"
-    if account := _pick(claims, "kubernetes.io", "serviceaccount", "name"):
-        namespace = _pick(claims, "kubernetes.io", "namespace")
+    if account := pick_text(claims, "kubernetes.io", "serviceaccount", "name"):
+        namespace = pick_text(claims, "kubernetes.io", "namespace")
         return f"https://kubernetes.io/namespaces/{namespace}/serviceaccounts/{account}"
-    subject = _pick(claims, "sub")
-    return subject if subject.startswith("spiffe://") else _pick(claims, "email")
-
-
-def _pick(value: Any, *path: str) -> str:
-    for key in path:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value if isinstance(value, str) else ""
+    subject = pick_text(claims, "sub")
+    return subject if subject.startswith("spiffe://") else pick_text(claims, "email")
 
 
 def _ask_github(url: str, bearer: str) -> str:
@@ -150,6 +145,6 @@ def _ask_github(url: str, bearer: str) -> str:
         address = f"{url}{'&' if '?' in url else '?'}audience={AUDIENCE}"
         answer = client.request("GET", address, headers={"Authorization": f"Bearer {bearer}"})
     with suppress(ValueError):
-        if answer.ok and (text := _pick(answer.json(), "value")):
+        if answer.ok and (text := pick_text(answer.json(), "value")):
             return text
     raise SightlineError("GitHub gave no token", where=_GITHUB_URL, why=f"status {answer.status}", help=fix)

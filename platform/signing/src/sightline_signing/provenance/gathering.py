@@ -12,7 +12,7 @@ from sightline_core.files import read_text
 from sightline_signing.policy.spec import Rule
 from sightline_signing.predicates import SUMMARY
 from sightline_signing.provenance.reading import TYPES, read_provenance
-from sightline_signing.provenance.unverified import parse_json, pick, pick_list, pick_text, split_documents, unwrap
+from sightline_signing.unverified import parse_json, pick, pick_list, pick_text, split_documents, unwrap
 from sightline_signing.verification.bundles import read_bundle
 from sightline_signing.verification.claims import Collector
 from sightline_signing.verification.conditions import check_repository

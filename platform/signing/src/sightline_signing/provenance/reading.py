@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.predicates import PROVENANCE
-from sightline_signing.provenance.unverified import pick, pick_list, pick_text
 from sightline_signing.provenance.writing import COMMIT
+from sightline_signing.unverified import pick, pick_list, pick_text
 
 if TYPE_CHECKING:
     from sightline_signing.verification.results import Claim

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_signing.provenance import codes
 from sightline_signing.provenance.reading import split_source
 from sightline_signing.provenance.requirements import UNCHECKED, Requirement, Track, find_cap
-from sightline_signing.provenance.unverified import pick_list, pick_text
+from sightline_signing.unverified import pick_list, pick_text
 from sightline_signing.verification.refusals import quote
 
 if TYPE_CHECKING:

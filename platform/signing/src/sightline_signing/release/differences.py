@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 KINDS = ("missing", "content", "mode", "owner", "attributes", "order", "time", "packing")
 """From the kind that says most about the cause."""
-LARGEST_JSON = 4 * 1024**2
+_LARGEST_JSON = 4 * 1024**2
 _PIECE = 256 * 1024
 _ABSENT = object()
 
@@ -54,7 +54,7 @@ def compare_files(first: Path, second: Path, place: Place) -> Iterator[Differenc
         found = _compare_members(members[0], members[1], place)
         fallback = Difference(place, "packing", f"the members are equal; the compression or headers differ {detail}")
     else:
-        found = compare_values(_read_json(first), _read_json(second), place)
+        found = compare_values(read_json(first), read_json(second), place)
         fallback = Difference(place, "content", detail)
     yield next(found, fallback)
     yield from found
@@ -82,9 +82,10 @@ def _show(value: Any) -> str:
     return "{…}" if isinstance(value, dict) else "[…]" if isinstance(value, list) else json.dumps(value)[:200]
 
 
-def _read_json(path: Path) -> Any:
+def read_json(path: Path) -> Any:
+    """Return the value of a file; None if it is too large, or is not JSON."""
     try:
-        return json.loads(path.read_bytes()) if path.stat().st_size <= LARGEST_JSON else None
+        return json.loads(path.read_bytes()) if path.stat().st_size <= _LARGEST_JSON else None
     except (ValueError, RecursionError):
         return None
 

@@ -2,19 +2,13 @@
 
 from __future__ import annotations
 
-import json
-import re
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_signing.files import hash_file
-from sightline_signing.release.differences import (
-    LARGEST_JSON,
-    compare_files,
-    compare_values,
-    report_missing,
-)
+from sightline_signing.registry.references import DIGEST
+from sightline_signing.release.differences import compare_files, compare_values, read_json, report_missing
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -99,17 +93,14 @@ def _list_parts(layout: Path, document: Document, part: str) -> list[Path]:
     blobs = []
     for each in listed if isinstance(listed, list) else [listed]:
         digest = each.get("digest") if isinstance(each, dict) else None
-        if not isinstance(digest, str) or not re.fullmatch("sha256:[0-9a-f]{64}", digest):
+        if not isinstance(digest, str) or not DIGEST.fullmatch(digest):
             raise _invalid(layout, f"an entry of `{part}` has no SHA-256 digest")
         blobs.append(layout / "blobs" / digest.replace(":", "/"))
     return blobs
 
 
 def _read(path: Path) -> Document:
-    try:
-        document = json.loads(path.read_bytes()) if path.is_file() and path.stat().st_size <= LARGEST_JSON else None
-    except (ValueError, RecursionError):
-        document = None
+    document = read_json(path) if path.is_file() else None
     if not isinstance(document, dict):
         raise _invalid(path, "it is missing, too large, or not a JSON object")
     return document

@@ -10,7 +10,7 @@ from packageurl import PackageURL
 from packaging.utils import canonicalize_name
 
 from sightline_core.errors import SightlineError
-from sightline_signing.provenance.unverified import pick, pick_list, pick_text, read_documents
+from sightline_signing.unverified import pick, pick_list, pick_text, read_documents
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

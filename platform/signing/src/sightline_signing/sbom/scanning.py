@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core import atomic
 from sightline_core.errors import SightlineError
-from sightline_signing.provenance.unverified import pick, pick_list, pick_text
 from sightline_signing.sbom.programs import find_program, run_program
 from sightline_signing.sbom.vex import SUPPRESSING, choose_statement
+from sightline_signing.unverified import pick, pick_list, pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_signing.predicates import VEX
-from sightline_signing.provenance.unverified import pick, pick_list, pick_text, read_documents
 from sightline_signing.sbom.reading import parse_purl
+from sightline_signing.unverified import pick, pick_list, pick_text, read_documents
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

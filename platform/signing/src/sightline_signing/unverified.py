@@ -1,4 +1,4 @@
-"""Reads JSON documents and what envelopes contain, without verifying anything. None of it is trusted."""
+"""Reads JSON of any shape, and the statements in bundles and envelopes. No signature is verified."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def unwrap(value: Any, where: str) -> Any:
 
 
 def pick(value: Any, *path: str) -> Any:
-    """Return the value at a path of keys; None if something on the way is missing or no object."""
+    """Return the value at a path of keys; None if something on the way is missing or is not an object."""
     for key in path:
         value = value.get(key) if isinstance(value, dict) else None
     return value
