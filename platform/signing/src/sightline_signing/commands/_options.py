@@ -1,7 +1,8 @@
-"""The options that the commands share."""
+"""The options and the prompt that the commands share."""
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -12,6 +13,7 @@ from sightline_core.exit_codes import ExitCode
 
 if TYPE_CHECKING:
     from sightline_core.console import Console
+    from sightline_signing.cosign.keys import AskPassword
     from sightline_signing.policy.model import Policy
 
 policy_option = click.option(
@@ -25,6 +27,11 @@ policy_option = click.option(
     help="The policy file.",
 )
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+offline_option = click.option(
+    "--offline",
+    is_flag=True,
+    help="Do not update the trusted root of public Sigstore: use the cached one, or that of sigstore-python.",
+)
 
 
 def require_policy(file: Path, console: Console, *, as_json: bool, exit_code: int = ExitCode.UNANSWERED) -> Policy:
@@ -43,3 +50,12 @@ def require_policy(file: Path, console: Console, *, as_json: bool, exit_code: in
     if reading.policy is None:
         raise click.exceptions.Exit(exit_code)
     return reading.policy
+
+
+def make_password_prompt(*, confirm: bool = False) -> AskPassword | None:
+    """Return a function that asks for the password of a key, twice with `confirm`; None without a terminal."""
+
+    def ask(key: str) -> str:
+        return str(click.prompt(f"Password of {key}", hide_input=True, confirmation_prompt=confirm, err=True))
+
+    return ask if sys.stdin and sys.stdin.isatty() else None

@@ -1,4 +1,4 @@
-"""The option and the writing of a command's JSON document."""
+"""Writes a command's JSON document to the file of `--out`, or to standard output."""
 
 from __future__ import annotations
 

@@ -1,9 +1,8 @@
-"""The options and the course that the commands of `sightline sign` share."""
+"""The options and the steps that the commands of `sightline sign` share."""
 
 from __future__ import annotations
 
 import os
-import sys
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
@@ -15,7 +14,7 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
-from sightline_signing.commands._options import json_option, policy_option, require_policy
+from sightline_signing.commands._options import json_option, make_password_prompt, policy_option, require_policy
 from sightline_signing.predicates import name_predicate_type
 
 if TYPE_CHECKING:
@@ -76,7 +75,7 @@ def sign_artifacts(
 
     console = Console.detect()
     policy = require_policy(options.policy_file, console, as_json=options.as_json)
-    tokens, ask = TokenSource(options.token_file, os.environ), _ask if sys.stdin and sys.stdin.isatty() else None
+    tokens, ask = TokenSource(options.token_file, os.environ), make_password_prompt()
     signing = Signing(policy, find_cosign(os.environ), tokens, lambda: datetime.now(UTC), console.note, ask)
     done: list[dict[str, Any]] = []
     findings = []
@@ -100,10 +99,6 @@ def sign_artifacts(
     else:
         console.findings(findings, {})
     return ExitCode.NO if findings else ExitCode.OK
-
-
-def _ask(key: str) -> str:
-    return str(click.prompt(f"Password of {key}", hide_input=True, err=True))
 
 
 def _print_commands(signing: Signing, jobs: Sequence[Job], console: Console, *, as_json: bool) -> None:

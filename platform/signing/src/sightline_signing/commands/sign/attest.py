@@ -36,7 +36,7 @@ def _parse_type(_context: click.Context, _option: click.Parameter, text: str) ->
 def command(names: tuple[str, ...], kind: str, predicate_file: Path, **options: Any) -> int:
     """Sign an in-toto statement about each image or file.
 
-    That of an image is stored in its registry, and that of a file as FILE.TYPE.sigstore.json. An attestation is no
+    That of an image is stored in its registry, and that of a file as FILE.TYPE.sigstore.json. An attestation is not a
     signature: the artifact needs `sign image` or `sign blob` too.
 
     Exit codes: 0 attested, 1 the policy would not accept the attestation, 2 error.

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import sys
 from pathlib import Path
 
 import click
@@ -12,7 +11,7 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_signing.commands._options import json_option
+from sightline_signing.commands._options import json_option, make_password_prompt
 
 
 @click.command("key", short_help=__doc__)
@@ -35,18 +34,15 @@ def command(private: str, out: Path | None, *, create: bool, as_json: bool) -> i
     from sightline_signing.cosign.program import find_cosign
     from sightline_signing.files import write_file
 
-    def ask(key: str) -> str:
-        return str(click.prompt(f"Password of {key}", hide_input=True, confirmation_prompt=create, err=True))
-
     keys.require_name(private)
     console, cosign = Console.detect(), find_cosign(os.environ)
-    asking = ask if sys.stdin and sys.stdin.isatty() else None
+    ask = make_password_prompt(confirm=create)
     if create:
         out = _require_new(private, out)
-        pem = keys.create_key(cosign, Path(private), keys.read_password(private, os.environ, asking))
+        pem = keys.create_key(cosign, Path(private), keys.read_password(private, os.environ, ask))
         console.note(f"wrote the private key to {private}: keep it out of the repository, and back it up")
     else:
-        pem = keys.export_public_key(cosign, private, keys.unlock_key(private, os.environ, asking))
+        pem = keys.export_public_key(cosign, private, keys.unlock_key(private, os.environ, ask))
     if out:
         if out.is_file() and out.stat().st_size and out.read_bytes().split() != pem.encode().split():
             why = "what the old key signed verifies only with the old public key"

@@ -8,6 +8,7 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
+from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
 from sightline_signing.commands._options import json_option, policy_option
 
@@ -64,5 +65,5 @@ def command(policy_file: Path, out: Path | None, clusters: tuple[str, ...], *, c
         state = ", up to date" if not differs else ", out of date: render them" if check else ""
         if not clusters and any(name.startswith("admission/") for name in files):
             console.note("no monitors: name the clusters with --cluster")
-        console.note(f"{len(files)} file{'s' * (len(files) != 1)} in {out}{state}")
+        console.note(f"{count_of(len(files), 'file')} in {out}{state}")
     return ExitCode.NO if check and differs else ExitCode.OK

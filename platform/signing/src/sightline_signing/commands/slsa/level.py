@@ -82,7 +82,7 @@ def command(
 
 
 def _is_file(artifact: str) -> bool:
-    """Whether it is no image. An image needs a tag or a digest here, so that a mistyped path asks no registry."""
+    """Whether it names a file. An image needs a tag or a digest here, so that a mistyped path asks no registry."""
     return os.path.lexists(artifact) or ":" not in artifact.rpartition("/")[2]
 
 

@@ -13,8 +13,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.installation import require_extra
-from sightline_signing.commands._options import json_option, policy_option, require_policy
-from sightline_signing.commands.verify._options import offline_option
+from sightline_signing.commands._options import json_option, offline_option, policy_option, require_policy
 
 if TYPE_CHECKING:
     from pathlib import Path

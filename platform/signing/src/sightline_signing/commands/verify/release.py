@@ -19,8 +19,7 @@ from sightline_core.counts import count_of
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import require_extra
-from sightline_signing.commands._options import json_option, policy_option, require_policy
-from sightline_signing.commands.verify._options import offline_option
+from sightline_signing.commands._options import json_option, offline_option, policy_option, require_policy
 
 if TYPE_CHECKING:
     from sightline_signing.release.verifying import ReleaseVerdict
