@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_signing.admission.requirements import Requirement
+    from sightline_signing.policy.admission import Admission
     from sightline_signing.policy.model import Policy
     from sightline_signing.policy.spec import PolicySpec
 
@@ -67,12 +68,14 @@ def is_known(policy: Policy, repository: str) -> bool:
     return bool(policy.find_image_rules(repository)) or any(matches(each, repository) for each in exempt)
 
 
+def list_namespaces(admission: Admission, mode: str) -> list[str]:
+    """Return the sorted names of the namespaces in a mode."""
+    return sorted(name for name, its_mode in admission.namespaces.items() if its_mode == mode)
+
+
 def _build_objects(spec: PolicySpec, requirements: Sequence[Requirement]) -> Iterator[dict[str, Any]]:
     admission = spec.admission
-    modes = {
-        mode: sorted(name for name, its_mode in admission.namespaces.items() if its_mode == mode)
-        for mode in ("audit", "enforce")
-    }
+    modes = {mode: list_namespaces(admission, mode) for mode in ("audit", "enforce")}
     if requirements and (audited := modes["audit"]):
         rules = kyverno.build_rules(requirements, admission, audited)
         yield kyverno.build_policy(f"{PREFIX}-audit", rules, background=True, emitWarning=True)

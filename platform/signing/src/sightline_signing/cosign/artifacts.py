@@ -40,7 +40,7 @@ class Artifact:
 
 
 def drop_bundles(names: Sequence[str]) -> Sequence[str]:
-    """Return the names without those of bundles, which a pattern of the shell finds too; unless there are no others."""
+    """Leave out the bundles that a shell's pattern also matches, unless all names are bundles."""
     return [name for name in names if not name.endswith(".sigstore.json")] or names
 
 

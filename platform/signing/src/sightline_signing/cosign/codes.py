@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_signing.verification.refusals import make_finding
 
 NOT_COVERED = Code(
     "SIG060",
@@ -32,4 +32,4 @@ class RefusalError(Exception):
 
     def __init__(self, code: Code, message: str, *, why: str, help: str) -> None:  # noqa: A002 - as in `Diagnostic`
         super().__init__(message)
-        self.finding = Diagnostic(code, Severity.ERROR, message, help=help, note=why, url=page(code))
+        self.finding = make_finding(code, message, why, help)

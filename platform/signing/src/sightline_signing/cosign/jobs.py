@@ -51,4 +51,4 @@ class Signed:
     where: str
     """The file, or the place in the registry, that has the bundle."""
     missing: tuple[str, ...]
-    """Why the policy would still refuse the artifact, such as for want of an attestation."""
+    """Why the policy would still refuse the artifact, such as a missing attestation."""

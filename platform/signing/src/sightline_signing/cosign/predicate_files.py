@@ -22,7 +22,7 @@ _MARKS = {
     VEX: ("statements", "use an OpenVEX document"),
     SUMMARY: ("verificationResult", "use a verification summary of SLSA v1"),
 }
-"""A field that each document of a type has: a file that was mixed up would stay signed for good."""
+"""A field that each document of a type has. It catches a wrong file, whose signature could not be taken back."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_signing.admission.policies import PREFIX, TIMEOUT_S
+from sightline_signing.admission.policies import PREFIX, TIMEOUT_S, list_namespaces
 from sightline_signing.monitoring.metrics import DURATIONS, RULES, SLOW_S, WEBHOOKS, Counts
 
 if TYPE_CHECKING:
@@ -167,4 +167,4 @@ def _add(*queries: str) -> str:
 
 
 def _list_names(admission: Admission, mode: str) -> str:
-    return ", ".join(sorted(name for name, its_mode in admission.namespaces.items() if its_mode == mode))
+    return ", ".join(list_namespaces(admission, mode))

@@ -58,7 +58,7 @@ class Dossier:
     _predicates: list[str] = field(default_factory=list)
 
     def add_files(self, files: Iterable[Path]) -> None:
-        """Read files."""
+        """Read files as `add_text` does. One that cannot be read is added to `problems`."""
         for file in files:
             try:
                 self.add_text(read_text(file), str(file))
@@ -83,7 +83,7 @@ class Dossier:
                 self._predicates.append(where)
 
     def find_provenance(self, digest: str, repository: str = "") -> list[tuple[Provenance, str]]:
-        """Return each provenance about a digest, with why it has no claim. `repository` is that of an image.
+        """Return each provenance about a digest, and why it is unverified, if it is. `repository` is an image's.
 
         Raises:
             SightlineError: The trusted root cannot be read.

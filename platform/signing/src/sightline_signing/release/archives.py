@@ -74,7 +74,7 @@ class _Hasher:
 
 
 def list_members(path: Path) -> dict[str, Member] | None:
-    """Return the members in their order; None if the file is no archive. A repeated name gets a number.
+    """Return the members in their order; None if the file is not an archive. A repeated name gets a number.
 
     Raises:
         UnlistableError: It is damaged or too large.

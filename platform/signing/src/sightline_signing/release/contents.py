@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.files import LARGEST, read_text
 from sightline_signing.files import hash_file
 from sightline_signing.release import codes
 from sightline_signing.release.manifest import SUFFIX, is_plain_file, list_folder, parse_manifest
+from sightline_signing.verification.refusals import make_finding
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -24,7 +25,7 @@ _SHOWN = 10
 
 def refuse(code: Code, message: str, why: str = "") -> Diagnostic:
     """Return a reason for the refusal of a release, with the next step of its code."""
-    return Diagnostic(code, Severity.ERROR, message, note=why, help=code.fix, url=page(code))
+    return make_finding(code, message, why, code.fix)
 
 
 def find_manifest(folder: Path) -> Path | Diagnostic:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from sightline_signing.release.archives import Member
 
 KINDS = ("missing", "content", "mode", "owner", "attributes", "order", "time", "packing")
-"""From the kind that says most about the cause."""
+"""In the order of the output: first the kinds that say most about the cause."""
 _LARGEST_JSON = 4 * 1024**2
 _PIECE = 256 * 1024
 _ABSENT = object()

@@ -51,7 +51,7 @@ def describe_environment(environment: Path, environ: Mapping[str, str]) -> Json:
     """Return the SBOM of a virtual environment, whose interpreter is run to find its packages.
 
     Raises:
-        SightlineError: It is no environment.
+        SightlineError: It is not a virtual environment.
     """
     return _clean(_run_cyclonedx("environment", environment.absolute(), environ, where=str(environment)))
 

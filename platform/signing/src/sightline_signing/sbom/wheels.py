@@ -43,7 +43,7 @@ def read_wheel(file: Path) -> Wheel:
     """Read a wheel's metadata.
 
     Raises:
-        SightlineError: It is no wheel.
+        SightlineError: It is not a wheel.
     """
     try:
         with zipfile.ZipFile(file) as archive:
