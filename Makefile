@@ -10,10 +10,10 @@ BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
 # What `make tools` built is found before an older one of the machine.
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 
-.PHONY: help demo test test-slow test-long test-platform test-platform-next test-signing test-release test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images release compose-test clean
+.PHONY: help demo test test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images release compose-test clean
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-15s %s\n", $$1, $$2}' Makefile
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' Makefile
 
 demo: install browser ## run the shop on this machine, break it, and show the alert and the recovery (ARGS="--no-fault", "--telemetry otel", …)
 	@$(BROWSER) $(CLEAN) .venv/bin/sightline demo $(ARGS)
@@ -29,7 +29,7 @@ test-long: install browser ## the long forms of slow tests (minutes each)
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "long" -n 2 -q -rs --durations=10 $(ARGS)
 
 test-platform: install ## against real servers (Vault, kube-apiserver, helm, …), where `make tools` has built them
-	@$(CLEAN) $(PY) -m pytest -m "real_servers and not long" -q -rs --durations=10 $(ARGS)
+	@$(CLEAN) $(PY) -m pytest -m "real_servers and not long" --ignore tests/signing -q -rs --durations=10 $(ARGS)
 
 test-platform-next: install ## the tests of Vault against the newer Vault of `make tools`
 	@test -x .tools/bin/vault-next || { echo "no vault-next: run make tools, with micromamba on the PATH" >&2; exit 2; }
@@ -37,6 +37,9 @@ test-platform-next: install ## the tests of Vault against the newer Vault of `ma
 
 test-signing: install tools ## all tests of signing: a private Sigstore, Vault, KMS and Kyverno, with no network but loopback
 	@.make/offline $(CLEAN) $(PY) -m pytest -q -rs --durations=10 $(or $(ARGS),tests/signing)
+
+test-signing-short: install ## those of them with real servers that take seconds, where `make tools` has built the servers
+	@.make/offline $(CLEAN) $(PY) -m pytest -m "real_servers and not long" -q -rs --durations=10 $(or $(ARGS),tests/signing)
 
 test-release: install ## build the release twice, then sign, verify and install it (root, Docker, minutes)
 	@$(CLEAN) $(PY) -m pytest tests/signing/release -m long -q -rs $(ARGS)
