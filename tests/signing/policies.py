@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import yaml
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from sightline_signing.policy.loading import load_policy
 from sightline_signing.policy.spec import VERSION
@@ -13,6 +15,12 @@ def write_policy(folder, **fields):
     file = folder / "signing.yaml"
     file.write_text(yaml.safe_dump({"version": VERSION, **fields}, sort_keys=False))
     return file
+
+
+def write_public_key(file):
+    """Write the public half of a new P-256 key."""
+    public = ec.generate_private_key(ec.SECP256R1()).public_key()
+    file.write_bytes(public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo))
 
 
 def make_policy(folder, **fields):

@@ -1,10 +1,9 @@
 """Real servers for each measured version of Kyverno, and the files that policies name."""
 
 import pytest
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from tests.signing.admission.stage import PROGRAMS, serve
+from tests.signing.policies import write_public_key
 
 
 @pytest.fixture(scope="module", params=PROGRAMS)
@@ -17,8 +16,7 @@ def stage(request, tmp_path_factory, sigstore):
 @pytest.fixture
 def folder(tmp_path, monkeypatch):
     """The current folder, with the public key `ci.pub` and the trusted root `trust.json`."""
-    key = ec.generate_private_key(ec.SECP256R1()).public_key()
-    (tmp_path / "ci.pub").write_bytes(key.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo))
+    write_public_key(tmp_path / "ci.pub")
     (tmp_path / "trust.json").write_text('{"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}')
     monkeypatch.chdir(tmp_path)
     return tmp_path

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import base64
 import copy
-import hashlib
 import json
 from functools import cache, reduce
 from operator import getitem
 
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+from cryptography.hazmat.primitives.serialization import Encoding
 
 from sightline_signing import dsse, intoto
 from tests.signing.registry.memory import BUNDLE
+from tests.signing.verification.authorities import encode, export, generate_key, sha256
 
 PAYLOAD = ("dsseEnvelope", "payload")
 SIG = ("dsseEnvelope", "signatures", 0, "sig")
@@ -24,19 +24,13 @@ ENTRIES = (*MATERIAL, "tlogEntries")
 TIMESTAMPS = (*MATERIAL, "timestampVerificationData", "rfc3161Timestamps")
 
 
-def encode(content):
-    """Return bytes in base64."""
-    return base64.b64encode(content).decode()
-
-
 class KeyHolder:
     """Writes the bundles that cosign 3 writes for a key without a log."""
 
     def __init__(self):
-        self.key = ec.generate_private_key(ec.SECP256R1())
-        self.pem = self.key.public_key().public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo)
-        der = self.key.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
-        self.material = {"publicKey": {"hint": encode(hashlib.sha256(der).digest())}}
+        self.key = generate_key()
+        self.pem = export(self.key, Encoding.PEM)
+        self.material = {"publicKey": {"hint": encode(sha256(export(self.key)))}}
 
     def sign(self, message):
         """Return a signature in base64."""
@@ -50,7 +44,7 @@ class KeyHolder:
 
     def sign_blob(self, content):
         """Return a bundle with the signature of a message."""
-        digest = {"algorithm": "SHA2_256", "digest": encode(hashlib.sha256(content).digest())}
+        digest = {"algorithm": "SHA2_256", "digest": encode(sha256(content))}
         signed = {"messageDigest": digest, "signature": self.sign(content)}
         return {"mediaType": BUNDLE, "verificationMaterial": self.material, "messageSignature": signed}
 

@@ -3,11 +3,10 @@
 from pathlib import Path
 
 import pytest
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from sightline_core.render import render
 from sightline_signing.instance.rendering import render_file
+from tests.signing.policies import write_public_key
 from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
 
 NAMES = [name for name in examples("SIG") if "SIG040" <= name < "SIG060"]
@@ -16,8 +15,7 @@ NAMES = [name for name in examples("SIG") if "SIG040" <= name < "SIG060"]
 @pytest.fixture(autouse=True)
 def _folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    public = ec.generate_private_key(ec.SECP256R1()).public_key()
-    Path("release.pub").write_bytes(public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo))
+    write_public_key(Path("release.pub"))
     Path("sigstore.json").write_text('{"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}')
 
 

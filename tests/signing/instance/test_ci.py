@@ -4,21 +4,18 @@ import json
 
 import pytest
 import yaml
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from sightline_aws.simulation import Request, Verdict, verdict
 from sightline_signing.instance.ci import render_ci
 from tests.signing.instance.examples import POLICY, RELEASE
-from tests.signing.policies import make_policy
+from tests.signing.policies import make_policy, write_public_key
 from tests.support.servers.program import CHECKOUT
 
 KEYS = "arn:aws:kms:eu-west-1:123456789012:key/"
 
 
 def render(folder, signer, **rule):
-    public = ec.generate_private_key(ec.SECP256R1()).public_key()
-    (folder / "key.pub").write_bytes(public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo))
+    write_public_key(folder / "key.pub")
     return render_ci(make_policy(folder, signers={"release": signer}, rules=[POLICY["rules"][0] | rule]))
 
 

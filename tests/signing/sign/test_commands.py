@@ -8,8 +8,6 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from sightline_signing.cosign.arguments import plan_legacy
 from sightline_signing.cosign.artifacts import Artifact
@@ -18,6 +16,7 @@ from sightline_signing.cosign.checking import find_upload
 from sightline_signing.cosign.failures import explain_failure
 from sightline_signing.cosign.jobs import Job
 from sightline_signing.policy.model import IdentitySigner, Trust
+from tests.signing.policies import write_public_key
 from tests.signing.sign.conftest import SBOM
 from tests.signing.sign.tokens import GITHUB, make_github_token, make_token
 
@@ -27,8 +26,7 @@ JOB = Job(Artifact("ghcr.io/acme/shop", f"sha256:{'0' * 64}", ()), IdentitySigne
 
 
 def make_key(name, private=None, **fields):
-    public = ec.generate_private_key(ec.SECP256R1()).public_key()
-    Path(f"{name}.pub").write_bytes(public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo))
+    write_public_key(Path(f"{name}.pub"))
     return {
         "key": {"public": f"{name}.pub", "private": f"hashivault://{name}" if private is None else private}
     } | fields
