@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from sightline_signing.verification.results import Claim
 
 _SOURCE = re.compile(r"(?:git\+)?([a-z]+://[^/]+/[^@#?]*?)(?:\.git)?/?(?:[@#?].*)?")
+_WITH_REF = re.compile(r"://[^/]+/.*[@#?]")
 _LONGEST = 1024
 
 
@@ -58,6 +59,9 @@ def check_source(claim: Claim, pattern: str) -> None:
     """Check that provenance names a source that matches, and that its certificate names no other."""
     if not pattern:
         return
+    if _WITH_REF.search(pattern):
+        why = f"`{pattern}` has a ref, and only repositories are compared: move it to the signer"
+        raise RefusalError(codes.OTHER_SOURCE, "cannot be compared with `source`", why)
     stated = _find_source(claim.statement.predicate if claim.statement else {})
     named = [_trim_source(each) for each in (stated, claim.certificate.get("source_repository_uri")) if each]
     if not named:
@@ -68,6 +72,9 @@ def check_source(claim: Claim, pattern: str) -> None:
 
 
 def _parse_repository(name: str) -> str:
+    if not name.isascii():
+        # The lower case of the Kelvin sign is `k`.
+        return ""
     # Without a slash it is the name of a file, which must not pass for an official image of Docker Hub.
     try:
         return parse_image(name.lower()).repository if "/" in name and len(name) <= _LONGEST else ""

@@ -32,6 +32,8 @@ if TYPE_CHECKING:
 
 MOST_FILES = 256
 MOST_LINES = 100
+MOST_BUNDLES = 256
+"""In all files together. With an Ed25519 key, each of them costs a pass over the artifact."""
 _DIGEST = re.compile(r"sha256:[0-9a-f]{64}|(?!sha256:)\w+:[0-9a-f]{40,128}")
 _LINE = re.compile(rb"\S[^\n]*")
 
@@ -108,6 +110,7 @@ def _collect(found: Collector, paths: Sequence[Path], *, required: bool) -> None
     paths = list(dict.fromkeys(paths))
     if len(paths) > MOST_FILES:
         skip(f"only the first {MOST_FILES} of {len(paths)} files were read", paths[MOST_FILES].parent)
+    left = MOST_BUNDLES
     for path in paths[:MOST_FILES]:
         try:
             content = _read_start(path, LARGEST)
@@ -120,6 +123,10 @@ def _collect(found: Collector, paths: Sequence[Path], *, required: bool) -> None
         if len(bundles) > MOST_LINES:
             skip(f"only the first {MOST_LINES} lines were read", path)
         for where, bundle in bundles[:MOST_LINES]:
+            if not left:
+                skip(f"only the first {MOST_BUNDLES} bundles were read", path.parent)
+                return
+            left -= 1
             found.add(where, partial(read_bundle, bundle))
 
 
