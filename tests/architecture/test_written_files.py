@@ -58,7 +58,7 @@ WRITTEN = {
     "slo plan --out": "slo.yaml",
     "slo sloth generate --out": "--input sloth.yaml",
     "slo status --output": "--format html",
-    "slsa provenance --out": f"--builder-id https://ci.example/a --repository https://git.example/a --commit {'a' * 40}",
+    "slsa provenance --out": f"--builder-id https://ci.test/a --repository https://git.test/a --commit {'a' * 40}",
     "vault audit-ship --to": f"{HUB} audit.log --once --statsd=",
 }
 """What is written in one go, and the rest of a command line that writes it."""

@@ -125,3 +125,21 @@ def test_the_reference_names_every_field():
             yield from name_fields(value)
 
     assert [name for name in set(name_fields(schema)) if f"`{name}`" not in page] == []
+
+
+def test_a_source_with_a_ref_is_refused(tmp_path):
+    """Neither the verifier nor a cluster would compare the ref."""
+    rule = RULE | {"attestations": [{"type": "provenance", "source": "https://github.com/acme/shop@refs/heads/main"}]}
+    assert [each.message for each in find(tmp_path, {"github": GITHUB}, rule)] == ["a source has no ref"]
+
+
+@pytest.mark.parametrize("host", ["ghcr.io:443", "ghcr.io.:0443", "ghcr.io."])
+def test_no_spelling_of_a_host_escapes_a_rule(host, tmp_path):
+    """Nor does it get in by a rule that does not name it."""
+    rules = [RULE, RULE | {"name": "any", "images": ["**"]}]
+    policy = make_policy(tmp_path, signers={"ci": {"github": GITHUB}}, rules=rules)
+    assert [rule.name for rule in policy.find_image_rules(f"{host}/acme/shop")] == ["shop", "any"]
+    assert (
+        make_policy(tmp_path, signers={"ci": {"github": GITHUB}}, rules=[RULE]).find_image_rules(f"{host}/acme/shop")
+        == ()
+    )

@@ -234,15 +234,6 @@ def test_provenance_must_name_the_source(world, definition, certified, accepted)
     assert list_errors(world.verify_file(policy, world.sign(), provenance)) == ([] if accepted else ["SIG117"])
 
 
-@pytest.mark.parametrize(("suffix", "errors"), [(".git", []), ("@refs/heads/main", ["SIG117"]), ("#main", ["SIG117"])])
-def test_a_ref_in_the_source_of_a_policy_is_not_ignored(world, suffix, errors):
-    """Whoever writes it believes that other branches are refused."""
-    policy = world.make_policy(attestations=[{"type": "provenance", "source": GOOD + suffix}])
-    definition = {"resolvedDependencies": [{"uri": f"git+{GOOD}@refs/heads/other"}]}
-    provenance = world.sign(CI, make_statement("provenance", predicate={"buildDefinition": definition}))
-    assert list_errors(world.verify_file(policy, world.sign(), provenance)) == errors
-
-
 @pytest.mark.parametrize(("letter", "errors"), [("k", []), ("\N{KELVIN SIGN}", ["SIG113"])])
 def test_a_repository_is_named_in_ascii(world, letter, errors):
     """Another character does not pass for the letter that is its lower case."""

@@ -39,6 +39,11 @@ class Code(str):
         return (str(self), self.summary, self.explanation), {"fix": self.fix}
 
     @property
+    def help(self) -> str:
+        """`fix` as the help of a finding: in lower case at the start, and without a full stop."""
+        return self.fix[0].lower() + self.fix[1:].removesuffix(".")
+
+    @property
     def family(self) -> str:
         """The letters before the number."""
         return self.rstrip("0123456789")

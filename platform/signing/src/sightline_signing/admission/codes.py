@@ -48,7 +48,7 @@ LEGACY = Code(
     "SIG027",
     "the cluster needs the legacy signature",
     "With this version of Kyverno, a key's signature counts only in the `.sig` tag: an image without one is refused.",
-    fix="Sign with `sightline sign image --legacy`, or use Kyverno 1.19.1.",
+    fix="Sign with `sightline sign image --legacy`, or use Kyverno 1.19.1 and name it in `admission.kyverno`.",
 )
 WEAKER = Code(
     "SIG028",

@@ -42,7 +42,7 @@ def find_limits(policy: Policy, requirements: Sequence[Requirement]) -> Iterator
         if signer.not_after:
             fix = "remove the signer from the rules for images, once they are signed by its successor"
             yield _report(policy, codes.TIME, ("signers", signer.name, "not_after"), "it would sign for ever", fix)
-        if _has_other_caller(signer):
+        if isinstance(signer, IdentitySigner) and signer.is_called:
             yield _report(policy, codes.CALLER, ("signers", signer.name, "github"), "every caller would be admitted")
     if policy.trust and not admission.tuf and any(not isinstance(each, KeySigner) or each.log for each in signers):
         yield _report(policy, codes.TRUST, ("sigstore",), "the cluster would trust public Sigstore")
@@ -62,7 +62,7 @@ def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Dia
             else ", or leave this attestation to `sightline verify`"
         )
         newer = [each for each in read_table() if requirement.choose_format(each)]
-        fix = f"use Kyverno {newer[-1]}, or {fix}" if newer else fix
+        fix = f"use Kyverno {newer[-1]} and name it in `admission.kyverno`, or {fix}" if newer else fix
         yield _report(policy, codes.UNSUPPORTED, place, why, fix)
     elif form == "legacy":
         yield _report(policy, codes.LEGACY, (*place, "signers"), why)
@@ -76,13 +76,6 @@ def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Dia
             if _may_overlap(one, other):
                 why = f"one signer could match both `{one.name}` and `{other.name}`"
                 yield _report(policy, codes.OVERLAP, (*place, "threshold"), why)
-
-
-def _has_other_caller(signer: TrustedSigner) -> bool:
-    """Whether the policy names a workflow of another repository than the one in which it must run."""
-    if not isinstance(signer, IdentitySigner) or not signer.repository:
-        return False
-    return not signer.identity.startswith(f"https://github.com/{signer.repository}/")
 
 
 def _may_overlap(one: TrustedSigner, other: TrustedSigner) -> bool:
@@ -99,6 +92,7 @@ def _may_overlap(one: TrustedSigner, other: TrustedSigner) -> bool:
 
 
 def _report(policy: Policy, code: Code, place: tuple[str | int, ...], why: str, fix: str = "") -> Diagnostic:
-    fix = fix or code.fix[0].lower() + code.fix[1:].removesuffix(".")
     severity = _SEVERITIES.get(code, Severity.ERROR)
-    return Diagnostic(code, severity, code.summary, policy.document.key_span(place), why, fix, url=page(code))
+    return Diagnostic(
+        code, severity, code.summary, policy.document.key_span(place), why, fix or code.help, url=page(code)
+    )

@@ -41,7 +41,7 @@ class Artifact:
 
 def drop_bundles(names: Sequence[str]) -> Sequence[str]:
     """Leave out the bundles that a shell's pattern also matches, unless all names are bundles."""
-    return [name for name in names if not name.endswith(".sigstore.json")] or names
+    return [name for name in names if not name.endswith((".sigstore.json", ".sigstore.jsonl"))] or names
 
 
 def find_file(file: Path, policy: Policy) -> Artifact:

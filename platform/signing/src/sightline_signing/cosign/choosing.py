@@ -41,7 +41,7 @@ def list_signers(policy: Policy, artifact: Artifact, kind: str, *, name: str, no
     if name and name not in names:
         what = "sign" if kind == SIGNATURE else f"attest {name_predicate_type(kind)} for"
         why = f"its rules accept {', '.join(names)}"
-        fix = "use one of those, or add the signer to the rule"
+        fix = "use a signer of the rule, or add the signer to the rule"
         raise RefusalError(codes.WRONG_SIGNER, f"`{name}` may not {what} {artifact.name}", why=why, help=fix)
     signers = [policy.signers[each] for each in ([name] if name else names)]
     if current := [each for each in signers if each.not_after is None or now < each.not_after]:

@@ -114,6 +114,9 @@ def _add_empty_fields(root: dict[str, Any]) -> None:
         root.setdefault(name, [])
     for authority in (*root["certificateAuthorities"], *root.get("timestampAuthorities", ())):
         authority["subject"] = {"organization": "", "commonName": ""} | authority.get("subject", {})
+        authority.setdefault("uri", "")
+    for log in (*root["tlogs"], *root["ctlogs"]):
+        log.setdefault("baseUrl", "")
 
 
 def _download(updater: Updater, name: str) -> bytes | None:

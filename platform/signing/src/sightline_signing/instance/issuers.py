@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic, Severity
+from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_signing.instance import codes
 from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner
 
@@ -41,10 +41,16 @@ def derive_issuers(policy: Policy) -> tuple[Issuers, list[Diagnostic]]:
         else:
             continue
         code, span = codes.UNKNOWN_ISSUER, policy.document.key_span(("signers", signer.name))
-        findings.append(Diagnostic(code, Severity.ERROR, f"Fulcio cannot certify `{signer.name}`", span, why, code.fix))
+        findings.append(
+            Diagnostic(
+                code, Severity.ERROR, f"Fulcio cannot certify `{signer.name}`", span, why, code.help, url=page(code)
+            )
+        )
     if not signers:
         code, span = codes.NO_IDENTITY, policy.document.key_span(("instance",))
-        findings.append(Diagnostic(code, Severity.ERROR, code.summary, span, "all signers have keys", code.fix))
+        findings.append(
+            Diagnostic(code, Severity.ERROR, code.summary, span, "all signers have keys", code.help, url=page(code))
+        )
     return issuers, findings
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic, Severity, ordered
+from sightline_core.diagnostics import Diagnostic, Severity, ordered, page
 from sightline_core.yaml_text import dump
 from sightline_signing.admission.policies import render_policies, render_values
 from sightline_signing.instance import codes
@@ -72,7 +72,7 @@ def _render_instance(policy: Policy) -> tuple[dict[str, str], list[Diagnostic]]:
         code = codes.NOT_USED
         span = policy.document.key_span(("instance",)) if is_public else policy.document.span_of(("sigstore",))
         fix = "write the trust file with instance/write-trust.sh, as in docs/signing-instance.md"
-        findings.append(Diagnostic(code, Severity.WARNING, code.summary, span, why, fix))
+        findings.append(Diagnostic(code, Severity.WARNING, code.summary, span, why, fix, url=page(code)))
     return _prefix("instance", render_instance(policy.spec.instance, issuers)), findings
 
 

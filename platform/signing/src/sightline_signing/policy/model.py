@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -29,6 +30,11 @@ class IdentitySigner:
     repository: str = ""
     """For GitHub, a pattern for the OWNER/NAME in which the job ran: any repository can call a reusable workflow."""
     not_after: datetime | None = None
+
+    @property
+    def is_called(self) -> bool:
+        """Whether it is a reusable workflow of another repository than the one in which it must run."""
+        return bool(self.repository) and not self.identity.startswith(f"https://github.com/{self.repository}/")
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,8 +76,18 @@ class Policy:
     """None for public Sigstore, whose trusted root comes by TUF."""
 
     def find_image_rules(self, repository: str) -> tuple[Rule, ...]:
-        """Return the rules for a repository with its registry, such as `docker.io/library/nginx`."""
-        return tuple(rule for rule in self.spec.rules if any(matches(each, repository) for each in rule.images))
+        """Return the rules for a repository with its registry, such as `docker.io/library/nginx`.
+
+        `HOST.` and `HOST:443` are `HOST`, so that no other spelling of it escapes a rule.
+        """
+        host, _, path = repository.partition("/")
+        plain = re.sub(r"\.?(:0*443)?$", "", re.sub(r"\.?:0*(?=[0-9])", ":", host), count=1)
+        return self._match_images(repository) and self._match_images(repository, f"{plain}/{path}")
+
+    def _match_images(self, *names: str) -> tuple[Rule, ...]:
+        return tuple(
+            rule for rule in self.spec.rules if any(matches(each, name) for each in rule.images for name in names)
+        )
 
     def find_file_rules(self, name: str) -> tuple[Rule, ...]:
         """Return the rules for the name of a file."""

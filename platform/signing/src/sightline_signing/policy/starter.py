@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from textwrap import indent
 from typing import TYPE_CHECKING, Any
 
@@ -26,6 +27,10 @@ rules:
     # Require these as soon as your builds attach them:
     # attestations: [{{type: provenance}}, {{type: sbom}}]
 
+# `sightline slsa level` gives more than Build L1 only to the builders that you name here.
+# builders:
+#   - {{id: {builder}, signers: [release], max_level: 2}}
+
 # To check the pods of a cluster, name namespaces and run `sightline signing render`. Begin with audit, then enforce.
 # admission:
 #   namespaces: {{default: audit}}
@@ -35,7 +40,13 @@ rules:
 def write_starter(signer: Mapping[str, Any], images: Sequence[str], files: Sequence[str], sigstore: str) -> str:
     """Return the text of a policy with one signer and one rule."""
     artifacts = {name: list(patterns) for name, patterns in (("images", images), ("files", files)) if patterns}
+    builder = (
+        "https://github.com/{repository}/.github/workflows/{workflow}@{ref}".format(**signer["github"])
+        if "github" in signer
+        else "URI"
+    )
     return _POLICY.format(
+        builder=json.dumps(builder),
         version=VERSION,
         sigstore=yaml_text.format_string(sigstore),
         signer=indent(yaml_text.dump(dict(signer)), "    "),

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
 _OWNED = re.compile(r"[a-z]+://[^/*]+/[^/*]+/.*|[^/]*@[^/*@]+|[^*]+")
 """A URI whose host and first segment are fixed, an address whose domain is, or no pattern at all."""
+_WITH_REF = re.compile(r"://[^/]+/.*[@#?]")
 _OWNED_BY_ISSUER = re.compile(r"(https://kubernetes\.io|spiffe://[^/*]+)/.*")
 
 
@@ -63,6 +64,9 @@ def _check_rule(spec: Spec[PolicySpec], rule: Rule, signers: Mapping[str, Truste
             spec.report(
                 codes.INVALID, "only provenance has a source", spec.span(attestation, "source"), help="remove it"
             )
+        elif _WITH_REF.search(attestation.source):
+            span, fix = spec.span(attestation, "source"), "remove the ref, and restrict `ref` of the signer instead"
+            spec.report(codes.INVALID, "a source has no ref", span, label="only repositories are compared", help=fix)
 
 
 def _identify(signer: TrustedSigner) -> str:

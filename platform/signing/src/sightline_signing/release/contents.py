@@ -25,7 +25,7 @@ _SHOWN = 10
 
 def refuse(code: Code, message: str, why: str = "") -> Diagnostic:
     """Return a reason for the refusal of a release, with the next step of its code."""
-    return make_finding(code, message, why, code.fix)
+    return make_finding(code, message, why)
 
 
 def find_manifest(folder: Path) -> Path | Diagnostic:

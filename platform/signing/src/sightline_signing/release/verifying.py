@@ -139,4 +139,4 @@ def _parse_version(text: str) -> Version | None:
 
 def _warn_of_skipped(manifest: Manifest) -> Diagnostic:
     code, message = codes.IMAGES_SKIPPED, f"not checked: {count_of(len(manifest.images), 'image')}"
-    return Diagnostic(code, Severity.WARNING, message, help=code.fix, url=page(code))
+    return Diagnostic(code, Severity.WARNING, message, help=code.help, url=page(code))

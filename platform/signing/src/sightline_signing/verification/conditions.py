@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from sightline_signing.verification.results import Claim
 
 _SOURCE = re.compile(r"(?:git\+)?([a-z]+://[^/]+/[^@#?]*?)(?:\.git)?/?(?:[@#?].*)?")
-_WITH_REF = re.compile(r"://[^/]+/.*[@#?]")
 _LONGEST = 1024
 
 
@@ -59,9 +58,6 @@ def check_source(claim: Claim, pattern: str) -> None:
     """Check that provenance names a source that matches, and that its certificate names no other."""
     if not pattern:
         return
-    if _WITH_REF.search(pattern):
-        why = f"`{pattern}` has a ref, and only repositories are compared: move it to the signer"
-        raise RefusalError(codes.OTHER_SOURCE, "cannot be compared with `source`", why)
     stated = _find_source(claim.statement.predicate if claim.statement else {})
     named = [_trim_source(each) for each in (stated, claim.certificate.get("source_repository_uri")) if each]
     if not named:

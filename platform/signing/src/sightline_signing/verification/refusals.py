@@ -54,7 +54,7 @@ def make_finding(
     code: Code, message: str, note: str = "", fix: str = "", *, severity: Severity = Severity.ERROR
 ) -> Diagnostic:
     """Return a finding, whose help is `fix` or else that of the code."""
-    fix = fix or code.fix[0].lower() + code.fix[1:].removesuffix(".")
+    fix = fix or code.help
     return Diagnostic(code, severity, message, help=fix, note=note, url=page(code))
 
 

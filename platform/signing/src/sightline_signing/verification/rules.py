@@ -74,7 +74,8 @@ def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
         yield from _warn_of_age(case, accepted, rule, None)
         return
     expected = _describe_expected(case, rule, rule.signers)
-    sign = f"`sightline sign {'image' if case.repository else 'blob'} {shlex.quote(case.name)}`"
+    command = f"`sightline sign {'image' if case.repository else 'blob'} {shlex.quote(case.name)}`"
+    sign = f"only if you know that your build made it, sign it with {command}"
     attested = [each.predicate_type for each in case.claims if each.predicate_type != SIGNATURE]
     # What cannot be read may be the signature, and nobody must be told to sign an artifact that was tampered with.
     is_absent = not rejected and all(each.predicate_type for each in case.rejections)
@@ -84,13 +85,13 @@ def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
         yield make_finding(codes.BELOW_THRESHOLD, message, f"signed by {signed}; {expected}")
     elif attested and is_absent:
         note = f"{name_evidence(attested[0])} is not a signature; {expected}"
-        yield make_finding(codes.OTHER_KIND, "there are attestations, but no signature", note, f"sign it with {sign}")
+        yield make_finding(codes.OTHER_KIND, "there are attestations, but no signature", note, sign)
     elif is_absent:
         elsewhere = (
             "if it was copied, copy its signatures too" if case.repository else "or name its bundle with --bundle"
         )
         message = f"the {'image' if case.repository else 'file'} is not signed"
-        yield make_finding(codes.UNSIGNED, message, expected, f"sign it with {sign}; {elsewhere}")
+        yield make_finding(codes.UNSIGNED, message, expected, f"{sign}; {elsewhere}")
     yield from _report(case, rejected, expected)
 
 

@@ -52,8 +52,7 @@ def describe_signer(signer: TrustedSigner) -> str:
     """Return the name of a signer with what it stands for."""
     if isinstance(signer, KeySigner):
         return f"`{signer.name}` (a key)"
-    elsewhere = signer.repository and not signer.identity.startswith(f"https://github.com/{signer.repository}/")
-    ran = f" running in {signer.repository}" if elsewhere else ""
+    ran = f" running in {signer.repository}" if signer.is_called else ""
     return f"`{signer.name}` ({signer.identity}{ran} of {signer.issuer})"
 
 
