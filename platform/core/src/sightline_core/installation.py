@@ -22,7 +22,7 @@ EXTRAS = {
     "local": ("arro3", "duckdb", "google", "httptools", "msgspec", "orjson", "starlette", "uvicorn", "uvloop"),
     "otel": ("opentelemetry",),
     "postgres": ("psycopg",),
-    "sbom": ("cyclonedx", "cyclonedx_py", "packageurl"),
+    "sbom": ("cyclonedx_py", "packageurl"),
     "service": ("flask", "gunicorn", "redis", "sqlalchemy", "structlog", "werkzeug"),
     "signing": ("rfc3161_client", "securesystemslib", "sigstore", "sigstore_models", "tuf"),
     "vault": ("boto3", "botocore", "cryptography", "pysequoia"),
