@@ -35,7 +35,8 @@ test-platform-next: install ## the tests of Vault against the newer Vault of `ma
 	@test -x .tools/bin/vault-next || { echo "no vault-next: run make tools, with micromamba on the PATH" >&2; exit 2; }
 	@SIGHTLINE_VAULT="$(CURDIR)/.tools/bin/vault-next" $(CLEAN) $(PY) -m pytest -m real_servers -q -rs $(or $(ARGS),tests/vault)
 
-test-signing: install tools ## all tests of signing: a private Sigstore, Vault, KMS and Kyverno, with no network but loopback
+test-signing: install ## all tests of signing: a private Sigstore, Vault, KMS and Kyverno, with no network but loopback
+	@.make/tools
 	@.make/offline $(CLEAN) $(PY) -m pytest -q -rs --durations=10 $(or $(ARGS),tests/signing)
 
 test-signing-short: install ## those of them with real servers that take seconds, where `make tools` has built the servers
