@@ -54,6 +54,11 @@ class KeySigner:
 TrustedSigner = IdentitySigner | KeySigner
 
 
+def identify_signer(signer: TrustedSigner) -> str:
+    """Return a text that is equal for one key or identity under two names."""
+    return signer.fingerprint if isinstance(signer, KeySigner) else f"{signer.issuer} {signer.identity}"
+
+
 @dataclass(frozen=True, slots=True)
 class Trust:
     """A Sigstore instance, as the two parts of a `ClientTrustConfig`."""

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.suggest import suggestion
 from sightline_signing.policy import codes
-from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, KeySigner
+from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, identify_signer
 from sightline_signing.predicates import PROVENANCE
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ def _names_owner(signer: IdentitySigner) -> bool:
 
 def _check_rule(spec: Spec[PolicySpec], rule: Rule, signers: Mapping[str, TrustedSigner]) -> None:
     _check_names(spec, rule)
-    different = {_identify(signers[name]) if name in signers else name for name in rule.signers}
+    different = {identify_signer(signers[name]) if name in signers else name for name in rule.signers}
     if rule.threshold > len(different):
         why = f"the rule has {len(different)} different signer{'s' * (len(different) > 1)}"
         span = spec.span(rule, "threshold")
@@ -67,10 +67,6 @@ def _check_rule(spec: Spec[PolicySpec], rule: Rule, signers: Mapping[str, Truste
         elif _WITH_REF.search(attestation.source):
             span, fix = spec.span(attestation, "source"), "remove the ref, and restrict `ref` of the signer instead"
             spec.report(codes.INVALID, "a source has no ref", span, label="only repositories are compared", help=fix)
-
-
-def _identify(signer: TrustedSigner) -> str:
-    return signer.fingerprint if isinstance(signer, KeySigner) else f"{signer.issuer} {signer.identity}"
 
 
 def _check_names(spec: Spec[PolicySpec], part: Rule | Attestation | Builder) -> None:

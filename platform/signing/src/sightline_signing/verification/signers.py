@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import chain
 from typing import TYPE_CHECKING
 
-from sightline_signing.policy.model import KeySigner
+from sightline_signing.policy.model import KeySigner, identify_signer
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
@@ -24,7 +24,7 @@ def count_signers(claims: Iterable[Claim], names: Collection[str], policy: Polic
     parties: list[tuple[set[str], set[str]]] = []
     for claim in claims:
         marks = {claim.key, f"{claim.certificate.get('issuer')} {claim.identity}"} - {""}
-        roles = {_identify(policy.signers[name]) for name in claim.signers if name in names}
+        roles = {identify_signer(policy.signers[name]) for name in claim.signers if name in names}
         for party in [each for each in parties if each[0] & marks]:
             parties.remove(party)
             marks, roles = marks | party[0], roles | party[1]
@@ -54,7 +54,3 @@ def describe_signer(signer: TrustedSigner) -> str:
         return f"`{signer.name}` (a key)"
     ran = f" running in {signer.repository}" if signer.is_called else ""
     return f"`{signer.name}` ({signer.identity}{ran} of {signer.issuer})"
-
-
-def _identify(signer: TrustedSigner) -> str:
-    return signer.fingerprint if isinstance(signer, KeySigner) else f"{signer.issuer} {signer.identity}"
