@@ -127,7 +127,7 @@ def test_the_samples_lock_lists_their_images():
 def test_the_digests_are_those_of_crane(tmp_path):
     """In a real registry, for one image and for an index."""
     if program.find("crane") is None:
-        pytest.skip("no crane: set SIGHTLINE_CRANE")
+        pytest.skip("no crane: run `make tools`, or set SIGHTLINE_CRANE")
     crane, host = Command(program.need("crane"), tmp_path), f"127.0.0.1:{ports.free(1)[0]}"
     with tarfile.open(tmp_path / "layer.tar", "w") as layer:
         layer.addfile(tarfile.TarInfo("empty"), io.BytesIO())

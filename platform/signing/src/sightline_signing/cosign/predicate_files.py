@@ -39,7 +39,7 @@ def read_predicate(file: Path, kind: str) -> Predicate:
     Raises:
         SightlineError: It cannot be read, or is not a JSON object of this type.
     """
-    text, where = read_text(file, help="correct --predicate"), str(file)
+    text, where = read_text(file, help="check the path given to --predicate"), str(file)
     try:
         content = strict_json(text.encode(), where)
         canonical(content)

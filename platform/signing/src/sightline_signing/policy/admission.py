@@ -14,7 +14,7 @@ from sightline_signing.policy.patterns import parse_repositories
 class Tuf:
     """The TUF repository from which Kyverno reads the trusted root of a private Sigstore."""
 
-    mirror: Annotated[str, Pattern(r"https?://[!-~]+", help="write a URL"), Doc("Its URL, as Kyverno reaches it.")]
+    mirror: Annotated[str, Pattern(r"https?://[!-~]+", help="write a URL"), Doc("The URL that Kyverno connects to.")]
     root: Annotated[str, Doc("The file with its first `root.json`.")]
 
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @click.command("image", help=__doc__)
 @click.argument("image")
-@click.option("--platform", metavar="OS/ARCH", help="Which image of an index, such as linux/arm64.")
+@click.option("--platform", metavar="OS/ARCH", help="The platform of a multi-platform image, such as linux/arm64.")
 @out_option
 def command(image: str, platform: str | None, out: Path | None) -> None:
     """Write the SBOM, and warn if it is empty."""

@@ -52,7 +52,7 @@ def command(source: Path, lock: Path | None, environment: Path | None, out: Path
         if lock and (unlocked := add_hashes(bom, _describe_lock(lock, console))):
             console.warn(f"not in the lock, and so without hashes: {', '.join(unlocked)}")
     elif lock:
-        raise click.UsageError("--lock is for a wheel or an environment.")
+        raise click.UsageError("--lock can only be used with a wheel or a virtual environment.")
     else:
         bom = _describe_lock(source, console)
     bom = normalise(bom)

@@ -21,7 +21,7 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option("--github", metavar="OWNER/NAME", help="The signer is a workflow of this repository.")
 @click.option("--workflow", default="release.yml", show_default=True, help="With --github: the workflow's file.")
 @click.option("--ref", default="refs/heads/main", show_default=True, help="With --github: its branch or tags.")
-@click.option("--identity", help="The signer is this e-mail address or URI of --issuer.")
+@click.option("--identity", help="The signer's e-mail address or URI; needs --issuer.")
 @click.option("--issuer", metavar="URL", help="With --identity: the issuer of its tokens.")
 @click.option("--key", type=_FILE, help="The signer has this public key.")
 @click.option(

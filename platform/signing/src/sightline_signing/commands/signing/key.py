@@ -65,7 +65,7 @@ def _require_new(private: str, out: Path | None) -> Path:
             "create it with `aws kms create-key --key-spec ECC_NIST_P256 --key-usage SIGN_VERIFY` or "
             "`vault write transit/keys/NAME type=ecdsa-p256`, and leave out --create"
         )
-        raise SightlineError("--create makes only files", where=private, help=fix)
+        raise SightlineError("--create needs a file path, not a URI", where=private, help=fix)
     public = out or Path(private).with_suffix(".pub")
     if os.path.realpath(public) == os.path.realpath(private):
         raise SightlineError("both keys would be in one file", where=private, help="call the private key NAME.key")

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 @click.command("release", help=__doc__)
 @click.argument("folder", metavar="DIR", type=click.Path(path_type=Path))
-@click.option("--version", help="The version that it must be.")
+@click.option("--version", help="The expected version of the release.")
 @click.option("--name", help="The product that it must be, if the policy covers several.")
 @click.option("--skip-images", is_flag=True, help="Do not ask any registry. A warning says so.")
 @policy_option
