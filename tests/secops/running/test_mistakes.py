@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from sightline_secops.running.pipeline import Job, Pipeline
+from sightline_secops.running.pipeline import Pipeline, RunOptions
 from sightline_secops.running.state import open_state
 from tests.secops.running.kit import ATTACK, START, attack, record, routine, secops, write
 
@@ -88,7 +88,7 @@ def test_watching_warns_once_of_an_input_without_files(tmp_path):
     Path("nothing").mkdir()
     log, warnings = write(Path("log"), routine(2100)), []
     with open_state(tmp_path, create=True) as state:
-        pipeline = Pipeline(state, Job(["nothing", str(log)], follow=True), warnings.append)
+        pipeline = Pipeline(state, RunOptions(["nothing", str(log)], follow=True), warnings.append)
         list(pipeline.run(lambda: pipeline.counts.events == 2100))
     assert [each.partition(",")[0] for each in warnings] == ["nothing: no log file"]
 
@@ -97,7 +97,7 @@ def test_a_slow_clock_is_named(tmp_path):
     """The warning has this machine's time."""
     log, warnings = write(Path("log"), routine(100)), []
     with open_state(tmp_path, create=True) as state:
-        list(Pipeline(state, Job([str(log)]), warnings.append, clock=lambda: START + DAY).run())
+        list(Pipeline(state, RunOptions([str(log)]), warnings.append, clock=lambda: START + DAY).run())
     (warning,) = warnings
     assert "clock of this machine, which says 2025-06-16T15:06:40Z" in warning
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.running.journal import Journal
-from sightline_secops.running.pipeline import Job, Pipeline
+from sightline_secops.running.pipeline import Pipeline, RunOptions
 from sightline_secops.running.state import DATABASE, JOURNAL, open_state
 from tests.secops.running.kit import ATTACK, START, attack, record, routine, write
 
@@ -25,7 +25,7 @@ def write_state(folder):
     records = [*routine(120, seconds=4 * 86400), *attack(BEGIN)[:2], denied, *attack(NOW - 60)[2:]]
     write(Path("before.jsonl"), [*records, record(BEGIN + 300, "user-2", "s3:ListBuckets")])
     with open_state(folder, create=True) as state:
-        pipeline = Pipeline(state, Job(["before.jsonl"], follow=True), print, clock=lambda: NOW)
+        pipeline = Pipeline(state, RunOptions(["before.jsonl"], follow=True), print, clock=lambda: NOW)
         list(pipeline.run(lambda: pipeline.counts.events == len(records) - 1))
         state.database.execute("VACUUM")
     actor = "arn:aws:iam::111122223333:user/user-2"

@@ -26,7 +26,7 @@ Scenario = Literal["normal", "threefold", "changes"]
 """`changes` has a roll-out and slow poisoning besides the episodes."""
 
 
-class Job(NamedTuple):
+class TrialJob(NamedTuple):
     """One run to generate and to try."""
 
     scenario: Scenario
@@ -72,7 +72,7 @@ class Summary:
     poisoning: Tally | None
 
 
-def run_jobs(jobs: Sequence[Job]) -> Iterator[Trial]:
+def run_jobs(jobs: Sequence[TrialJob]) -> Iterator[Trial]:
     """Yield the trial of each job, in order, from one process for each CPU, and at most eight."""
     workers = min(len(jobs), os.cpu_count() or 1, 8)
     if workers < 2:
@@ -88,7 +88,7 @@ def run_jobs(jobs: Sequence[Job]) -> Iterator[Trial]:
         pool.shutdown(cancel_futures=True)
 
 
-def run_job(job: Job) -> Trial:
+def run_job(job: TrialJob) -> Trial:
     """Generate a run and try the detector on it."""
     threefold, changes = job.scenario == "threefold", job.scenario == "changes"
     run = generate(

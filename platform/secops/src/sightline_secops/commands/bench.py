@@ -98,12 +98,14 @@ def try_company(
 ) -> None:
     """Try the detector on generated companies."""
     from sightline_core.progress import Progress, progress_line
-    from sightline_secops.bench.series import Job, run_jobs, summarise
+    from sightline_secops.bench.series import TrialJob, run_jobs, summarise
     from sightline_secops.bench.tables import format_summaries
 
     console, settings = Console.detect(), _DETECTORS[only or "both"]
     trials: dict[Scenario, list[Any]] = {scenario: [] for scenario in scenarios}
-    jobs = [Job(each, first_seed + number, events, episodes, settings) for each in trials for number in range(seeds)]
+    jobs = [
+        TrialJob(each, first_seed + number, events, episodes, settings) for each in trials for number in range(seeds)
+    ]
     progress = Progress("runs", progress_line(console))
     progress.expect(len(jobs))
     for job, trial in zip(jobs, run_jobs(jobs), strict=True):

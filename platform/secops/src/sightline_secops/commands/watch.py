@@ -44,12 +44,12 @@ def command(
     from sightline_secops.model.incidents import Incident
     from sightline_secops.running.delivery import deliver_meanwhile
     from sightline_secops.running.findings import list_findings, mark_shown
-    from sightline_secops.running.pipeline import REJECTED_FILE, Job, Pipeline
+    from sightline_secops.running.pipeline import REJECTED_FILE, Pipeline, RunOptions
     from sightline_secops.running.state import lock_folder, open_state
     from sightline_secops.sigma.matches import Match
 
     console, to = Console.detect(), choose_destinations(console_url, datadog=datadog)
-    job = Job(inputs, find_start(since_s), budget, shadow_s, follow=True, datadog=datadog)
+    options = RunOptions(inputs, find_start(since_s), budget, shadow_s, follow=True, datadog=datadog)
     printed: dict[str, str] = {}
     rejected = 0
     with (
@@ -58,7 +58,7 @@ def command(
         open_state(folder, create=True) as state,
         catch_stop() as stop,
     ):
-        pipeline = Pipeline(state, job, console.warn, matcher)
+        pipeline = Pipeline(state, options, console.warn, matcher)
         shadow = format_duration(pipeline.settings.shadow_s)
         console.note(f"watching, with a budget of {pipeline.settings.budget} a day and a shadow of {shadow}")
         with deliver_meanwhile(folder, to, lambda: pipeline.health, console.warn):

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from sightline_secops.events.formats.envelopes import Record
     from sightline_secops.events.formats.reader import Chunk
-    from sightline_secops.events.inputs.jobs import Job
+    from sightline_secops.events.inputs.jobs import ReadingJob
     from sightline_secops.events.sources.parsed import Parsed
     from sightline_secops.model.events import Event
 
@@ -173,7 +173,7 @@ class EventStream:
         self.watermark = max(self.watermark, self._state.held.latest)
         return batch
 
-    def _read_chunk(self, job: Job) -> None:
+    def _read_chunk(self, job: ReadingJob) -> None:
         records: list[Record] = []
         parsed: list[Parsed] = []
         chunk = self._merger.take(job)

@@ -44,7 +44,7 @@ _WORK_PER_CHECKPOINT = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Job:
+class RunOptions:
     """What a pipeline does.
 
     Attributes:
@@ -84,20 +84,20 @@ class Pipeline:
     def __init__(
         self,
         state: State,
-        job: Job,
+        options: RunOptions,
         warn: Callable[[str], None],
         matcher: Matcher | None = None,
         clock: Callable[[], float] = time.time,
     ) -> None:
-        self._state, self._job, self._warn, self._matcher, self._clock = state, job, warn, matcher, clock
-        given: dict[str, Any] = {"budget": job.budget, "shadow_s": job.shadow_s}
+        self._state, self._options, self._warn, self._matcher, self._clock = state, options, warn, matcher, clock
+        given: dict[str, Any] = {"budget": options.budget, "shadow_s": options.shadow_s}
         self.settings = replace(read_settings(state), **{key: each for key, each in given.items() if each is not None})
         self.rejected: deque[dict[str, str]] = deque(state.read_note("rejected", []), KEPT_REJECTED)
         self._detector = Detector(self.settings, state.read_snapshot("detector"))
         self.stream = EventStream(
-            job.inputs,
-            follow=job.follow,
-            since=job.since,
+            options.inputs,
+            follow=options.follow,
+            since=options.since,
             clock=clock,
             saved=state.read_snapshot("stream"),
             reject=self._reject,
@@ -116,7 +116,7 @@ class Pipeline:
         self._events: Counter[str] = Counter()
         self._rejections = 0
         self.health = Health(newest=state.read_note("newest", {}))
-        self._cutoff = self._move_cutoff(state.read_note("cutoff", 0), job.since or 0)
+        self._cutoff = self._move_cutoff(state.read_note("cutoff", 0), options.since or 0)
         if state.read_note("created") is None:
             state.write_note("created", clock())
 
@@ -137,7 +137,7 @@ class Pipeline:
                 self._observe(batch)
                 waited_s = time.monotonic() - saved_at
                 is_old = waited_s >= CHECKPOINT_EVERY_S and self.stream.counts != saved_counts
-                is_due = is_old or (self._job.follow and self._has_news)
+                is_due = is_old or (self._options.follow and self._has_news)
                 if stopped():
                     break
                 if saves := is_due and waited_s >= cost_s * _WORK_PER_CHECKPOINT:
@@ -206,13 +206,13 @@ class Pipeline:
         self._take_matches()
         state, outbox = self._state, Outbox(self._state)
         with state.change():
-            if self._job.resumable:
+            if self._options.resumable:
                 state.write_snapshot("stream", self.stream.snapshot())
                 state.write_snapshot("detector", self._detector.snapshot())
             if self._matcher:
                 state.write_snapshot("sigma", self._matcher.snapshot())
             for finding in self._pending.values():
-                outbox.add(finding, notify=save_finding(state, finding), datadog=self._job.datadog)
+                outbox.add(finding, notify=save_finding(state, finding), datadog=self._options.datadog)
             delete_oldest(state)
             state.write_note("settings", asdict(self.settings))
             state.write_note("cutoff", self._cutoff)

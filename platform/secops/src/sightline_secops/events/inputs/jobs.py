@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 CHUNK = 1 << 17
 
 
-class Job(ABC):
+class ReadingJob(ABC):
     """The reading of something.
 
     Attributes:
@@ -63,7 +63,7 @@ class Job(ABC):
         return chunk
 
 
-class FileJob(Job):
+class FileJob(ReadingJob):
     """The reading of a file or an object."""
 
     def __init__(self, file: File, track: Track, *, is_delivery: bool = False) -> None:
@@ -71,7 +71,7 @@ class FileJob(Job):
         self.file = file
 
     def take(self) -> Chunk:
-        """See `Job`."""
+        """See `ReadingJob`."""
         reader = self._reader or self._open()
         self.is_waiting = reader is None
         return self._take_from(reader) if reader else Chunk()
@@ -93,7 +93,7 @@ class FileJob(Job):
         return self._open()
 
 
-class PipeJob(Job):
+class PipeJob(ReadingJob):
     """The reading of a pipe. If it begins as it did in an earlier run, what was read then is passed over."""
 
     def __init__(self, pipe: Pipe, track: Track) -> None:
@@ -103,7 +103,7 @@ class PipeJob(Job):
         self._is_placed = False
 
     def take(self) -> Chunk:
-        """See `Job`."""
+        """See `ReadingJob`."""
         reader, track = self._reader, self.track
         if reader is None:
             return Chunk()

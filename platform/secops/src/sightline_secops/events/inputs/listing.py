@@ -10,7 +10,7 @@ import msgspec
 
 from sightline_secops.events.inputs.deliveries import Deliveries, Lane, find_time, share
 from sightline_secops.events.inputs.files import File, list_path, show
-from sightline_secops.events.inputs.jobs import FileJob, Job
+from sightline_secops.events.inputs.jobs import FileJob, ReadingJob
 from sightline_secops.events.inputs.logs import Logs, Track
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ class Progress(msgspec.Struct):
     pipes: dict[str, Track] = {}
 
 
-def order(job: Job) -> tuple[float, str]:
+def order(job: ReadingJob) -> tuple[float, str]:
     """Return the key by which files are read."""
     return job.track.time, job.track.name
 

@@ -14,7 +14,7 @@ from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.reader import Chunk
 from sightline_secops.events.inputs.deliveries import has_no_calls
 from sightline_secops.events.inputs.files import Pipe, is_pipe, show
-from sightline_secops.events.inputs.jobs import FileJob, Job, PipeJob
+from sightline_secops.events.inputs.jobs import FileJob, PipeJob, ReadingJob
 from sightline_secops.events.inputs.listing import Listing, Progress, order
 from sightline_secops.events.inputs.logs import Track
 
@@ -53,7 +53,7 @@ class Merger:
         self._pipe_names = [each for each in names if each == "-" or is_pipe(each)]
         self._due = {Listing(each, progress, since, environ): 0.0 for each in names if each not in self._pipe_names}
         self._pipes: list[PipeJob] = []
-        self._open: list[Job] = []
+        self._open: list[ReadingJob] = []
         self._later: Iterator[FileJob] = iter(())
         self._next: deque[FileJob] = deque()
         self._waiting: dict[str, tuple[str, float]] = {}
@@ -90,7 +90,7 @@ class Merger:
         self._later = filter(self._admit, heapq.merge(*later, key=order))
         return len(later) == len(self._due)
 
-    def choose(self) -> Job | None:
+    def choose(self) -> ReadingJob | None:
         """Return the job to take from next; None at the end of the round."""
         while len(self._next) < _LOOK_AHEAD and (job := next(self._later, None)):
             self._next.append(job)
@@ -103,7 +103,7 @@ class Merger:
             self._open.append(first)
         return first
 
-    def take(self, job: Job) -> Chunk:
+    def take(self, job: ReadingJob) -> Chunk:
         """Return the next records of a job."""
         if not isinstance(job, FileJob):
             chunk = job.take()
@@ -191,11 +191,11 @@ class Merger:
             del self._kept[oldest]
             oldest.close()
 
-    def _find_moved(self) -> list[Job]:
+    def _find_moved(self) -> list[ReadingJob]:
         """Return the kept logs that no listing shows any more, and close those that are no longer needed."""
         logs, now = self._progress.logs, time.monotonic()
         former = {id(each) for each in logs.former}
-        moved: list[Job] = []
+        moved: list[ReadingJob] = []
         for job, seen in list(self._kept.items()):
             if any(tracks.get(job.file.name) is job.track for tracks in logs.inputs.values()):
                 self._kept[job] = now
