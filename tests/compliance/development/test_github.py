@@ -21,6 +21,7 @@ CLASSIC = {
     "allow_deletions": {"enabled": False},
 }
 PROTECTION, REVIEWS = "/branches/main/protection", f"/pulls/1/reviews?{PAGE}"
+PEOPLE = f"/collaborators?{PAGE}"
 RULE_CHECKS = ("branch-protection", "reviews-required", "required-checks")
 HIDDEN = (403, "Resource not accessible by integration")
 
@@ -60,15 +61,56 @@ def test_classic_protection_and_rulesets_add_up(changes, problem, shop):
         ([{"user": person(3)}], False),
         ([{"user": None}], False),
         ([{"user": {"login": "robot[bot]", "type": "Bot"}}], False),
-        ([{"user": person(9), "author_association": "NONE"}], False),
         ([{"submitted_at": "2026-06-15T00:00:00Z"}], False),
     ],
 )
-def test_only_an_insiders_approval_before_the_merge_counts(changes, counts, shop):
-    """Not that of the author, a bot or a passer-by."""
+def test_only_another_persons_approval_before_the_merge_counts(changes, counts, shop):
+    """Not that of the author or a bot."""
     review = github.describe_repository(shop.now)[REVIEWS][0]
     problems = save(shop, {REVIEWS: [review | each for each in changes]}).problems("reviews-given")
     assert problems == ([] if counts else ["#1: was merged with 0 of 1 approvals"])
+
+
+@pytest.mark.parametrize("association", ["MEMBER", "COLLABORATOR", "NONE"])
+@pytest.mark.parametrize("listed", [[], [person(1) | {"permissions": {"pull": True, "push": False}}]])
+def test_an_approval_needs_write_access(association, listed, shop):
+    """Whoever can read a repository can approve, and membership says nothing about access."""
+    first, second = (github.describe_repository(shop.now)[f"/pulls/{each}/reviews?{PAGE}"][0] for each in (1, 2))
+    changes = {
+        REVIEWS: [first | {"author_association": association}],
+        f"/pulls/2/reviews?{PAGE}": [second, second | {"user": person(2)}],
+        PEOPLE: [*listed, person(2)],
+    }
+    expected = "#1: was merged with 0 of 1 approvals; not counted, without write access now: user-1"
+    assert save(shop, changes).problems("reviews-given") == [expected]
+
+
+def test_approvals_are_not_judged_without_the_collaborators(shop):
+    """Only a repository's owner is known to have write access."""
+    with pytest.raises(SightlineError, match="status 403"):
+        save(shop, {PEOPLE: HIDDEN}).run("reviews-given")
+    bodies = github.describe_repository(shop.now)
+    owned = {path: [body[0] | {"author_association": "OWNER"}] for path, body in bodies.items() if "/reviews" in path}
+    assert save(shop, owned | {PEOPLE: HIDDEN}).problems("reviews-given") == []
+
+
+@pytest.mark.parametrize("kind", ["branch", "tag", None])
+@pytest.mark.parametrize(
+    ("pattern", "restricts"),
+    [
+        *((each, False) for each in ("*", "**/*", "*/*", "?*", "[a-z]*", "[0-9A-Za-z]*", "[!_]*", "[^_]*")),
+        *((each, True) for each in ("main", "v*", "release/*", "*.*.*", "[0-9]*", "[vV]*")),
+    ],
+)
+def test_a_pattern_of_wildcards_restricts_no_deployment(kind, pattern, restricts, shop):
+    """It does not help that another pattern is strict. A pattern without a type is for branches."""
+    listed = github.describe_repository(shop.now)[f"/environments?{PAGE}"]
+    listed["environments"][0]["deployment_branch_policy"] = {"custom_branch_policies": True}
+    patterns = [{"name": "main", "type": "branch"}, {"name": pattern} | ({"type": kind} if kind else {})]
+    path = f"/environments/production/deployment-branch-policies?{PAGE}"
+    save(shop, {f"/environments?{PAGE}": listed, path: {"branch_policies": patterns}})
+    expected = [] if restricts else [f"production: the pattern {pattern} lets any {kind or 'branch'} deploy"]
+    assert shop.problems("deployment-environments") == expected
 
 
 def test_a_direct_push_is_found_although_it_is_backdated(shop):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
@@ -16,6 +17,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_compliance.project.model import Project
+
+_WILDCARD = re.compile(r"[*?/]|\[[!^][^\]]*\]|\[[^\]]*a-z[^\]]*\]")
+"""A part of a pattern that an ordinary name matches: also a set of all letters, or of all but some characters."""
 
 
 def _read_organisation(repository: Repository) -> Any:
@@ -85,7 +89,7 @@ def check_access(project: Project) -> Result:
         "iso27001:A.8.31": "The pipeline separates production from development.",
         "iso27001:A.8.19": "Software is installed in production only after authorisation.",
     },
-    fix="Require reviewers for the environment, prevent self-review and bypassing, and restrict its branches.",
+    fix="Require reviewers for the environment, prevent self-review and bypassing, and name its branches or tags.",
 )
 def check_environments(project: Project) -> Result:
     """Read the protection rules of each named environment."""
@@ -110,8 +114,9 @@ def _judge(repository: Repository, environment: Any) -> Iterator[str]:
     if pick(environment, "deployment_branch_policy", "custom_branch_policies") is True:
         path = f"environments/{quote(environment['name'], safe='')}/deployment-branch-policies"
         for each in repository.list_all(path, "branch_policies"):
-            if each.get("type") != "tag" and not pick_text(each, "name").strip("*/"):
-                yield f"the pattern {pick_text(each, 'name')} lets any branch deploy"
+            pattern, kind = pick_text(each, "name"), "tag" if each.get("type") == "tag" else "branch"
+            if not _WILDCARD.sub("", pattern):
+                yield f"the pattern {pattern} lets any {kind} deploy"
     elif pick(environment, "deployment_branch_policy", "protected_branches") is not True:
         yield "any branch can deploy"
     elif not pick(repository.get(f"branches/{quote(repository.find_branch(), safe='')}"), "protected"):

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING
+from functools import cache, partial
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collecting.development.changes import read_changes
-from sightline_compliance.collecting.development.github import RefusedError, Repository
+from sightline_compliance.collecting.development.github import Repository
 from sightline_compliance.collecting.development.inputs import (
     parse_time,
 )
@@ -100,10 +101,20 @@ def check_reviews(project: Project) -> Result:
     changes, least = read_changes(repository), repository.settings.approvals
     problems = [Problem(sha[:12], "was pushed without a pull request") for sha in changes.direct]
     earlier = []
+    # Read once, and only if it is needed: each reading is hashed for the evidence.
+    list_writers = cache(partial(_list_writers, repository))
     for pull in changes.pulls:
-        approved = _list_approvals(repository, pull)
+        approvals = _find_approvals(repository, pull)
+        # Whoever can read can approve, also as `MEMBER` or `COLLABORATOR`.
+        readers = sorted(
+            login
+            for login, review in approvals.items()
+            if review.get("author_association") != "OWNER" and login not in list_writers()
+        )
+        approved = [pick_text(review, "commit_id") for login, review in approvals.items() if login not in readers]
         if len(approved) < least:
-            problems.append(Problem(f"#{pull.number}", f"was merged with {len(approved)} of {least} approvals"))
+            why = f"; not counted, without write access now: {', '.join(readers)}" if readers else ""
+            problems.append(Problem(f"#{pull.number}", f"was merged with {len(approved)} of {least} approvals{why}"))
         elif pull.head not in approved:
             earlier.append(f"#{pull.number}")
     summary = f"{count_of(len(changes.pulls), 'pull request')} and {count_of(len(changes.direct), 'direct commit')}"
@@ -117,30 +128,20 @@ def check_reviews(project: Project) -> Result:
     )
 
 
-def _list_approvals(repository: Repository, pull: Pull) -> list[str]:
-    """Return the approved commit of each member or collaborator whose last review before the merge approved."""
+def _find_approvals(repository: Repository, pull: Pull) -> dict[str, Any]:
+    """Return, by login, each other person's last review before the merge, if it approved."""
     last = {}
     for review in repository.list_all(f"pulls/{pull.number}/reviews"):
         login, time = pick_text(review, "user", "login"), parse_time(review.get("submitted_at"))
         is_other = login not in {"", pull.author} and pick(review, "user", "type") != "Bot"
         if is_other and time and time <= pull.merged and pick_text(review, "state") in _DECISIONS:
             last[login] = review
-    return [
-        pick_text(review, "commit_id")
-        for login, review in last.items()
-        if review["state"] == "APPROVED" and _is_insider(repository, login, pick_text(review, "author_association"))
-    ]
+    return {login: review for login, review in last.items() if review["state"] == "APPROVED"}
 
 
-def _is_insider(repository: Repository, login: str, association: str) -> bool:
-    """Anybody can approve in a public repository. A member whose membership is private can appear as an outsider."""
-    if association in {"OWNER", "MEMBER", "COLLABORATOR"}:
-        return True
-    try:
-        people = repository.list_all("collaborators")
-    except RefusedError:
-        return False
-    return any(each.get("login") == login and pick(each, "permissions", "push") is True for each in people)
+def _list_writers(repository: Repository) -> set[str]:
+    people = repository.list_all("collaborators")
+    return {pick_text(each, "login") for each in people if pick(each, "permissions", "push") is True}
 
 
 @check(
