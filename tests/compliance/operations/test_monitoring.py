@@ -92,6 +92,35 @@ def test_parts_drafts_and_other_environments_need_no_recipient(root):
     assert run("monitors-notify", root).problems == ['monitor 3 "both" is muted without an end']
 
 
+@pytest.mark.parametrize("by", ["downtime", "option"])
+@pytest.mark.parametrize(
+    ("scope", "end", "chosen", "is_for_good"),
+    [
+        (["*"], None, "*", True),
+        (["env:prod"], None, "*", True),
+        (["env:(dev OR prod)", "service:d*"], None, "service:db", True),
+        (["-env:staging"], None, "*", True),
+        (["*"], int(NOW.timestamp()) + 3600, "*", False),
+        (["env:staging"], None, "*", False),
+        (["env:prod", "host:a"], None, "service:db", False),
+        (["-host:a"], None, "*", False),
+        (["service:db"], None, "!service:db", False),
+        (["service:db"], None, "service:db OR service:web", False),
+    ],
+)
+def test_a_monitor_is_muted_for_good_if_all_its_alerts_are_without_an_end(root, *, by, scope, end, chosen, is_for_good):
+    """The evidence names one that is muted for a time, or in part."""
+    monitor = {**QUIET, "message": "@slack-db", "query": f"avg(last_5m):avg:load{{{chosen}}} by {{host}} > 1"}
+    if by == "downtime":
+        monitor["matching_downtimes"] = [{"id": 7, "scope": scope, "start": 1, "end": end}]
+    else:
+        monitor["options"] = {"silenced": {",".join(scope): end}}
+    add_monitors(root, monitor)
+    result = run("monitors-notify", root)
+    assert result.problems == ['monitor 2 "quiet" is muted without an end'] * is_for_good
+    assert result.facts == {"muted_in_part_or_for_a_time": ['monitor 2 "quiet"'] * (not is_for_good)}
+
+
 def test_a_runbook_is_found_by_tag_or_asset_and_must_be_valid(root):
     """A link to another page does not count."""
     asset = {"category": "runbook", "url": "https://wiki.example/failed-logins#repair"}

@@ -32,6 +32,8 @@ class _Handler(BaseHTTPRequestHandler):
         body = answers.get(f"{'LIST' if 'list' in query else self.command} /{path}")
         if path == "api/v1/query" and body is None:
             body = {"series": answers.get(re.search(r":([\w.]+)\{", query["query"][0])[1], [])}
+        if path == "api/v1/monitor" and isinstance(body, list) and query.get("with_downtimes") != ["true"]:
+            body = [each | {"matching_downtimes": []} for each in body]
         content = json.dumps({"errors": []} if body is None else body).encode()
         self.send_response(404 if body is None else 200)
         self.send_header("Content-Type", "application/json")

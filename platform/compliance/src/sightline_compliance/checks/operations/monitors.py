@@ -10,6 +10,7 @@ from sightline_compliance.checking import Result, check
 from sightline_compliance.collecting.operations.datadog import connect, find_settings, list_monitors
 from sightline_compliance.collecting.operations.files import read_files
 from sightline_compliance.collecting.operations.findings import describe
+from sightline_compliance.collecting.operations.muting import is_muted_for_good, list_mutes
 from sightline_compliance.project.model import require
 from sightline_compliance.project.values import parse_time
 from sightline_core.counts import count_of
@@ -75,7 +76,8 @@ def check_deployed(project: Project) -> Result:
         "iso27001:A.5.24": "For each alert it is settled beforehand who is called.",
         "samm:O-IM-1-B": "Each kind of incident has a point of contact that is reached automatically.",
     },
-    fix="Add a recipient such as `@pagerduty-NAME` to the message, or a notification rule for the monitor's tags.",
+    fix="Add a recipient such as `@pagerduty-NAME` to the message, or a notification rule for the monitor's tags. "
+    "Give each downtime an end.",
 )
 def check_recipients(project: Project) -> Result:
     """Look for a recipient in each message, or for a notification rule that gives one."""
@@ -91,8 +93,10 @@ def check_recipients(project: Project) -> Result:
     ]
     rules = list(list_entries(connect(project), Kind.NOTIFICATION_RULE)) if silent else []
     problems = [f"{_name(each)} notifies nobody" for each in silent if not any(_routes(rule, each) for rule in rules)]
-    problems += [f"{_name(each)} is muted without an end" for each in monitors if _is_muted(each)]
-    return Result(count_of(len(monitors), "monitor"), problems)
+    muted = {_name(each): is_muted_for_good(each, find_settings(project).env) for each in monitors if list_mutes(each)}
+    problems += [f"{name} is muted without an end" for name, for_good in muted.items() if for_good]
+    others = [name for name, for_good in muted.items() if not for_good]
+    return Result(count_of(len(monitors), "monitor"), problems, {"muted_in_part_or_for_a_time": others})
 
 
 @check(
@@ -161,10 +165,6 @@ def _list_notifying(project: Project) -> list[Monitor]:
 
 def _name(monitor: Monitor) -> str:
     return f'monitor {monitor.get("id")} "{monitor.get("name")}"'
-
-
-def _is_muted(monitor: Monitor) -> bool:
-    return ((monitor.get("options") or {}).get("silenced") or {}).get("*", 1) in {None, 0}
 
 
 def _routes(rule: Mapping[str, Any], monitor: Monitor) -> bool:

@@ -33,6 +33,16 @@ class _Recording:
         return answer
 
 
+@dataclass(frozen=True, slots=True)
+class _WithDowntimes:
+    """A transport that asks for the monitors' downtimes. Their own list needs the permission to change them."""
+
+    transport: Transport
+
+    def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
+        return self.transport.request(method, path, query=(*query, ("with_downtimes", "true")), body=body)
+
+
 def find_settings(project: Project) -> Datadog:
     """Return the section `operations.datadog`, or raise `NotConfiguredError`."""
     return require(project.operations.datadog, "operations.datadog")
@@ -54,7 +64,7 @@ def is_in_scope(project: Project, tags: Iterable[object]) -> bool:
 
 
 def list_monitors(project: Project) -> list[Mapping[str, Any]]:
-    """Return the published monitors of the environment.
+    """Return the published monitors of the environment, with their active downtimes.
 
     Raises:
         SightlineError: They cannot be read, or there is none.
@@ -98,7 +108,7 @@ def _open_transport(project: Project) -> Transport:
 
 
 def _collect_monitors(project: Project) -> list[Mapping[str, Any]]:
-    transport = connect(project)
+    transport = _WithDowntimes(connect(project))
 
     from sightline_datadog.documents import Kind
     from sightline_datadog.sync.remote import list_entries
