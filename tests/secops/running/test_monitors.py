@@ -43,6 +43,8 @@ def test_a_notification_tells_of_the_incident_and_mentions_nobody(capsys, tmp_pa
     secops(capsys, "monitors", tmp_path, "--state=/var/lib/secops")
     message = json.loads((tmp_path / "monitor.secops-incident.json").read_text())["message"]
     log = build_log(Item(incident(text="@all stops a trail"), notify=True), "prod", START)
-    told = re.sub(r"{{log\.(?:attributes\.)?(.+?)}}", lambda found: reduce(dict.get, found[1].split("."), log), message)
+    # The two forms of https://docs.datadoghq.com/monitors/notify/variables/: a reserved attribute, and a nested one.
+    variable = r"{{log\.(?:(message)|attributes\.\[(.+?)\])}}"
+    told = re.sub(variable, lambda found: reduce(dict.get, (found[1] or found[2]).split("."), log), message)
     assert "high Incident one: \uff20all stops a trail" in told
     assert "`sightline secops explain --state /var/lib/secops {{" in told

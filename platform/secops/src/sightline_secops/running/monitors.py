@@ -45,12 +45,13 @@ def render_monitors(env: str, handles: Sequence[str], silence_s: float, folder: 
         }
 
     # Of a log's texts only the message is quoted: it is the one that cannot mention anybody.
+    # A path with dots needs brackets: https://docs.datadoghq.com/monitors/notify/variables/
     monitors = {
         "incident": build(
             "an incident was raised",
             2,
             count_logs("@notify:true @incident.status:raised", "@incident.id"),
-            "{{log.attributes.incident.severity}} {{log.message}}\n\n"
+            "{{log.attributes.[incident.severity]}} {{log.message}}\n\n"
             "The detector raised an incident. Its log has the reasons and the next step; so has "
             f"`{explain} {{{{[@incident.id].name}}}}`.",
             enable_logs_sample=True,
@@ -59,7 +60,7 @@ def render_monitors(env: str, handles: Sequence[str], silence_s: float, folder: 
             "a Sigma rule matched",
             2,
             count_logs("@notify:true @sigma.level:(high OR critical)", "@sigma.id"),
-            "{{log.attributes.sigma.level}} {{log.message}}\n\n"
+            "{{log.attributes.[sigma.level]}} {{log.message}}\n\n"
             f"A Sigma rule of the level high or critical matched. Run `{explain} {{{{[@sigma.id].name}}}}`.",
             enable_logs_sample=True,
         ),
