@@ -7,7 +7,7 @@ from contextlib import closing
 
 import pytest
 
-from sightline_secops.running.pipeline import KEPT_REJECTED
+from sightline_secops.running.reading.messages import KEPT_REJECTED
 from sightline_secops.running.state import lock_folder
 from tests.secops.events.kit import USER, call
 from tests.secops.events.test_actors import assume, role, session

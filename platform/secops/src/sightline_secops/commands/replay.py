@@ -52,20 +52,25 @@ def command(
     from sightline_secops.model.incidents import Incident
     from sightline_secops.running.delivery import Courier
     from sightline_secops.running.findings import list_findings, mark_shown
-    from sightline_secops.running.pipeline import Pipeline, RunOptions
+    from sightline_secops.running.reading.process import start_reading
     from sightline_secops.running.state import lock_folder, open_state
     from sightline_secops.sigma.matches import Match
 
     console, to = Console.detect(), choose_destinations(console_url, datadog=datadog)
-    options = RunOptions(inputs, find_start(since_s), budget, shadow_s, datadog=datadog, resumable=folder is not None)
     with ExitStack() as stack:
+        process = stack.enter_context(start_reading(inputs, follow=False, has_rules=bool(rules)))
+        # Both processes import at the same time.
+        from sightline_secops.running.pipeline import Pipeline, RunOptions
+
+        resumable = folder is not None
+        options = RunOptions(inputs, find_start(since_s), budget, shadow_s, datadog=datadog, resumable=resumable)
         matcher = stack.enter_context(open_matcher(rules, console))
         place = folder or Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="sightline-secops-")))
         stack.enter_context(lock_folder(place))
         state = stack.enter_context(open_state(place, create=True))
         courier = stack.enter_context(closing(Courier(state, to, console.warn)))
         courier.fetch_feedback()
-        pipeline, tell = Pipeline(state, options, console.warn, matcher), progress_line(console)
+        pipeline, tell = Pipeline(state, options, console.warn, matcher, process=process), progress_line(console)
         for _ in pipeline.run():
             tell(f"{pipeline.counts.events:,} events")
         console.redraw("")

@@ -45,6 +45,7 @@ def command(
     from sightline_secops.running.delivery import deliver_meanwhile
     from sightline_secops.running.findings import list_findings, mark_shown
     from sightline_secops.running.pipeline import REJECTED_FILE, Pipeline, RunOptions
+    from sightline_secops.running.reading.process import start_reading
     from sightline_secops.running.state import lock_folder, open_state
     from sightline_secops.sigma.matches import Match
 
@@ -53,12 +54,13 @@ def command(
     printed: dict[str, str] = {}
     rejected = 0
     with (
+        start_reading(inputs, follow=True, has_rules=bool(rules)) as process,
         open_matcher(rules, console) as matcher,
         lock_folder(folder),
         open_state(folder, create=True) as state,
         catch_stop() as stop,
     ):
-        pipeline = Pipeline(state, options, console.warn, matcher)
+        pipeline = Pipeline(state, options, console.warn, matcher, process=process)
         shadow = format_duration(pipeline.settings.shadow_s)
         console.note(f"watching, with a budget of {pipeline.settings.budget} a day and a shadow of {shadow}")
         with deliver_meanwhile(folder, to, lambda: pipeline.health, console.warn):

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_secops.events.stream import EventStream
+    from sightline_secops.running.reading.stream import RemoteStream
 
 _MANY = 10
 
@@ -18,7 +19,9 @@ _MANY = 10
 class Cautions:
     """Looks at a stream that has not been read yet. It warns once of an empty input, and rarely of wrong clocks."""
 
-    def __init__(self, stream: EventStream, warn: Callable[[str], None], clock: Callable[[], float]) -> None:
+    def __init__(
+        self, stream: EventStream | RemoteStream, warn: Callable[[str], None], clock: Callable[[], float]
+    ) -> None:
         self._stream, self._warn, self._clock = stream, warn, clock
         self._before = replace(stream.counts)
         self._empty: set[str] = set()

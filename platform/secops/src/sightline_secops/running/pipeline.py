@@ -6,11 +6,10 @@ are read again, and give the same findings for the first time.
 
 from __future__ import annotations
 
-import gc
 import json
 import time
 from collections import Counter, deque
-from contextlib import closing, contextmanager
+from contextlib import closing
 from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -21,9 +20,12 @@ from sightline_secops.events.stream import EventStream
 from sightline_secops.model.settings import Settings
 from sightline_secops.running.cautions import Cautions, explain_widening
 from sightline_secops.running.findings import delete_oldest, read_finding, save_finding
+from sightline_secops.running.garbage import collect_rarely
 from sightline_secops.running.health import Health
 from sightline_secops.running.journal import Journal
 from sightline_secops.running.outbox import Outbox
+from sightline_secops.running.reading.messages import KEPT_REJECTED, Opening
+from sightline_secops.running.reading.stream import RemoteStream
 from sightline_secops.sigma.matches import Match
 
 if TYPE_CHECKING:
@@ -33,14 +35,16 @@ if TYPE_CHECKING:
     from sightline_secops.model.events import Event
     from sightline_secops.model.feedback import Feedback
     from sightline_secops.running.findings import Finding
+    from sightline_secops.running.reading.process import ReadingProcess
     from sightline_secops.running.state import State
     from sightline_secops.sigma.matcher import Matcher
 
 REJECTED_FILE = "rejected.jsonl"
-KEPT_REJECTED = 1000
 CHECKPOINT_EVERY_S = 30.0
 _WORK_PER_CHECKPOINT = 20
 """The time between two checkpoints is at least this many times what the last one took."""
+_FEW_EVENTS = 200
+"""After a smaller batch, the next may be a second away, and a checkpoint should not wait for it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,6 +78,8 @@ def read_settings(state: State) -> Settings:
 class Pipeline:
     """Continues a state, whose folder the caller has locked.
 
+    With a `process`, the logs are read there, by the real clock; there must be no `matcher` then.
+
     Attributes:
         settings: Those of the detector.
         stream: The events, with the counts of all runs.
@@ -88,21 +94,15 @@ class Pipeline:
         warn: Callable[[str], None],
         matcher: Matcher | None = None,
         clock: Callable[[], float] = time.time,
+        *,
+        process: ReadingProcess | None = None,
     ) -> None:
         self._state, self._options, self._warn, self._matcher, self._clock = state, options, warn, matcher, clock
         given: dict[str, Any] = {"budget": options.budget, "shadow_s": options.shadow_s}
         self.settings = replace(read_settings(state), **{key: each for key, each in given.items() if each is not None})
         self.rejected: deque[dict[str, str]] = deque(state.read_note("rejected", []), KEPT_REJECTED)
         self._detector = Detector(self.settings, state.read_snapshot("detector"))
-        self.stream = EventStream(
-            options.inputs,
-            follow=options.follow,
-            since=options.since,
-            clock=clock,
-            saved=state.read_snapshot("stream"),
-            reject=self._reject,
-            inspect=matcher.inspect if matcher else None,
-        )
+        self.stream = self._open_stream(process)
         self._before = replace(self.stream.counts)
         self._cautions = Cautions(self.stream, warn, clock)
         if matcher and (saved := state.read_snapshot("sigma")):
@@ -114,7 +114,6 @@ class Pipeline:
         self._has_news = False
         self._first: float | None = state.read_note("first")
         self._events: Counter[str] = Counter()
-        self._rejections = 0
         self.health = Health(newest=state.read_note("newest", {}))
         self._cutoff = self._move_cutoff(state.read_note("cutoff", 0), options.since or 0)
         if state.read_note("created") is None:
@@ -132,15 +131,24 @@ class Pipeline:
             SightlineError: An input or the state cannot be used.
         """
         saved_at, cost_s, saved_counts = time.monotonic(), 0.0, replace(self.stream.counts)
-        with closing(self.stream.read()) as batches, _collect_rarely():
+
+        def is_due() -> bool:
+            waited_s = time.monotonic() - saved_at
+            is_old = waited_s >= CHECKPOINT_EVERY_S and self.stream.counts != saved_counts
+            return (is_old or (self._options.follow and self._has_news)) and waited_s >= cost_s * _WORK_PER_CHECKPOINT
+
+        with closing(self.stream.read()) as batches, collect_rarely():
             for batch in batches:
+                if isinstance(self.stream, RemoteStream) and len(batch) > _FEW_EVENTS and not (is_due() or stopped()):
+                    # The stream leaves this batch behind, so a checkpoint or the end must wait for the next.
+                    self.stream.read_ahead()
+                    self._observe(batch)
+                    yield False
+                    continue
                 self._observe(batch)
-                waited_s = time.monotonic() - saved_at
-                is_old = waited_s >= CHECKPOINT_EVERY_S and self.stream.counts != saved_counts
-                is_due = is_old or (self._options.follow and self._has_news)
                 if stopped():
                     break
-                if saves := is_due and waited_s >= cost_s * _WORK_PER_CHECKPOINT:
+                if saves := is_due():
                     began = time.monotonic()
                     self._save()
                     saved_at, saved_counts = time.monotonic(), replace(self.stream.counts)
@@ -149,9 +157,23 @@ class Pipeline:
             else:
                 self._pending |= {each.id: each for each in self._detector.finish()}
         self._cautions.check()
-        self.health = replace(self.health, rejected=self._rejections)
+        self.health = replace(self.health, rejected=self.counts.broken)
         self._save()
         yield True
+
+    def _open_stream(self, process: ReadingProcess | None) -> EventStream | RemoteStream:
+        options, saved = self._options, self._state.read_snapshot("stream")
+        if process:
+            return RemoteStream(process, Opening(options.inputs, options.follow, options.since, saved), self._reject)
+        return EventStream(
+            options.inputs,
+            follow=options.follow,
+            since=options.since,
+            clock=self._clock,
+            saved=saved,
+            reject=self._reject,
+            inspect=self._matcher.inspect if self._matcher else None,
+        )
 
     def _move_cutoff(self, cutoff: float, since: float) -> float:
         """Return the time before which records may have been left out. Warn if this run reaches behind it."""
@@ -178,7 +200,7 @@ class Pipeline:
             self._warn(f"{self._problem}; trying again" if self._problem else "all inputs can be read again")
         age_s = max(newest.values(), default=0) - (self._first or 0)
         self.health = Health(
-            self._clock(), dict(self._events), self._rejections, newest, age_s < self.settings.shadow_s
+            self._clock(), dict(self._events), self.counts.broken, newest, age_s < self.settings.shadow_s
         )
 
     def _read_feedback(self, batch: Sequence[Event]) -> list[Feedback]:
@@ -199,7 +221,6 @@ class Pipeline:
             self._has_news |= earlier is None
 
     def _reject(self, rejected: Rejected) -> None:
-        self._rejections += 1
         self.rejected.append({"origin": rejected.origin[-1000:], "reason": rejected.reason[:300]})
 
     def _save(self) -> None:
@@ -223,14 +244,3 @@ class Pipeline:
         if self.rejected:
             lines = (json.dumps({"version": 1, **each}) + "\n" for each in self.rejected)
             atomic.write_text(state.folder / REJECTED_FILE, "".join(lines))
-
-
-@contextmanager
-def _collect_rarely() -> Iterator[None]:
-    """Look for reference cycles less often: with many actors, scanning their profiles takes a quarter of the time."""
-    before = gc.get_threshold()
-    gc.set_threshold(100_000, 50, 100)
-    try:
-        yield
-    finally:
-        gc.set_threshold(*before)

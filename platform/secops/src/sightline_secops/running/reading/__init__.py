@@ -1,0 +1,1 @@
+"""Reads the logs in a second process, while the first one detects."""

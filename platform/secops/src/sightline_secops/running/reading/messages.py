@@ -1,0 +1,73 @@
+"""What the two processes tell each other. The first sends `Opening`, then requests; each has one reply."""
+
+from __future__ import annotations
+
+import enum
+import pickle
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from io import BufferedIOBase
+
+    from sightline_secops.events.counts import Counts, Rejected
+
+KEPT_REJECTED = 1000
+
+
+class Opening(NamedTuple):
+    """The arguments of `EventStream`. The reply is a `Report` without events."""
+
+    inputs: Sequence[str]
+    follow: bool
+    since: float | None
+    saved: bytes | None
+
+
+class Request(enum.Enum):
+    """The reply to `BATCH` is a `Report`, and that to `SNAPSHOT` is bytes. Any reply may be an exception instead."""
+
+    BATCH = enum.auto()
+    SNAPSHOT = enum.auto()
+
+
+class Report(NamedTuple):
+    """A batch, and the stream just after it.
+
+    Attributes:
+        events: As MessagePack, which is several times as fast as pickle. None after the last batch.
+        counts: As in `EventStream`.
+        watermark: Likewise.
+        problem: Likewise.
+        empty: What its `list_empty` returns.
+        rejected: The last `KEPT_REJECTED` of those since the report before.
+    """
+
+    events: bytes | None
+    counts: Counts
+    watermark: float
+    problem: str
+    empty: list[str]
+    rejected: list[Rejected]
+
+
+def send(pipe: BufferedIOBase, message: object) -> None:
+    """Write a message.
+
+    Raises:
+        OSError: The other process has ended.
+    """
+    pickle.dump(message, pipe, pickle.HIGHEST_PROTOCOL)
+    pipe.flush()
+
+
+def receive(pipe: BufferedIOBase) -> Any:
+    """Wait for a message.
+
+    Raises:
+        EOFError: The other process has ended.
+    """
+    try:
+        return pickle.load(pipe)  # noqa: S301 - only these two processes have the socket, which has no address
+    except (OSError, pickle.UnpicklingError) as error:
+        raise EOFError from error
