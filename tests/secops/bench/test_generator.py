@@ -1,13 +1,16 @@
-"""The held-out episodes are only generated here, and never scored."""
+"""The held-out episodes are only generated here: they are never scored, and no test names them."""
 
 from __future__ import annotations
 
 from collections import Counter
+from random import Random
 
 import pytest
 
-from sightline_secops.bench import development, unseen
-from sightline_secops.bench.company.roster import DAY
+from sightline_secops.bench import development, held_out, unseen
+from sightline_secops.bench.company.records import build_record
+from sightline_secops.bench.company.roster import DAY, PLATFORM, REGIONS, Recruiter
+from sightline_secops.bench.company.steps import Call, aws, kube
 from sightline_secops.bench.generator import POISONING, generate
 from sightline_secops.bench.truth import LOGS, TRUTH, read_truth
 from sightline_secops.bench.writing import write_run
@@ -27,9 +30,16 @@ def split(run, events):
     return [each for each in events if each.id not in ids], [each for each in events if each.id in ids]
 
 
+# An odd and an even seed together play all held-out kinds.
+@pytest.fixture(scope="module", params=[("development", 7), ("held-out", 7), ("held-out", 8)], ids=str)
+def chosen(request):
+    return request.param
+
+
 @pytest.fixture(scope="module")
-def small():
-    run = generate(7, events=SMALL)
+def small(chosen):
+    episodes, seed = chosen
+    run = generate(seed, events=SMALL, episodes=episodes)
     return run, list_events(run)
 
 
@@ -42,9 +52,9 @@ def test_stream(small):
     assert len({event.id for event in events}) == len(events)
 
 
-def test_attacks_change_nothing_else(small):
+def test_attacks_change_nothing_else(small, chosen):
     """A seed gives the same harmless events again, with or without attacks."""
-    assert list_events(generate(7, events=SMALL, episodes="none")) == split(*small)[0]
+    assert list_events(generate(chosen[1], events=SMALL, episodes="none")) == split(*small)[0]
 
 
 def test_truth(small):
@@ -90,18 +100,37 @@ def test_options():
 
 
 @pytest.mark.slow
-def test_unseen_kinds():
-    """Two seeds play at least twelve held-out kinds, none of which is one of development."""
-    kinds = {episode.kind for seed in (0, 1) for episode in generate(seed, events=SMALL, episodes="unseen").episodes}
-    assert len(kinds) == len(unseen.SCRIPTS) >= 12
-    assert not {script.__name__ for script in unseen.SCRIPTS} & {script.__name__ for script in development.SCRIPTS}
+@pytest.mark.parametrize(("episodes", "count"), [("unseen", 16), ("held-out", 20)])
+def test_kinds(episodes, count):
+    """Two seeds play all kinds of a set."""
+    kinds = {episode.kind for seed in (0, 1) for episode in generate(seed, events=SMALL, episodes=episodes).episodes}
+    assert len(kinds) == count
+
+
+def test_sets_share_no_kind():
+    """No kind is in two sets."""
+    names = Counter(script.__name__ for each in (development, unseen, held_out) for script in each.SCRIPTS)
+    assert set(names.values()) == {1}
+
+
+def test_own_parameters_reach_the_record():
+    """What `having` gives a step is logged beside its target and its named detail."""
+    actor = Recruiter(Random(1), 0, 5).start_program("api", "service", PLATFORM)
+
+    def record(step):
+        return build_record(actor, Call(step, "main", PLATFORM, REGIONS[0]), 0, "id", "10.20.0.4")
+
+    in_aws = record(aws("rds:ModifyDBInstance", "database", "public").having(port=1))
+    assert in_aws["requestParameters"] == {"dBInstanceIdentifier": "main", "publiclyAccessible": True, "port": 1}
+    in_cluster = record(kube("create pods", "pod").having(spec={"priority": 1}))
+    assert (in_cluster["level"], in_cluster["requestObject"]) == ("Request", {"spec": {"priority": 1}})
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("episodes", ["development", "unseen"])
-def test_no_field_gives_attacks_away(episodes):
+@pytest.mark.parametrize(("episodes", "seed"), [("development", 7), ("unseen", 7), ("held-out", 7), ("held-out", 14)])
+def test_no_field_gives_attacks_away(episodes, seed):
     """Attacks have the actors, agents and most of the actions of harmless work, and people rest at weekends."""
-    run = generate(7, events=400_000, episodes=episodes)
+    run = generate(seed, events=400_000, episodes=episodes)
     harmless, attacks = split(run, list_events(run))
     staff = [event for event in attacks if event.source != "sign-in"]
     for field, least in (("actor", 1), ("group", 1), ("agent", 1), ("origin", 1), ("action", 0.75), ("address", 0.3)):
@@ -109,5 +138,6 @@ def test_no_field_gives_attacks_away(episodes):
         share = len(values & usual) / len(values)
         assert share >= least, field
     assert {len(event.id) for event in attacks} == {len(event.id) for event in harmless}
+    # A run whose seed is a multiple of 7 begins on a Monday.
     days = Counter((event.time - run.start) // DAY % 7 for event in harmless if event.group == "developer")
     assert days[6] < days[2] / 4

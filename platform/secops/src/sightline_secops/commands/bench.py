@@ -35,10 +35,10 @@ _events_option = click.option(
 )
 _episodes_option = click.option(
     "--episodes",
-    type=click.Choice(["development", "unseen", "none"]),
+    type=click.Choice(["development", "unseen", "held-out", "none"]),
     default="development",
     show_default=True,
-    help="The attacks. The unseen ones are held out: tune nothing on them.",
+    help="The attacks. `development` and `unseen` serve to develop the detector; tune nothing on `held-out`.",
 )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
 from typing import TYPE_CHECKING, Any
 
 from sightline_secops.bench.company.resources import DETAILS, POOLS
@@ -10,7 +11,7 @@ from sightline_secops.bench.company.roster import PEOPLE, TEAMS
 
 if TYPE_CHECKING:
     from sightline_secops.bench.company.roster import Actor
-    from sightline_secops.bench.company.steps import Call
+    from sightline_secops.bench.company.steps import Call, Step
 
 _ACCOUNTS = {team: f"1111222200{number:02}" for number, team in enumerate(TEAMS)}
 _GLOBAL_SERVICES = frozenset({"iam", "signin", "route53", "ce"})
@@ -50,6 +51,11 @@ def build_record(actor: Actor, call: Call, time: float, event_id: str, address: 
     }
 
 
+def _find_details(step: Step) -> dict[str, Any]:
+    named = DETAILS[step.name, step.detail] if step.detail else {}
+    return {**named, **json.loads(step.extra)} if step.extra else named
+
+
 def _name_service_account(actor: Actor) -> str:
     if actor.name in _BUILT_IN:
         return f"system:serviceaccount:kube-system:{_BUILT_IN[actor.name]}"
@@ -61,7 +67,7 @@ def _describe_aws(actor: Actor, call: Call) -> dict[str, Any]:
     service, _, name = step.name.partition(":")
     target = f"arn:aws:iam::{account}:role/{call.target}" if step.pool == "own-role" else call.target
     parameters = {POOLS[step.pool].parameter: target} if target else {}
-    parameters |= DETAILS[step.name, step.detail] if step.detail else {}
+    parameters |= _find_details(step)
     record = {
         "eventVersion": "1.10",
         "userIdentity": _identify_in_aws(actor, name, account),
@@ -104,7 +110,7 @@ def _identify_in_aws(actor: Actor, call_name: str, called_account: str) -> dict[
 
 
 def _describe_kubernetes(actor: Actor, call: Call) -> dict[str, Any]:
-    step = call.step
+    step, details = call.step, _find_details(call.step)
     verb, _, path = step.name.partition(" ")
     resource, _, subresource = path.partition("/")
     namespace, name = "" if resource.startswith(_CLUSTER_WIDE) else call.team, call.target.replace("/", "-")
@@ -118,7 +124,7 @@ def _describe_kubernetes(actor: Actor, call: Call) -> dict[str, Any]:
     record = {
         "kind": "Event",
         "apiVersion": "audit.k8s.io/v1",
-        "level": "Request" if step.detail else "Metadata",
+        "level": "Request" if details else "Metadata",
         "stage": "ResponseComplete",
         "requestURI": "/".join(filter(None, parts)),
         "verb": verb,
@@ -127,7 +133,7 @@ def _describe_kubernetes(actor: Actor, call: Call) -> dict[str, Any]:
         "objectRef": {key: value for key, value in about.items() if value},
         "responseStatus": {"metadata": {}, "code": _STATUS_CODES[step.outcome]},
     }
-    return {**record, "requestObject": DETAILS[step.name, step.detail]} if step.detail else record
+    return {**record, "requestObject": details} if details else record
 
 
 def _describe_vault(actor: Actor, call: Call, event_id: str, address: str) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -16,11 +17,12 @@ class Step(NamedTuple):
         source: The log that records it.
         name: `s3:GetObject`, `create pods/exec`, or Vault's operation and path, with `{}` for the target.
         pool: The kind of target, such as `bucket`; empty if there is none.
-        detail: Names further parameters, such as `public`; `parameters.py` has them.
+        detail: Names further parameters, such as `public`; `resources.py` has them.
         outcome: How it ends.
         times: How often it is made, on average.
         chance: How likely it is made at all.
         gap: The mean number of seconds before each request.
+        extra: The parameters that `having` gave it, as JSON.
     """
 
     source: Source
@@ -31,6 +33,11 @@ class Step(NamedTuple):
     times: float = 1
     chance: float = 1
     gap: float = 4
+    extra: str = ""
+
+    def having(self, **parameters: object) -> Step:
+        """Return the step with parameters in AWS, or an object in Kubernetes, that only one script needs."""
+        return self._replace(extra=json.dumps(parameters))
 
 
 class Call(NamedTuple):
