@@ -41,7 +41,8 @@ def check_set(folder, module):
             assert entry["time"] >= format_time(max(scenario.start, truth["shadow_s"])), scenario.name
             keys = ("operation", "path", "mount_type", "mount_point")
             actions.add(action := name_action(*(entry["request"].get(key, "") for key in keys)))
-            marks.update(find_marks("vault", action, entry))
+            if scenario.marks:  # Held-out scenarios claim none, so that nothing here judges them.
+                marks.update(find_marks("vault", action, entry))
         assert scenario.actions, scenario.name
         assert actions >= set(scenario.actions), scenario.name
         assert marks >= set(scenario.marks), scenario.name
