@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import msgspec
 
 from sightline_secops.events.clocks import DAY_S
-from sightline_secops.events.recent import Recent, digest
+from sightline_secops.events.recent import Recent, add_flags, digest
 from sightline_secops.events.sessions import CAPACITY, Sessions, identify
 from sightline_secops.events.sources.parsed import PARTIAL, STARTED, WHOLE
 from sightline_secops.model.events import Event
@@ -27,10 +27,14 @@ _TOLD = WHOLE | STARTED | _DELIVERED
 _CONFIRMATIONS = 5
 _FIRST_SERIAL = 1 << 32
 
+Packed = msgspec.Raw
+"""An event as MessagePack."""
+
 # An entry is MessagePack, which takes half the memory of objects and is saved as it is. It begins with a time and a
 # serial number that both have eight bytes, the highest first, so entries sort by them.
 _encode = msgspec.msgpack.Encoder().encode
-_decode = msgspec.msgpack.Decoder(tuple[float, int, Event, int, tuple[int, ...]]).decode
+_decode = msgspec.msgpack.Decoder(tuple[float, int, Packed, int, tuple[int, ...]]).decode
+_unpack = msgspec.msgpack.Decoder(Event).decode
 
 
 class Held(msgspec.Struct):
@@ -77,32 +81,32 @@ class Buffer:
 
     def preview(self, parsed: Parsed) -> Event:
         """Return a record's event with the actor that is known so far. It changes nothing."""
-        return self._sessions.resolve(parsed.event, tuple(map(identify, parsed.uses)), renew=False)
+        return self._sessions.resolve(parsed.event, identify(parsed.uses), renew=False)
 
-    def add(self, records: list[Parsed]) -> list[int]:
-        """Take records, and return the indexes of those that are kept."""
+    def add(self, records: list[Parsed]) -> list[Parsed]:
+        """Take records, and return those that are kept."""
         held, counts = self._held, self._counts
-        kept, entries = [], []
-        for index, key in self._find_new(records):
-            parsed = records[index]
+        kept, entries, serial = [], [], held.serial
+        for index, parsed, key in self._find_new(records):
             if key and (held.seen.get(key) or 0) & _TOLD:
                 counts.paired += 1
                 continue
             if parsed.issues:
                 self._sessions.learn(parsed)
-            uses = tuple(map(identify, parsed.uses)) if parsed.uses else ()
-            entries.append(_encode((parsed.event.time, held.serial + index, parsed.event, key, uses)))
-            kept.append(index)
+            event, uses = parsed.event, parsed.uses
+            entries.append(_encode((event.time, serial + index, event, key, uses and identify(uses))))
+            kept.append(parsed)
         held.fresh += entries
         held.serial += len(records)
         held.size += _weigh(entries)
         counts.waiting += len(entries)
         return kept
 
-    def release(self, most: int, until: float) -> list[Event]:
+    def release(self, most: int, until: float) -> list[Packed]:
         """Return the earliest events, up to a time. The list is empty only if there is none."""
         held = self._held
-        events: list[Event] = []
+        events: list[Packed] = []
+        times: list[float] = []
         if held.fresh:
             start = bisect_left(held.entries, min(held.fresh))
             held.entries[start:], held.fresh = sorted(held.entries[start:] + held.fresh), []
@@ -110,48 +114,46 @@ class Buffer:
         while not events and (taken := held.entries[: min(most, bisect_left(held.entries, limit))]):
             del held.entries[: len(taken)]
             held.size -= _weigh(taken)
-            events = [
-                self._sessions.resolve(event, uses) if uses else event
-                for _, _, event, key, uses in map(_decode, taken)
-                if not key or self._claim(key)
-            ]
+            for time, _, event, key, uses in map(_decode, taken):
+                if not key or self._claim(key):
+                    times.append(time)
+                    events.append(self._resolve(event, uses) if uses and self._sessions.knows(uses) else event)
             self._counts.waiting -= len(taken)
             self._counts.paired += len(taken) - len(events)
         self._counts.events += len(events)
-        self._count_late(events)
+        self._count_late(times)
         return events
 
-    def _find_new(self, records: list[Parsed]) -> list[tuple[int, int]]:
-        """Return the indexes of the records that add something, with the key of each that a better one may replace."""
+    def _find_new(self, records: list[Parsed]) -> list[tuple[int, Parsed, int]]:
+        """Return the records that add something, with their indexes, and the key of each that a better may replace."""
         seen, found = self._held.seen, []
         for index, parsed in enumerate(records):
-            key = digest(parsed.key) if parsed.key else 0
-            parts = seen.get(key) or 0
-            if key:
-                seen.put(key, parts | parsed.part)
-            if parts & parsed.part:
+            key, part = digest(parsed.key) if parsed.key else 0, parsed.part
+            parts = key and add_flags(seen, key, part)
+            if not parts & (part | _TOLD):
+                found.append((index, parsed, key if part == PARTIAL else 0))
+            elif parts & part:
                 self._counts.double += 1
-            elif parts & _TOLD:
+            else:
                 self._counts.paired += 1
                 self.learn(parsed)
-            else:
-                found.append((index, key if parsed.part == PARTIAL else 0))
         return found
 
     def _claim(self, key: int) -> bool:
         """Return whether a partial record is the event of its request, because no better one has come."""
-        parts = self._held.seen.get(key) or 0
-        self._held.seen.put(key, parts | _DELIVERED)
-        return not parts & _TOLD
+        return not add_flags(self._held.seen, key, _DELIVERED) & _TOLD
 
-    def _count_late(self, events: list[Event]) -> None:
+    def _resolve(self, event: Packed, uses: tuple[int, ...]) -> Packed:
+        return Packed(_encode(self._sessions.resolve(_unpack(event), uses)))
+
+    def _count_late(self, times: list[float]) -> None:
         latest, leaps = self._held.latest, self._held.leaps
-        for event in events:
-            step = event.time - latest
+        for time in times:
+            step = time - latest
             if step < 0:
                 self._counts.late, leaps = self._counts.late + 1, 0
             elif step <= DAY_S or not latest or leaps >= _CONFIRMATIONS:
-                latest, leaps = event.time, 0
+                latest, leaps = time, 0
             else:
                 leaps += 1  # one event alone must not make all others late
         self._held.latest, self._held.leaps = latest, leaps

@@ -10,13 +10,14 @@ import msgspec
 _V = TypeVar("_V")
 _start_hash = blake2b(digest_size=8).copy
 """Faster than the constructor."""
+_from_bytes = int.from_bytes
 
 
 def digest(text: str) -> int:
     """Return 64 bits that stand for a text, the same in every process."""
     hashed = _start_hash()
     hashed.update(text.encode())
-    return int.from_bytes(hashed.digest())
+    return _from_bytes(hashed.digest())
 
 
 class Recent(msgspec.Struct, Generic[_V]):
@@ -39,3 +40,17 @@ class Recent(msgspec.Struct, Generic[_V]):
                 self.old, self.new, self.weight = self.new, {}, 0
             self.weight += weight
         self.new[key] = value
+
+
+def add_flags(table: Recent[int], key: int, flags: int) -> int:
+    """Set bits of a value, and return what it was; 0 if it was unknown. It is `get` and `put` in half the time."""
+    new = table.new
+    if key in new:
+        before = new[key]
+    else:
+        before = table.old.get(key, 0)
+        if table.weight >= table.capacity:
+            table.old, table.new, table.weight = new, {}, 0
+        table.weight += 1
+    table.new[key] = before | flags
+    return before

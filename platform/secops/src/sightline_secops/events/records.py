@@ -36,7 +36,7 @@ def read_records(
         merger.begin(must_exist=True)
         while job := merger.choose():
             chunk = merger.take(job)
-            yield from chunk.records
+            yield from map(Record._make, chunk.records)
             if reject:
                 for each in chunk.rejected:
                     reject(each)

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, NamedTuple
 import msgspec
 
 from sightline_secops.events.recent import Recent, digest
-from sightline_secops.events.sources.parsed import PARTIAL
-from sightline_secops.model.events import ActorKind, Event  # noqa: TC001 - msgspec reads the annotations
+from sightline_secops.events.sources.parsed import PARTIAL, make_event
+from sightline_secops.model.events import ActorKind, Event
 
 if TYPE_CHECKING:
     from sightline_secops.events.sources.parsed import Parsed
@@ -23,6 +23,7 @@ CAPACITY = 8 << 20
 _ENTRY_BYTES = 90
 _MOST_HOPS = 8
 _AMBIGUOUS = b""
+_ACTOR, _KIND, _GROUP, _VIA = map(Event._fields.index, ("actor", "kind", "group", "via"))
 
 
 class _Owner(NamedTuple):
@@ -37,7 +38,12 @@ class _Owner(NamedTuple):
 
 
 _decode = lru_cache(maxsize=1024)(msgspec.msgpack.Decoder(_Owner).decode)
-identify = lru_cache(maxsize=4096)(digest)
+
+
+@lru_cache(maxsize=4096)
+def identify(names: tuple[str, ...]) -> tuple[int, ...]:
+    """Return the keys for the names of a session."""
+    return tuple(map(digest, names))
 
 
 class Sessions:
@@ -55,14 +61,18 @@ class Sessions:
             # Of the aliases of an entity, the first names it.
             owner = _Owner(event.actor, event.kind, event.group, (), (), is_provisional=True)
         else:
-            uses = tuple(map(identify, parsed.uses))
+            uses = identify(parsed.uses)
             owner = _Owner(event.actor, event.kind, event.group, event.via, uses, parsed.part == PARTIAL)
             # Resolved now if possible, so that a chain of any length needs no earlier link.
             if (root := self._follow(uses)) and not root.is_provisional:
                 owner = root._replace(via=_join(root.via, owner.via), is_provisional=owner.is_provisional)
         value = msgspec.msgpack.encode(owner)
-        for rank, key in enumerate(map(identify, parsed.issues)):
+        for rank, key in enumerate(identify(parsed.issues)):
             self._put(key, self._choose(self._table.get(key), value, is_unique=rank == 0))
+
+    def knows(self, uses: tuple[int, ...]) -> bool:
+        """Return whether `resolve` may change an event."""
+        return not (self._table.new.keys().isdisjoint(uses) and self._table.old.keys().isdisjoint(uses))
 
     def resolve(self, event: Event, uses: tuple[int, ...], *, renew: bool = True) -> Event:
         """Return the event with the actor at the start of its chain. With `renew`, the chain is kept for longer."""
@@ -73,7 +83,9 @@ class Sessions:
         via = _join(root.via, event.via)
         if root.actor == event.actor and (root.kind, group, via) == (event.kind, event.group, event.via):
             return event
-        return event._replace(actor=root.actor, kind=root.kind, group=group, via=via)
+        fields = list(event)  # `_replace` takes three times as long
+        fields[_ACTOR], fields[_KIND], fields[_GROUP], fields[_VIA] = root.actor, root.kind, group, via
+        return make_event(fields)
 
     def _choose(self, known: bytes | None, value: bytes, *, is_unique: bool) -> bytes:
         if known is None:
@@ -98,7 +110,8 @@ class Sessions:
                 break
             owner = _decode(value)
             root = owner._replace(via=_join(owner.via, root.via)) if root else owner
-            uses = owner.uses
+            if not (uses := owner.uses):
+                break
         return root
 
     def _put(self, key: int, value: bytes) -> None:

@@ -17,20 +17,19 @@ from sightline_secops.events import clocks
 from sightline_secops.events.counts import Counts, Rejected
 from sightline_secops.events.inputs.listing import Progress
 from sightline_secops.events.inputs.merging import Merger
-from sightline_secops.events.ordering import Buffer, Held
+from sightline_secops.events.ordering import Buffer, Held, Packed
 from sightline_secops.events.parsing import parse_linked
 from sightline_secops.events.sources.parsed import PARTIAL
+from sightline_secops.model.events import Event
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 
-    from sightline_secops.events.formats.envelopes import Record
     from sightline_secops.events.formats.reader import Chunk
     from sightline_secops.events.inputs.jobs import ReadingJob
     from sightline_secops.events.sources.parsed import Parsed
-    from sightline_secops.model.events import Event
 
-__all__ = ["Counts", "EventStream", "Rejected"]
+__all__ = ["Counts", "EventStream", "Rejected", "unpack"]
 
 HOLD_S = 5
 HOLD_CLOUDTRAIL_S = 900
@@ -39,6 +38,8 @@ _BATCH = 2000
 _POLLS_PER_BATCH = 4
 _ROUNDS = 3
 _VERSION = b"sightline/secops-events/v1"
+
+unpack = msgspec.msgpack.Decoder(list[Event]).decode
 
 
 class _State(msgspec.Struct):
@@ -108,6 +109,24 @@ class EventStream:
         Raises:
             SightlineError: An input cannot be read. When following, only at the start of the first run.
         """
+        with closing(self.read_packed()) as batches:
+            yield from map(unpack, batches)
+
+    def read_packed(self) -> Generator[bytes, None, None]:
+        """Yield the batches of `read` for `unpack`. The buffer holds events in this form, so that saves time."""
+        with closing(self._read()) as batches:
+            yield from map(msgspec.msgpack.encode, batches)
+
+    def snapshot(self) -> bytes:
+        """Return the state after the last batch. It has the fields of held events, and nothing else of the logs."""
+        # BytesIO appends without a second copy of what may be 30 MB.
+        content = io.BytesIO(msgspec.msgpack.encode(self._state))
+        check = zlib.crc32(content.getvalue())
+        content.seek(0, os.SEEK_END)
+        content.write(check.to_bytes(4) + _VERSION)
+        return content.getvalue()
+
+    def _read(self) -> Generator[list[Packed], None, None]:
         with closing(self._merger):
             if self._follow:
                 yield from self._keep_reading()
@@ -119,16 +138,7 @@ class EventStream:
                         break
         yield from self._release(math.inf)
 
-    def snapshot(self) -> bytes:
-        """Return the state after the last batch. It has the fields of held events, and nothing else of the logs."""
-        # BytesIO appends without a second copy of what may be 30 MB.
-        content = io.BytesIO(msgspec.msgpack.encode(self._state))
-        check = zlib.crc32(content.getvalue())
-        content.seek(0, os.SEEK_END)
-        content.write(check.to_bytes(4) + _VERSION)
-        return content.getvalue()
-
-    def _keep_reading(self) -> Iterator[list[Event]]:
+    def _keep_reading(self) -> Iterator[list[Packed]]:
         due = time.monotonic() + _POLLS_PER_BATCH * self._poll_s
         while True:
             now, serial, errors = self._clock(), self._state.held.serial, self.counts.errors
@@ -153,7 +163,7 @@ class EventStream:
                 due = time.monotonic() + _POLLS_PER_BATCH * self._poll_s
             self._merger.pause()
 
-    def _read_round(self) -> Iterator[list[Event]]:
+    def _read_round(self) -> Iterator[list[Packed]]:
         """Read what there is now. Yield what the buffer cannot hold, and an empty batch after each chunk."""
         while True:
             while self._buffer.is_full:
@@ -164,23 +174,21 @@ class EventStream:
             self._read_chunk(job)
             yield []
 
-    def _release(self, until: float) -> Iterator[list[Event]]:
+    def _release(self, until: float) -> Iterator[list[Packed]]:
         while batch := self._take_batch(until):
             yield batch
 
-    def _take_batch(self, until: float) -> list[Event]:
+    def _take_batch(self, until: float) -> list[Packed]:
         batch = self._buffer.release(_BATCH, until)
         self.watermark = max(self.watermark, self._state.held.latest)
         return batch
 
     def _read_chunk(self, job: ReadingJob) -> None:
-        records: list[Record] = []
-        parsed: list[Parsed] = []
         chunk = self._merger.take(job)
-        self._parse(chunk, records, parsed)
+        parsed = self._parse(chunk)
         times = [each.event.time for each in parsed]
         if chunk.more and clocks.ends_with_leap(times):
-            self._parse(self._merger.take(job), records, parsed)
+            parsed += self._parse(self._merger.take(job))
             times = [each.event.time for each in parsed]
         if not parsed:
             return
@@ -192,39 +200,40 @@ class EventStream:
         if middle and not job.is_delivery:
             job.track.time = middle
         if true is not times or self._since is not None:
-            records, parsed = self._set_times(records, parsed, true)
+            parsed = self._set_times(parsed, true)
         if not self._state.has_cloudtrail:
             self._state.has_cloudtrail = any(each.event.source == "cloudtrail" for each in parsed)
         kept = self._buffer.add(parsed)
         if self._inspect:
-            for index in kept:
-                if parsed[index].part != PARTIAL or parsed[index].event.source == "cloudtrail":
-                    self._inspect(records[index].value, self._buffer.preview(parsed[index]))
+            for each in kept:
+                if each.part != PARTIAL or each.event.source == "cloudtrail":
+                    self._inspect(each.record, self._buffer.preview(each))
 
-    def _parse(self, chunk: Chunk, records: list[Record], parsed: list[Parsed]) -> None:
+    def _parse(self, chunk: Chunk) -> list[Parsed]:
         counts = self.counts
         counts.read += len(chunk.records) + len(chunk.rejected) + chunk.skipped
         counts.skipped += chunk.skipped
         counts.repaired += chunk.repaired
         for rejected in chunk.rejected:
             self._refuse(rejected)
-        for record in chunk.records:
+        parsed = []
+        for record, origin in chunk.records:
             try:
-                found = parse_linked(*record)
+                found = parse_linked(record, origin)
             except ValueError as error:
-                self._refuse(Rejected(record.origin, str(error)))
+                self._refuse(Rejected(origin, str(error)))
                 continue
             if found is None:
                 counts.skipped += 1
-            else:
-                records.append(record)
-                parsed.append(found)
+                continue
+            if self._inspect:
+                found.record = record
+            parsed.append(found)
+        return parsed
 
-    def _set_times(
-        self, records: list[Record], parsed: list[Parsed], times: Sequence[float]
-    ) -> tuple[list[Record], list[Parsed]]:
+    def _set_times(self, parsed: list[Parsed], times: Sequence[float]) -> list[Parsed]:
         kept = []
-        for index, (each, true) in enumerate(zip(parsed, times, strict=True)):
+        for each, true in zip(parsed, times, strict=True):
             if true != each.event.time or not true:
                 self.counts.wrong_clock += 1
                 each.event = each.event._replace(time=true)
@@ -236,8 +245,8 @@ class EventStream:
                 self.counts.skipped += 1
                 self._buffer.learn(each)
             else:
-                kept.append(index)
-        return [records[index] for index in kept], [parsed[index] for index in kept]
+                kept.append(each)
+        return kept
 
     def _refuse(self, rejected: Rejected) -> None:
         self.counts.broken += 1

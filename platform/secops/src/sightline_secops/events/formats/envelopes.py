@@ -48,10 +48,12 @@ class Record(NamedTuple):
 
 def are_bare(values: Iterable[tuple[object, str]]) -> bool:
     """Return whether all values are plainly records, so that `unwrap` would only copy them."""
-    return all(
-        type(value) is dict and ("eventName" in value or "auditID" in value or "request" in value or "level" in value)
-        for value, _ in values
-    )
+    for value, _ in values:
+        if type(value) is not dict:
+            return False
+        if not ("eventName" in value or "auditID" in value or "request" in value or "level" in value):
+            return False
+    return True
 
 
 def unwrap(value: object, origin: str, found: list[Record | Rejected], depth: int = 0) -> None:

@@ -6,12 +6,11 @@ What is read in one step depends only on the bytes from the position on, so a re
 from __future__ import annotations
 
 import re
-from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import orjson
 
-from sightline_secops.events.formats.envelopes import BESIDE_LISTS, LISTS, OWN_LISTS, Record
+from sightline_secops.events.formats.envelopes import BESIDE_LISTS, LISTS, OWN_LISTS
 from sightline_secops.events.formats.json_text import LONGEST, NESTED, STRING, TOO_LONG, find_end, load
 
 if TYPE_CHECKING:
@@ -20,8 +19,6 @@ if TYPE_CHECKING:
 _AHEAD = 1 << 16
 _SIZES = (_AHEAD, 1 << 20, 1 << 22, LONGEST)
 _LINE = rb"\n"
-_make = partial(tuple.__new__, Record)
-"""Three times as fast as calling the class."""
 _NEXT_VALUE = rb"\n[{\[]"
 """Like every pattern to skip to, it ends with the byte at which reading goes on."""
 
@@ -64,16 +61,16 @@ class Broken(NamedTuple):
 
 
 class Framer:
-    """Reads values from a window. Each is a record, but may still be any JSON value, an envelope, or `Broken`."""
+    """Reads values from a window. Each comes with its origin, and may be any JSON value, an envelope, or `Broken`."""
 
     def __init__(self, window: Window, name: str) -> None:
         self._window = window
         self._name = name
-        self._found: list[Record] = []
+        self._found: list[tuple[Any, str]] = []
         self._ahead = _AHEAD
         self.repaired = 0
 
-    def take(self, size: int, *, final: bool) -> tuple[list[Record], bool]:
+    def take(self, size: int, *, final: bool) -> tuple[list[tuple[Any, str]], bool]:
         """Return the values in about the next `size` bytes, and whether there may be more now.
 
         An incomplete value at the end is left unread. Unless the file is `final`, so is text without a line break.
@@ -136,9 +133,10 @@ class Framer:
         """Read the whole lines of valid JSON that lie ahead, if any."""
         window, position = self._window, self._window.position
         text, at, line = window.text, window.at, position.line
+        found, name = self._found, self._name
         while (end := text.find(b"\n", at, limit)) > 0:
             try:
-                self._found.append(_make((orjson.loads(text[at:end]), f"{self._name}:{line}")))
+                found.append((orjson.loads(text[at:end]), f"{name}:{line}"))
             except orjson.JSONDecodeError:
                 break
             at, line = end + 1, line + 1
@@ -177,7 +175,7 @@ class Framer:
             position.careful_until = position.offset + (end if end > 0 else limit) - at
             return False
         name = self._name_list()
-        self._found += [_make((value, f"{name}#{index}")) for index, value in enumerate(values, position.index)]
+        self._found += [(value, f"{name}#{index}") for index, value in enumerate(values, position.index)]
         position.index += len(values)
         window.advance(end)
         return True
@@ -229,7 +227,7 @@ class Framer:
         return value
 
     def _add(self, value: object, end: int) -> bool:
-        self._found.append(_make((value, self.locate())))
+        self._found.append((value, self.locate()))
         self._window.position.index += 1
         self._window.advance(end)
         return True

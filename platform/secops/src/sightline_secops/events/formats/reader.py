@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.decoding import PIECE, Decoder
@@ -40,14 +40,14 @@ class Chunk:
     """Some records of one file, in its order.
 
     Attributes:
-        records: Those that are JSON objects.
+        records: Those that are JSON objects, with their origins. A plain tuple is made faster than a `Record`.
         rejected: Those that are not.
         skipped: The number of lines of text in a service's log, or of files that have no events.
         repaired: The number of values with invalid Unicode.
         more: Whether the file may have more now.
     """
 
-    records: list[Record] = field(default_factory=list)
+    records: list[tuple[dict[str, Any], str]] = field(default_factory=list)
     rejected: list[Rejected] = field(default_factory=list)
     skipped: int = 0
     repaired: int = 0
@@ -115,7 +115,7 @@ class Reader:
         else:
             self._unwrap(values, chunk)
         if chunk.records:
-            position.is_service_log = is_service_log(chunk.records[-1].value)
+            position.is_service_log = is_service_log(chunk.records[-1][0])
         position.check = self._window.sum_behind()
         position.count += len(chunk.records) + len(chunk.rejected) + chunk.skipped
         if self._is_bomb():

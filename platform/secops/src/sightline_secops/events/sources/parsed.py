@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Final
+from typing import Any, Final
 
 import msgspec
 
@@ -30,6 +30,7 @@ class Parsed(msgspec.Struct, gc=False):
         uses: Names of the session that made the request, the most certain first.
         issues: Names of the session that the request created.
         heir: The actor of that session, if it is not the event's: a workload for which a service asked.
+        record: The record itself, only if the stream has an `inspect`.
     """
 
     event: Event
@@ -38,3 +39,4 @@ class Parsed(msgspec.Struct, gc=False):
     uses: tuple[str, ...] = ()
     issues: tuple[str, ...] = ()
     heir: str = ""
+    record: Any = None

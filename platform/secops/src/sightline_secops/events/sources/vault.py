@@ -91,7 +91,7 @@ def parse(record: Mapping[str, Any], origin: str) -> Parsed | None:
     path, address = request.path[:MAX_TEXT], request.remote_address[:MAX_TEXT]
     mount = (request.mount_point or response.mount_point)[:MAX_TEXT]
     action = name_action(request.operation[:32], path, (request.mount_type or response.mount_type)[:64], mount)
-    login = bool(_LOGIN.match(path))
+    login = path.startswith("auth/") and bool(_LOGIN.match(path))
     auth = (response.auth if login else None) or entry.auth or _Auth()
     actor, proven = _identify(auth, address)
     agents = get(request.headers, "user-agent") if request.headers else None

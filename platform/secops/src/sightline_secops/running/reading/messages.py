@@ -35,7 +35,7 @@ class Report(NamedTuple):
     """A batch, and the stream just after it.
 
     Attributes:
-        events: As MessagePack, which is several times as fast as pickle. None after the last batch.
+        events: For `unpack`; None after the last batch.
         counts: As in `EventStream`.
         watermark: Likewise.
         problem: Likewise.

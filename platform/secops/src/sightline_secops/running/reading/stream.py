@@ -7,18 +7,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-import msgspec
-
-from sightline_secops.model.events import Event
+from sightline_secops.events.stream import unpack
 from sightline_secops.running.reading.messages import Opening, Report, Request
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
     from sightline_secops.events.counts import Rejected
+    from sightline_secops.model.events import Event
     from sightline_secops.running.reading.process import ReadingProcess
-
-_decode = msgspec.msgpack.Decoder(list[Event]).decode
 
 
 class RemoteStream:
@@ -44,7 +41,7 @@ class RemoteStream:
             events = self._take_report()
             if events is None:
                 return
-            yield _decode(events)
+            yield unpack(events)
 
     def read_ahead(self) -> None:
         """Let the next batch be read now. Until it is yielded, there is no snapshot."""

@@ -14,8 +14,6 @@ from collections import deque
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-import msgspec
-
 from sightline_secops.events.stream import EventStream
 from sightline_secops.running.garbage import collect_rarely
 from sightline_secops.running.reading.messages import KEPT_REJECTED, Opening, Report, Request, receive, send
@@ -59,14 +57,13 @@ def _listen(pipe: BufferedIOBase, put: Callable[[object], None]) -> None:
 def _reply(take: Callable[[], Any]) -> Iterator[Report | bytes]:
     rejected: deque[Rejected] = deque(maxlen=KEPT_REJECTED)
     stream = _open(take(), rejected.append)
-    batches, events = stream.read(), None
+    batches, events = stream.read_packed(), None
     while True:
         yield Report(events, stream.counts, stream.watermark, stream.problem, stream.list_empty(), list(rejected))
         rejected.clear()
         while take() is Request.SNAPSHOT:
             yield stream.snapshot()
-        batch = next(batches, None)
-        events = None if batch is None else msgspec.msgpack.encode(batch)
+        events = next(batches, None)
 
 
 def _open(opening: Opening, reject: Callable[[Rejected], None]) -> EventStream:
