@@ -1,11 +1,12 @@
 """How many audit events a second `sightline secops replay` reads and scores, and its memory at a million actors.
 
-    python benchmarks/secops.py [--events 300000] [--actors 1000000] [--seed 1]
+    python benchmarks/secops.py [--events 1000000] [--actors 1000000] [--seed 1]
 
 The events are the gzip files of `sightline secops bench generate`, of all four sources. The time is that of the whole
-command, with its start and its saved state. Unpacking and parsing the JSON alone is measured beside it, because no
-detector is faster than that. Real CloudTrail records are twice as long as those, so as many of 1.4 kB are measured,
-too. Each of the actors is a role with its own address and key, and makes one call to AWS.
+command by the clock, with its start and its saved state, so it needs two idle cores. The memory is the sum of the peaks
+of both processes. Unpacking and parsing the JSON alone is measured beside it, because no detector is faster than that.
+Real CloudTrail records are twice as long as those, so as many of 1.4 kB are measured, too.
+Each of the actors is a role with its own address and key, and makes one call to AWS.
 """
 
 from __future__ import annotations
@@ -14,7 +15,6 @@ import argparse
 import gzip
 import hashlib
 import json
-import os
 import subprocess
 import sys
 import tempfile
@@ -28,27 +28,50 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 WANTED_PER_S, WANTED_MB = 20_000, 512
-SIGHTLINE = Path(sys.executable).with_name("sightline")
 CALLS_PER_HOUR, ROLES = 10_000, 500
+# The command, which then tells what it and its second process took. From outside, only the larger peak can be seen.
+MEASURED = """
+import resource, sys
+from sightline_core.cli import run
+code = run(sys.argv[1:])
+for usage in map(resource.getrusage, (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)):
+    print(usage.ru_utime + usage.ru_stime, usage.ru_maxrss * (1 if sys.platform == "darwin" else 1024) / 1e6)
+sys.exit(code)
+"""
 
 
 class Cost(NamedTuple):
-    """What a command took."""
+    """What a command took; its first process detects, and its second reads."""
 
     events: int
-    cpu_s: float
     wall_s: float
-    peak_mb: float
+    detecting_cpu_s: float
+    detecting_mb: float
+    reading_cpu_s: float
+    reading_mb: float
+
+    @property
+    def per_s(self) -> float:
+        """Events a second, by the clock."""
+        return self.events / self.wall_s
+
+    @property
+    def peak_mb(self) -> float:
+        """At least the most that both held at once."""
+        return self.detecting_mb + self.reading_mb
 
     def __str__(self) -> str:
-        rates = f"{self.events / self.cpu_s:,.0f} a second of CPU, {self.events / self.wall_s:,.0f} by the clock"
-        return f"{self.events:,} events, {rates}, {self.peak_mb:.0f} MB"
+        return (
+            f"{self.events:,} events in {self.wall_s:.1f} s, {self.per_s:,.0f} a second, {self.peak_mb:.0f} MB\n"
+            f"  reading: {self.reading_cpu_s:.1f} s of CPU, {self.reading_mb:.0f} MB; "
+            f"detecting: {self.detecting_cpu_s:.1f} s of CPU, {self.detecting_mb:.0f} MB"
+        )
 
 
 def main() -> None:
     """Measure and print."""
     asked = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    asked.add_argument("--events", type=int, default=300_000)
+    asked.add_argument("--events", type=int, default=1_000_000)
     asked.add_argument("--actors", type=int, default=1_000_000)
     asked.add_argument("--seed", type=int, default=1)
     options = asked.parse_args()
@@ -58,7 +81,7 @@ def main() -> None:
         parse_s = _parse(company / "logs")
         speed = _run("replay", company / "logs", "--state", company / "state")
         print(f"the company: {speed}")
-        print(f"the JSON alone: {speed.events / parse_s:,.0f} a second of CPU")
+        print(f"the JSON alone: {speed.events / parse_s:,.0f} a second, {speed.wall_s / parse_s:.1f} times as many")
         _write_calls(trail / "logs", options.events, _whole_call)
         whole = _run("replay", trail / "logs", "--state", trail / "state")
         print(f"CloudTrail records of {len(orjson.dumps(_whole_call(1))) / 1000:.1f} kB: {whole}")
@@ -66,22 +89,20 @@ def main() -> None:
         memory = _run("replay", crowd / "logs", "--state", crowd / "state")
         print(f"a new actor in every event: {memory}")
     assert (speed.events, whole.events, memory.events) == (written.events, options.events, options.actors)
-    slowest = min(each.events / each.cpu_s for each in (speed, whole))
+    slowest = min(speed.per_s, whole.per_s)
     print(f"the aim of {WANTED_PER_S:,} events a second is {'met' if slowest >= WANTED_PER_S else 'missed'}")
     assert memory.peak_mb <= WANTED_MB
 
 
 def _run(*words: object) -> Cost:
+    command = [sys.executable, "-P", "-c", MEASURED, "secops", *map(str, words), "--json"]
     began = time.monotonic()
-    with subprocess.Popen([SIGHTLINE, "secops", *map(str, words), "--json"], stdout=subprocess.PIPE) as process:
-        assert process.stdout
-        output = process.stdout.read()
-        _, status, usage = os.wait4(process.pid, 0)
-        process.returncode = os.waitstatus_to_exitcode(status)
-    assert process.returncode in {0, 1}, output
+    done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
+    wall_s = time.monotonic() - began
+    assert done.returncode in {0, 1}, done.stdout
+    output, *figures = done.stdout.rsplit(maxsplit=4)
     data = json.loads(output)["data"]
-    peak_mb = usage.ru_maxrss * (1 if sys.platform == "darwin" else 1024) / 1e6
-    return Cost(data.get("counts", data)["events"], usage.ru_utime + usage.ru_stime, time.monotonic() - began, peak_mb)
+    return Cost(data.get("counts", data)["events"], wall_s, *map(float, figures))
 
 
 def _parse(logs: Path) -> float:
