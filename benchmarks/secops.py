@@ -95,7 +95,20 @@ def main() -> None:
 
 
 def _run(*words: object) -> Cost:
-    command = [sys.executable, "-P", "-c", MEASURED, "secops", *map(str, words), "--json"]
+    # A process inherits the peak of memory of the one that starts it, so a small shell stands in between.
+    command = [
+        "sh",
+        "-c",
+        '"$@"; exit',
+        "sh",
+        sys.executable,
+        "-P",
+        "-c",
+        MEASURED,
+        "secops",
+        *map(str, words),
+        "--json",
+    ]
     began = time.monotonic()
     done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
     wall_s = time.monotonic() - began
