@@ -4,8 +4,9 @@ import pytest
 
 from sightline_secops.detection.detector import Detector
 from sightline_secops.detection.meanings import find_network
+from sightline_secops.model.feedback import Feedback
 from sightline_secops.model.settings import Settings
-from tests.secops.detection.company import DAY, READS, SECRET, act, at, raised, resume, run, spray
+from tests.secops.detection.company import DAY, READS, SECRET, act, at, raised, resume, run, spray, work
 
 
 def score(*events, detector=None):
@@ -152,3 +153,125 @@ def test_a_roll_out_takes_less_than_half_of_the_budget(name):
 def test_networks(address, network):
     """Addresses are grouped as their owners move within them; anything else stands for itself."""
     assert find_network(address) == network
+
+
+def test_a_second_new_action_counts_more_for_a_program_than_for_a_person():
+    """Two new actions in a row are a sweep only for the workload."""
+
+    def gain(actor):
+        first, second = act(at(7), actor, "ec2:CreateTags"), act(at(7) + 5, actor, "iam:CreateRole")
+        return score(first, second) / score(second)
+
+    assert gain("user-0") == pytest.approx(1)
+    assert gain("app-0") > 1.5
+
+
+def test_a_new_action_in_bulk_is_more_than_a_try():
+    """One scan by a workload is no incident; fifty, spread over hours and so below every limit, are one."""
+    scans = [act(at(7) + 200 * n, "app-0", "dynamodb:Scan", writes=False) for n in range(50)]
+    assert run(scans[:1]) == []
+    (incident,) = raised(run(scans))
+    assert "volume" in signals(incident)
+
+
+def test_a_precedent_explains_much():
+    """What a colleague did yesterday scores less than two thirds of what nobody ever did."""
+    event = act(at(8), "user-0", "iam:CreateRole")
+    assert score(act(at(7), "user-1", event.action), event) < 2 / 3 * score(event)
+
+
+def test_habits_speak_for_a_traveller_but_not_for_a_program():
+    """After its usual actions from a new network, that network counts less for a person alone."""
+
+    def ratio(actor, usual):
+        away = [act(at(7, 16) + n, actor, action, address="203.0.113.9") for n, action in enumerate(usual)]
+        risky = act(at(7, 16.5), actor, "iam:CreateRole", address="203.0.113.9")
+        return score(*away, risky) / score(risky)
+
+    assert ratio("user-0", READS) < 0.7
+    assert ratio("app-0", [SECRET]) == pytest.approx(1)
+
+
+def test_a_kubelet_gets_no_discount():
+    """Its credentials can be stolen, unlike those of the control plane."""
+    event = act(at(7), "system:node", "list secrets", source="kubernetes", kind="service", writes=False)
+    assert score(event._replace(group="system:nodes")) > 3 * score(event._replace(group="system"))
+
+
+def read_secret(time, path, actor="user-0"):
+    return act(time, actor, "read kv/*", source="vault", writes=False, place="apps/", target=f"apps/data/{path}")
+
+
+def test_secrets_of_other_folders_are_found_and_new_ones_at_home_are_not():
+    """A person reads three new secrets a day in one folder. Three in three other folders are an incident."""
+    week = [read_secret(at(day, 10 + n), f"cart/{day}-{n}") for day in range(7, 14) for n in range(3)]
+    at_home, abroad = ([read_secret(at(14, 10 + n), form.format(n)) for n in range(3)] for form in ("cart/{}", "t{}/a"))
+    assert run([*week, *at_home], days=8) == []
+    (incident,) = raised(run([*week, *abroad], days=8))
+    (reason,) = (each for each in incident.reasons if each.signal == "target")
+    assert "It does not normally use apps/t2/" in reason.text
+    assert reason.normal == "Its usual secrets are in apps/cart/."
+
+
+def sign_ins(day, hour, count, *, outcome="ok", first=0):
+    """Return sign-ins within an hour, each of another account and from another network."""
+    return [
+        act(
+            at(day, hour) + 3000 * n / count,
+            f"customer-{first + n}",
+            "sign-in",
+            source="sign-in",
+            kind="person",
+            outcome=outcome,
+            address=f"240.{(first + n) // 250}.{(first + n) % 250}.1",
+        )
+        for n in range(count)
+    ]
+
+
+SHOP = [
+    event
+    for hour in range(30)
+    for event in (*sign_ins(7, hour, 10, first=250 * hour), *sign_ins(7, hour, 1, outcome="denied", first=9000 + hour))
+]
+
+
+def test_credential_stuffing_is_one_incident():
+    """Sixty accounts are denied once each, all from different networks."""
+    (incident,) = raised(run([*SHOP, *sign_ins(8, 7, 60, outcome="denied", first=20_000)], days=2))
+    assert (incident.actor, incident.title) == ("many-addresses:sign-in", "Many addresses try 60 accounts")
+    assert incident.techniques[0].id == "T1110.004"
+    assert incident.reasons[0].text.startswith("60 accounts were denied in one hour")
+
+
+@pytest.mark.parametrize("hour", ["busy", "mistyped", "first"])
+def test_what_is_no_credential_stuffing(hour):
+    """Many denials with as many more successes, denials of those who then get in, and an hour without a past."""
+    denied = sign_ins(8, 7, 24, outcome="denied", first=20_000)
+    others = {
+        "busy": [*SHOP, *sign_ins(8, 7, 240, first=30_000)],
+        "mistyped": [*SHOP, *(each._replace(time=each.time + 9, outcome="ok") for each in denied)],
+        "first": [],
+    }
+    assert run([*others[hour], *denied], days=2) == []
+    assert raised(run([*SHOP, *denied], days=2))
+
+
+def test_feedback_can_cover_credential_stuffing():
+    """It needs no addresses, as they differ."""
+    expected = Feedback("f-1", "many-addresses:sign-in", ("sign-in",), (), (), at(7), at(9), "analyst", "load test")
+    incidents = run([*SHOP, *sign_ins(8, 7, 60, outcome="denied", first=20_000)], days=2, feedback=[expected])
+    assert [each.status for each in incidents] == ["suppressed"]
+
+
+def test_the_second_program_of_a_roll_out_waits_for_the_third():
+    """If two more follow, only the first is raised. If none does, the second is raised a quarter of an hour later."""
+    fleet = [act(at(day, 3 * n), f"app-{app}", SECRET) for day in range(7, 12) for n in range(8) for app in (2, 3)]
+    changes = [act(at(12, 1) + 300 * app, f"app-{app}", "iam:CreateAccessKey") for app in range(4)]
+    assert [each.actor for each in raised(run([*fleet, *changes], days=6))] == ["app-0"]
+
+    detector = resume()
+    early = detector.observe(sorted([*(each for each in work(7, 13) if each.time < at(12, 1)), *fleet, *changes[:2]]))
+    assert [each.actor for each in early.incidents] == ["app-0"]
+    assert detector.advance(changes[1].time + 14 * 60) == ()
+    assert [(each.actor, each.status) for each in detector.advance(changes[1].time + 17 * 60)] == [("app-1", "raised")]

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, field
 
 from sightline_secops.detection.clock import DAY
 
-FLOOR = 25.0
+FLOOR = 15.0
 """No lower score is an incident, however quiet the day."""
 
 _MAX_DAYS, _MAX_SCORES = 400, 256
@@ -24,6 +25,7 @@ class Day:
         topics: Their actors with those actions.
         unraised: How many incidents were emitted without being raised.
         best_unraised: The highest score among those.
+        changed: The time of the last incident that a roll-out could explain.
     """
 
     scores: dict[str, float] = field(default_factory=dict)
@@ -32,6 +34,7 @@ class Day:
     topics: dict[str, bool] = field(default_factory=dict)
     unraised: int = 0
     best_unraised: float = 0.0
+    changed: float = 0.0
 
 
 @dataclass(slots=True)
@@ -62,7 +65,7 @@ class Budget:
     def grant(self, time: float, case: str, score: float, topic: tuple[str, str], size: int, *, shadow: bool) -> bool:
         """Give a case one of the day's `size` incidents, unless those that are left are needed for higher scores.
 
-        The more of the budget is spent ahead of time, the higher the floor, up to eight times. `topic` is the actor and
+        The more of the budget is spent ahead of time, the higher the floor, up to twelvefold. `topic` is the actor and
         the leading action. After two incidents about one action, a third needs four times their score; one that
         repeats a topic of the last three days has a third of the claim.
         """
@@ -72,13 +75,23 @@ class Budget:
         left, told = size - len(spent), prefix + " ".join(topic)
         recent = filter(None, (self.days.get(str(each)) for each in range(today - 3, today + 1)))
         claim = score / 3 if any(told in each.topics for each in recent) else score
-        # Beside what the last week predicts, a grave attack may still come.
-        expected = self._expect(time, claim, 2 * size, later=True) + 0.3 * (claim < 4 * FLOOR and size > 1)
+        # Beside what the last week predicts, a graver attack may come in the rest of the day.
+        unforeseen = (size - 1) / 4 * (1 - time % DAY / DAY) * min(1.0, math.sqrt(4 * FLOOR / claim))
+        expected = self._expect(time, claim, 2 * size, later=True) + unforeseen
         ahead = max(0.0, len(spent) / max(1, size) - max(0.2, time % DAY / DAY)) / 0.8
-        if expected > left - 0.75 or score < FLOOR * 8**ahead or (len(alike) >= _ALIKE and score < 4 * max(alike)):
+        if expected > left - 0.75 or score < FLOOR * 12**ahead or (len(alike) >= _ALIKE and score < 4 * max(alike)):
             return False
         day.actions[prefix + case], day.topics[told] = topic[1], True
         return True
+
+    def note_change(self, time: float) -> None:
+        """Remember that an incident was raised which a roll-out could explain."""
+        self._open(time).changed = time
+
+    def follows_change(self, time: float, span: float) -> bool:
+        """Whether such an incident lies within `span` of a time."""
+        days = (self.days.get(str(int(each // DAY))) for each in (time - span, time))
+        return any(day and abs(time - day.changed) <= span for day in days)
 
     def admit_unraised(self, time: float, score: float, size: int) -> bool:
         """Whether an incident that does not notify is emitted: five budgets a day, then only what doubles the best."""

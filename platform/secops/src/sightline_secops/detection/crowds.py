@@ -53,7 +53,7 @@ def count_crowd(crowds: dict[str, Crowd], event: Event, memory: Memory, now: flo
     if crowd and now >= crowd.due:
         del crowds[event.address]
         crowd = None
-    if _is_at_home(event, memory):
+    if is_at_home(event, memory):
         if crowd and len(crowd.admitted) < _MAX_ACCOUNTS:
             crowd.admitted[event.actor] = True
         return NO_EXCESS, []
@@ -85,7 +85,8 @@ def _add_crowd(crowds: dict[str, Crowd], address: str, now: float) -> Crowd:
     return crowd
 
 
-def _is_at_home(event: Event, memory: Memory) -> bool:
+def is_at_home(event: Event, memory: Memory) -> bool:
+    """Whether an event comes from a network that is usual for its actor, or from none."""
     if event.kind == "service" or not event.address:
         return True
     actor = memory.actors.get(event.actor)

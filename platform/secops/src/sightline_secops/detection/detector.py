@@ -10,14 +10,16 @@ import numpy as np
 from sightline_secops.detection.budget import FLOOR
 from sightline_secops.detection.cases import Case
 from sightline_secops.detection.clock import DAY, MINUTE, measure_maturity
-from sightline_secops.detection.crowds import count_crowd
+from sightline_secops.detection.crowds import count_crowd, is_at_home
 from sightline_secops.detection.evidence import NOTABLE, score_event, score_evidence
-from sightline_secops.detection.meanings import find_network
+from sightline_secops.detection.meanings import find_network, is_sign_in
 from sightline_secops.detection.portraits import describe_actor
 from sightline_secops.detection.reports import write_incident
+from sightline_secops.detection.roll_outs import SPAN, WAIT, excuse_changes, is_change
 from sightline_secops.detection.signals import Signals
 from sightline_secops.detection.snapshots import State, read_state, write_state
 from sightline_secops.detection.volume import NO_EXCESS
+from sightline_secops.detection.waves import count_wave
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -33,7 +35,7 @@ if TYPE_CHECKING:
     from sightline_secops.model.settings import Settings
 
 _REVIEW, _REVISION = MINUTE, 30 * MINUTE
-# A case whose strongest event scores less cannot reach the floor.
+# A case whose strongest event scores less hardly reaches the floor.
 _WORTH_A_REVIEW = 3.0
 
 
@@ -87,6 +89,8 @@ class Detector:
             else:
                 if not cover and (event.outcome == "denied" or event.address in crowds):
                     crowd = self._follow_crowd(event, given)
+                if is_sign_in(event) and not cover and crowd is NO_EXCESS:
+                    self._follow_wave(event, given)
                 score, finding = assess(event, crowd, expected=bool(cover))
             # The denials of a spray are one incident of the address, not one of each account.
             if finding and not (crowd.count and event.outcome == "denied"):
@@ -143,10 +147,20 @@ class Detector:
         """File an event under its address, if that sprays, and return the excess."""
         state = self._state
         crowd, events = count_crowd(state.crowds, event, state.memory, state.clock.age)
-        for each in events:
-            if finding := self._signals.weigh(each, crowd)[1]:
-                self._file(each, finding, self._find_cover(given, each))
+        self._file_all(events, crowd, given)
         return crowd
+
+    def _follow_wave(self, event: Event, given: dict[str, list[Feedback]]) -> None:
+        """File a sign-in under its source, if too many accounts are denied there."""
+        state = self._state
+        if event.outcome == "ok" or not is_at_home(event, state.memory):
+            wave, events = count_wave(state.waves, event, state.clock.age)
+            self._file_all(events, wave, given)
+
+    def _file_all(self, events: list[Event], crowd: Excess, given: dict[str, list[Feedback]]) -> None:
+        for event in events:
+            if finding := self._signals.weigh(event, crowd)[1]:
+                self._file(event, finding, self._find_cover(given, event))
 
     def _file(self, event: Event, finding: Finding, cover: str) -> None:
         clock, docket = self._state.clock, self._state.docket
@@ -190,9 +204,11 @@ class Detector:
         self._next_review = next(iter(docket.reviews.values()), math.inf)
 
     def _review(self, case: Case, now: float) -> bool:
-        """Emit a case if it is an incident. Return False if its revision is put off, as it has changed little."""
+        """Emit a case if it is an incident. Return False if that is put off: it has changed little, or must wait."""
         recent = case.status is not None and now - case.told_at < _REVISION
         if recent and not case.grown:
+            return False
+        if case.status not in {"raised", "shadow"} and self._awaits_roll_out(case, now):
             return False
         case.grown = False
         counted = [entry for entry in case.entries.values() if not entry.feedback]
@@ -218,6 +234,13 @@ class Detector:
             self._witness(incident, evidence)
         return True
 
+    def _awaits_roll_out(self, case: Case, now: float) -> bool:
+        """Excuse what was rolled out. Return whether to wait for more programs, as another one has just changed."""
+        excuse_changes(case, self._state.memory)
+        entry = max(case.entries.values(), key=lambda each: each.score)
+        young = now < case.fed + WAIT and entry.end - entry.start < WAIT
+        return young and is_change(entry) and self._state.budget.follows_change(entry.start, SPAN)
+
     def _decide(self, case: Case, score: float) -> Status | None:
         budget, size, entries = self._state.budget, self._settings.budget, case.entries.values()
         time = max(entry.end for entry in entries)
@@ -230,10 +253,13 @@ class Detector:
             budget.note(time, case.id, score)
             if case.status in {"raised", "shadow"}:
                 return case.status
-            worst = max((each for each in entries if not each.feedback), key=lambda each: each.score).worst
+            leading = max((each for each in entries if not each.feedback), key=lambda each: each.score)
+            topic = leading.worst.actor, leading.worst.action
             # Asking again with the same score would only spend tomorrow's budget on today's leftovers.
             if score >= 1.25 * case.refused and budget.is_incident(time, score, size):
-                if budget.grant(time, case.id, score, (worst.actor, worst.action), size, shadow=case.shadow):
+                if budget.grant(time, case.id, score, topic, size, shadow=case.shadow):
+                    if is_change(leading):
+                        budget.note_change(time)
                     return "shadow" if case.shadow else "raised"
                 case.refused = score
                 if case.status or budget.admit_unraised(time, score, size):

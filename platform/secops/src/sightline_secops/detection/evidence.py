@@ -65,10 +65,10 @@ def score_evidence(evidence: Sequence[Evidence]) -> float:
     """Return the score of an incident from the evidence of its steps.
 
     The n-th strongest step counts 1/n^1.5, so that no amount of small things outweighs a grave one by much. Each tactic
-    after the first adds half.
+    after the first adds a quarter.
     """
     scores = sorted(map(score_event, evidence), reverse=True)
-    progress = 1 + min(4, max(0, len(find_tactics(evidence)) - 1)) / 2
+    progress = 1 + min(4, max(0, len(find_tactics(evidence)) - 1)) / 4
     return progress * sum(score / (rank * math.sqrt(rank)) for rank, score in enumerate(scores, 1))
 
 

@@ -11,8 +11,8 @@ from sightline_secops.detection.clock import DAY, LONGEST_WINDOW
 if TYPE_CHECKING:
     from sightline_secops.detection.clock import Clock
 
-ACTION, NETWORK, PLACE, ROLE, RISKY = FACETS = range(5)
-"""The facets of a profile. The last is the risky part of the first: who often looks around may still change little."""
+ACTION, NETWORK, PLACE, ROLE, RISKY, FOLDER = FACETS = range(6)
+"""The facets of a profile. `RISKY` is a part of `ACTION`: who often looks around may still change little."""
 
 RISKY_FROM = 3.0
 
@@ -23,7 +23,7 @@ _MOST_WITHHELD = 2
 
 @dataclass(slots=True)
 class Edge:
-    """Somebody used something: an action, a network, a place or a role.
+    """Somebody used something: an action, a network, a place, a role or a folder of secrets.
 
     Attributes:
         due: The clock's age at which the open window closes.
@@ -83,14 +83,21 @@ class Meter:
     rests: int = 0
 
     def learn(self, count: int, length: float) -> None:
-        """Learn the count of a closed window. Records mean nothing while windows still grow."""
-        if length >= LONGEST_WINDOW and 0 < 1.05 * self.peak < count:
-            self.peak, self.rises, self.rests = float(count), self.rises + 1, 0
+        """Learn the count of a closed window."""
+        if self.note(count, length):
+            self.peak = float(count)
             return
         self.rests += 1
         self.peak = max(float(count), self.peak * (1 if self.rises else 0.97))
         if self.rests >= 4 or not self.rises:
             self.settled, self.rises = self.peak, 0
+
+    def note(self, count: int, length: float) -> bool:
+        """Count a record, and return whether the count is one. Records mean nothing while windows still grow."""
+        if length < LONGEST_WINDOW or not 0 < 1.05 * self.peak < count:
+            return False
+        self.rises, self.rests = self.rises + 1, 0
+        return True
 
     @property
     def creeps(self) -> bool:
@@ -125,6 +132,7 @@ class Habit(Edge):
         turn: The number of the open window, from 1.
         targets: The `turn` in which each was last used; negative while it is not learned.
         after: The same for the actions that came directly before.
+        debut: How telling its first calls are: 0 once it is learned or if many begin it, up to 1 for a regular actor.
     """
 
     source: str = ""
@@ -144,6 +152,7 @@ class Habit(Edge):
     turn: int = 1
     targets: dict[str, int] = field(default_factory=dict)
     after: dict[str, int] = field(default_factory=dict)
+    debut: float = 0.0
 
     def learn_volume(self, length: float) -> None:
         """Learn the counts of the window that has just closed."""
@@ -151,6 +160,11 @@ class Habit(Edge):
         for meter, count in zip(self.meters, (self.count, self.spread, self.burst), strict=True):
             meter.learn(count, length)
         self.fresh_rate += (self.fresh - self.fresh_rate) / min(self.windows, 2)
+
+    def note_volume(self, length: float) -> None:
+        """Count the records of a window that is not learned, or else an incident would hide part of a climb."""
+        for meter, count in zip(self.meters, (self.count, self.spread, self.burst), strict=False):
+            meter.note(count, length)
 
     def clear(self, *, learned: bool) -> None:
         """Start the counts again, and keep or drop the targets and transitions that were new."""
@@ -180,6 +194,7 @@ class Profile(Edge):
         refused: How many events in a row were denied.
         sweep: How many actions were new, with less than ten minutes between them.
         swept: The clock's age at the last of them.
+        folders: How many folders of secrets were new in the open window.
     """
 
     actions: dict[str, Habit] = field(default_factory=dict)
@@ -192,6 +207,11 @@ class Profile(Edge):
     refused: int = 0
     sweep: int = 0
     swept: float = 0.0
+    folders: int = 0
+
+    def __post_init__(self) -> None:
+        # An earlier release's snapshot lacks the facets that were added since.
+        self.surprises += [0.0] * (len(FACETS) - len(self.surprises))
 
     def list_edges(self, facet: int) -> dict[str, Edge]:
         """Return the edges of a facet by their names."""

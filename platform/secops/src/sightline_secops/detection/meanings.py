@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from sightline_secops.detection.evidence import weigh_risk
-from sightline_secops.detection.habits import NETWORK, PLACE, ROLE
+from sightline_secops.detection.habits import FOLDER, NETWORK, PLACE, ROLE
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.marks import MARKS
 
@@ -18,8 +18,13 @@ if TYPE_CHECKING:
 AVERAGE_RISK = 0.3
 """Stands in for the tables when they are switched off."""
 
+MANY_ADDRESSES = "many-addresses:"
+"""With a source, the actor of a wave of denied sign-ins."""
+
 _SERVICE = 0.3
+_NODES = "system:nodes"
 _GUESS = 0.2
+_KV_PREFIXES = frozenset({"data", "metadata", "subkeys", "delete", "undelete", "destroy"})
 _AWS_SIGN_INS = frozenset({"signin:ConsoleLogin", "signin:CredentialVerification"})
 
 
@@ -33,12 +38,15 @@ def find_meaning(event: Event) -> Meaning:
 
 
 def weigh_event(event: Event, *, knowledge: bool) -> tuple[float, float, str]:
-    """Return an event's risk, the factor of that risk, and its tactic. The platform's own services count less."""
+    """Return an event's risk, the factor of that risk, and its tactic.
+
+    The platform's own services count less, as their credentials are out of reach. Those of a kubelet are not.
+    """
     if not knowledge:
         return AVERAGE_RISK, weigh_risk(AVERAGE_RISK), ""
     meaning = find_meaning(event)
     risk = max(meaning.risk, _GUESS) if is_guess(event) else meaning.risk
-    factor = weigh_risk(risk) * (_SERVICE if event.kind == "service" else 1)
+    factor = weigh_risk(risk) * (_SERVICE if event.kind == "service" and event.group != _NODES else 1)
     return risk, factor, meaning.technique.tactic if meaning.technique else ""
 
 
@@ -70,6 +78,16 @@ def name_contexts(address: str, place: str, via: tuple[str, ...]) -> tuple[str, 
     """Return the keys of an event's network, place and role, as far as it has them: the facet's digit, and a name."""
     names = {NETWORK: find_network(address), PLACE: place, ROLE: via[-1] if via else ""}
     return tuple(f"{facet}{name}" for facet, name in names.items() if name)
+
+
+def name_folder(event: Event) -> str:
+    """Return the key of the folder of a secret in Vault's KV engine, or nothing. Teams share a mount, not folders."""
+    if event.source != "vault" or " kv/" not in event.action:
+        return ""
+    path = event.target.removeprefix(event.place)
+    prefix, _, rest = path.partition("/")
+    folder, slash, _ = (rest if prefix in _KV_PREFIXES else path).rpartition("/")
+    return f"{FOLDER}{event.place}{folder}{slash}"
 
 
 @lru_cache(maxsize=8192)

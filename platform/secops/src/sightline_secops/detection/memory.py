@@ -8,8 +8,8 @@ from itertools import islice
 from typing import TYPE_CHECKING, TypeVar
 
 from sightline_secops.detection.clock import DAY
-from sightline_secops.detection.habits import ACTION, FACETS, NETWORK, RISKY, Edge, Habit, Profile
-from sightline_secops.detection.meanings import find_network, name_contexts, name_groups, name_habit
+from sightline_secops.detection.habits import ACTION, FACETS, FOLDER, NETWORK, PLACE, RISKY, Edge, Habit, Profile
+from sightline_secops.detection.meanings import MANY_ADDRESSES, find_network, name_contexts, name_groups, name_habit
 
 if TYPE_CHECKING:
     from sightline_secops.detection.clock import Clock
@@ -58,7 +58,7 @@ class Memory:
             if profile.reopen(clock):
                 self.size += _LEARNED_BYTES * (not profile.hours)
                 profile.learn_hours(length)
-            profile.active = 0
+            profile.active = profile.folders = 0
             _forget(profile, clock)
             profile.surprises = [_measure_regularity(profile, facet, clock) for facet in FACETS]
         return profile
@@ -88,7 +88,7 @@ class Memory:
 
     def knows_network(self, event: Event, clock: Clock) -> bool:
         """Whether an event has no network, or one that was learned for its actor. It changes nothing."""
-        if event.address in {"", event.actor}:
+        if event.address in {"", event.actor} or (event.kind == "anonymous" and event.actor.startswith(MANY_ADDRESSES)):
             return True
         actor = self.actors.get(event.actor)
         edge = actor.contexts.get(f"{NETWORK}{find_network(event.address)}") if actor else None
@@ -106,6 +106,16 @@ class Memory:
             for edge in (profile.actions.get(key), *map(profile.contexts.get, contexts)):
                 if edge:
                     edge.suspect = True
+
+    def excuse(self, event: Event) -> None:
+        """Let an event's action and place surprise no more in their open windows."""
+        actor = self.actors.get(event.actor)
+        if actor is None:
+            return
+        if habit := actor.actions.get(name_habit(event)):
+            habit.surprise, habit.peers, habit.debut = 0.0, 1.0, 0.0
+        if place := actor.contexts.get(f"{PLACE}{event.place}"):
+            place.surprise = 0.0
 
     def make_room(self) -> None:
         """Drop the newcomers that came first and, only if the established fill their share, the least active."""
@@ -172,9 +182,11 @@ def _trim(profile: Profile, most: int) -> int:
 
 def _measure_regularity(actor: Profile, facet: int, clock: Clock) -> float:
     """Return how surprising a new edge is. As in Good-Turing, those seen once predict how many new ones are to come."""
-    if not actor.windows:
+    edges = actor.list_edges(facet)
+    # An actor's first folder says no more than its first use of a secret.
+    if not actor.windows or (facet == FOLDER and not edges):
         return 0.0
-    once = sum(not edge.windows for edge in actor.list_edges(facet).values())
+    once = sum(not edge.windows for edge in edges.values())
     expected = once / (actor.weight + 0.01)
     return (
         math.sqrt(clock.maturity)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.habits import ACTION, NETWORK, PLACE, RISKY, RISKY_FROM, ROLE, Meter
+from sightline_secops.detection.habits import ACTION, FOLDER, NETWORK, PLACE, RISKY, RISKY_FROM, ROLE, Meter
 from sightline_secops.detection.meanings import name_groups, name_habit, weigh_event
 from sightline_secops.detection.memory import NAME_BYTES
 from sightline_secops.detection.volume import find_limits
@@ -16,12 +17,16 @@ if TYPE_CHECKING:
     from sightline_secops.detection.memory import Memory
     from sightline_secops.model.events import Event
 
-_GAINS = {ACTION: 4.0, NETWORK: 32.0, PLACE: 8.0, ROLE: 4.0}
+_GAINS = {ACTION: 4.0, NETWORK: 48.0, PLACE: 8.0, ROLE: 4.0, FOLDER: 16.0}
 """What a first-seen edge adds to the factor 1, if the actor is entirely regular."""
 
-_PEERS_GAIN = 1.5
+_CURIOSITY = 0.35
+"""The part of that which is left for a person's new action without a mark: people try things, programs do not."""
+
+_PEERS_GAIN, _NO_PRECEDENT = 1.5, 0.5
 _PEERS, _HUNDREDS = 3, 200
 _LEAST_RARITY = 0.02
+_MAX_FOLDERS = 9
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,13 +64,16 @@ class Novelty:
         rarity = max(_LEAST_RARITY, (1 - 0.9 * common) / (1 + habit.weight) ** 2)
         # The riskier an action, the longer it takes to become a habit.
         habit.rarity = rarity ** (max(clock.maturity, actor.surprises[ACTION]) * (1 - risk / 2))
-        habit.surprise, habit.peers = 0.0, 1.0
+        habit.surprise, habit.peers, habit.debut = 0.0, 1.0, 0.0
         if not habit.windows:
             habit.rarity *= damping
-            habit.surprise = _GAINS[ACTION] * actor.surprises[facet] * (1 - common) ** 2 * damping
+            gain = _GAINS[ACTION] * (_CURIOSITY if event.kind == "person" and not event.marks else 1)
+            habit.surprise = gain * actor.surprises[facet] * (1 - common) ** 2 * damping
+            habit.debut = min(1.0, 1.5 * actor.surprises[ACTION]) * (1 - common / 2) * damping
             peers = group if group.members >= _PEERS else everybody
             alone = peers.surprises[facet] * (1 - common) * (_measure_solitude(in_group) + _measure_solitude(in_all))
-            habit.peers += _PEERS_GAIN * alone * damping
+            unprecedented = in_all.members + in_all.adopters <= 1 and everybody.members >= _PEERS
+            habit.peers += (_PEERS_GAIN * alone + _NO_PRECEDENT * clock.maturity**2 * unprecedented) * damping
         habit.limits = find_limits(habit, in_group, denied=event.outcome == "denied")
         return habit
 
@@ -87,12 +95,17 @@ class Novelty:
             if group.members >= _PEERS or event.kind == "person":
                 surprise *= 0.6 + 0.4 * (group if group.members >= _PEERS else everybody).surprises[facet]
             if in_all.windows and facet == NETWORK:
-                surprise /= 2
+                surprise /= 2 if event.kind == "person" else 1.4
             # Where the actor's own history says little, that of its group or of everybody stands in.
-            if not in_group.windows:
+            if not in_group.windows and facet != FOLDER:
                 theirs = group.surprises[facet] if group.windows else everybody.surprises[facet] / 2
-                surprise += theirs * (0.5 if in_all.windows else 1) / (1 + actor.weight) ** 2
+                unknown = 0.5 * max(0.0, 1 - in_all.members / (everybody.members + 1)) if in_all.windows else 1
+                surprise += theirs * unknown / (1 + actor.weight) ** 2
         edge.surprise = _GAINS[facet] * surprise**2 * damping
+        if facet == FOLDER and new and actor.surprises[FOLDER]:
+            # One new folder may be a new task; several in a day are a search.
+            actor.folders += 1
+            edge.surprise += (math.sqrt(min(actor.folders, _MAX_FOLDERS)) - 1) * (1 + edge.surprise) * damping
         return edge
 
     def _close_habit(self, habit: Habit, in_group: Habit) -> None:
@@ -104,6 +117,8 @@ class Novelty:
             in_group.meters = in_group.meters or [Meter(), Meter(), Meter()]
             for ours, theirs in zip(habit.meters, in_group.meters, strict=True):
                 theirs.peak += (ours.settled - theirs.peak) * (0.2 if theirs.peak else 1)
+        else:
+            habit.note_volume(length)
         habit.clear(learned=learned)
 
     def _join(self, in_group: Edge, in_all: Edge, *, new: bool) -> float:
@@ -118,8 +133,8 @@ class Novelty:
 
 
 def _measure_solitude(edge: Edge) -> float:
-    """Return 1 if an actor is the only user of an edge, and less the more others there are."""
-    return 1 / max(1, edge.members + edge.adopters)
+    """Return 1 if an actor is the only user of an edge, and much less with each precedent."""
+    return 1 / max(1, edge.members + edge.adopters) ** 2
 
 
 def _measure_commonness(near: tuple[Profile, Edge], far: tuple[Profile, Edge], *, new: bool) -> float:

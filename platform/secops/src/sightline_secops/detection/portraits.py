@@ -6,7 +6,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING
 
 from sightline_secops.detection.clock import DAY, HOUR, MINUTE
-from sightline_secops.detection.habits import ACTION, NETWORK, PLACE, ROLE
+from sightline_secops.detection.habits import ACTION, FOLDER, NETWORK, PLACE, ROLE
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -20,6 +20,7 @@ _USUAL = {
     NETWORK: ("It usually comes from {}.", "It has no usual network yet."),
     PLACE: ("It usually works in {}.", "It has no usual place yet."),
     ROLE: ("It usually acts through {}.", "It has not regularly acted through a role."),
+    FOLDER: ("Its usual secrets are in {}.", "It has no usual folder of secrets yet."),
 }
 
 
@@ -51,7 +52,7 @@ def list_usual(profile: Profile, facet: int) -> list[str]:
 
 
 def describe_facet(profile: Profile | None, facet: int, source: str = "") -> str:
-    """Return a sentence on an actor's usual actions, networks, places or roles; with `source`, on its actions there."""
+    """Return a sentence on an actor's usual edges of one facet; with `source`, on its actions there."""
     if profile is None or not profile.windows:
         return NO_HISTORY
     usual = list_usual(profile, facet)

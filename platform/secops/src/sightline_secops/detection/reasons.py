@@ -7,8 +7,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_secops.detection.evidence import SIGNALS, find_tactics, remove_signal, score_event, score_evidence
-from sightline_secops.detection.habits import ACTION, NETWORK, PLACE, ROLE
-from sightline_secops.detection.meanings import find_meaning, find_network, is_guess, name_groups, name_habit
+from sightline_secops.detection.habits import ACTION, FOLDER, NETWORK, PLACE, ROLE
+from sightline_secops.detection.meanings import (
+    find_meaning,
+    find_network,
+    is_guess,
+    name_folder,
+    name_groups,
+    name_habit,
+)
 from sightline_secops.detection.portraits import (
     count_things,
     describe_facet,
@@ -163,6 +170,10 @@ def _tell_target(scene: _Scene) -> tuple[str, str]:
     known = [name for name, turn in habit.targets.items() if turn > 0] if habit else []
     among = f", one of {len(entry.targets) + entry.more_targets:,} targets" * (len(entry.targets) > 1)
     text = f"It used {scene.event.action} on a target that is new for it: {scene.event.target}{among}."
+    folders = [name[1:] for name in map(name_folder, (each.worst for each in scene.list_others("target"))) if name]
+    usual = list_usual(scene.actor, FOLDER) if scene.actor else []
+    if usual and (new := [name for name in dict.fromkeys(folders) if name not in usual]):
+        return f"{text} It does not normally use {join_names(new)}.", describe_facet(scene.actor, FOLDER)
     return text, f"It normally uses this action on {join_names(known)}." if known else _describe_use(scene)
 
 
@@ -187,6 +198,11 @@ def _tell_volume(scene: _Scene) -> tuple[str, str]:
 
 def _tell_crowd(scene: _Scene) -> tuple[str, str]:
     event, excess = scene.event, scene.entry.finding.excess
+    if excess.kind == "wave":
+        text = (
+            f"{count_things(excess.count, 'account')} were denied in one hour, from several addresses, and stayed out."
+        )
+        return text, f"The usual peak is {count_things(excess.usual, 'account')} an hour."
     if excess.kind != "accounts":
         text = f"It succeeded from {event.address}, which was denied as at least 5 other accounts within a day."
         return text, describe_facet(scene.actor, NETWORK)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.budget import FLOOR
 from sightline_secops.detection.meanings import find_meaning, is_guess
 from sightline_secops.detection.portraits import count_things, describe_actor
 from sightline_secops.detection.reasons import describe_deed, find_reasons
@@ -21,8 +20,11 @@ if TYPE_CHECKING:
     from sightline_secops.model.incidents import Reason, Status
     from sightline_secops.model.techniques import Technique
 
-_SPRAYING, _GUESSING, _VALID_ACCOUNTS = (load_techniques()[each] for each in ("T1110.003", "T1110.001", "T1078"))
+_SPRAYING, _STUFFING, _GUESSING, _VALID_ACCOUNTS = (
+    load_techniques()[each] for each in ("T1110.003", "T1110.004", "T1110.001", "T1078")
+)
 _MAX_TARGETS = 20
+_HIGH, _CRITICAL = 100.0, 400.0
 _CIRCUMSTANCES = {
     "network": " from a new network",
     "place": " where it does not normally work",
@@ -47,7 +49,7 @@ def write_incident(case: Case, status: Status, counted: Sequence[Entry], memory:
         id=case.id,
         revision=case.revision,
         status=status,
-        severity="critical" if case.told >= 16 * FLOOR else "high" if case.told >= 4 * FLOOR else "medium",
+        severity="critical" if case.told >= _CRITICAL else "high" if case.told >= _HIGH else "medium",
         score=case.told,
         actor=event.actor,
         kind=event.kind,
@@ -66,11 +68,18 @@ def write_incident(case: Case, status: Status, counted: Sequence[Entry], memory:
 
 
 def _is_spray(entry: Entry) -> bool:
-    return entry.finding.excess.kind == "accounts"
+    return entry.finding.excess.kind in {"accounts", "wave"}
+
+
+def _is_wave(entry: Entry) -> bool:
+    return entry.finding.excess.kind == "wave"
 
 
 def _name_spray(ranked: Sequence[Entry]) -> str:
-    accounts = count_things(max(len(each.targets) + each.more_targets for each in ranked), "account")
+    count = max(len(each.targets) + each.more_targets for each in ranked)
+    if _is_wave(ranked[0]):
+        return f"Many addresses try {count_things(max(count, ranked[0].finding.excess.count), 'account')}"
+    accounts = count_things(count, "account")
     return f"{ranked[0].worst.actor} tries {accounts}" + " and gets in" * any(e.worst.outcome == "ok" for e in ranked)
 
 
@@ -84,7 +93,7 @@ def _write_title(leading: Sequence[Entry], reasons: Sequence[Reason]) -> str:
 
 def _list_techniques(leading: Sequence[Entry]) -> tuple[Technique, ...]:
     if _is_spray(leading[0]):
-        return (_SPRAYING,)
+        return (_STUFFING if _is_wave(leading[0]) else _SPRAYING,)
     found: list[Technique | None] = []
     for entry in leading:
         event, evidence = entry.worst, entry.finding.evidence
@@ -99,6 +108,8 @@ def _list_techniques(leading: Sequence[Entry]) -> tuple[Technique, ...]:
 
 def _write_next_step(leading: Sequence[Entry]) -> str:
     event = leading[0].worst
+    if _is_wave(leading[0]):
+        return "Look for sign-ins that succeeded from new networks in these hours, and reset those accounts' passwords."
     if _is_spray(leading[0]):
         return f"Block {event.address}. Reset the credentials of each account that it got into, and end their sessions."
     advice = next((step for entry in leading if (step := find_meaning(entry.worst).next_step)), "")

@@ -7,10 +7,18 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sightline_secops.detection.evidence import NOTABLE, Evidence, score_event
 from sightline_secops.detection.habits import ACTION, MAX_TARGETS, NETWORK, PLACE, RISKY_FROM, ROLE
-from sightline_secops.detection.meanings import is_guess, is_sign_in, name_contexts, name_habit, weigh_event
+from sightline_secops.detection.meanings import is_sign_in, name_contexts, name_folder, name_habit, weigh_event
 from sightline_secops.detection.memory import MAX_BYTES, NAME_BYTES
 from sightline_secops.detection.novelty import Novelty
-from sightline_secops.detection.volume import NO_EXCESS, SLOT, Excess, measure_excess, measure_sweep
+from sightline_secops.detection.volume import (
+    DEBUT,
+    NO_EXCESS,
+    SLOT,
+    Excess,
+    measure_debut,
+    measure_excess,
+    measure_sweep,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -22,9 +30,11 @@ if TYPE_CHECKING:
     from sightline_secops.model.settings import Settings
 
 DENIED = 2.0
-_TARGET_GAIN, _HOUR_GAIN, _TRANSITION_GAIN = 2.0, 1.5, 0.5
-_GUESSED, _GUESSES = 16.0, 8
+_TARGET_GAIN, _HOUR_GAIN, _TRANSITION_GAIN = 3.0, 2.0, 0.5
+_GUESSES, _MOST_GUESSED = 8, 64.0
 _REPEATS = -0.15
+_FAMILIAR, _MOST_FRESH = 0.6, 9.0
+_NETWORK = str(NETWORK)
 
 
 class Finding(NamedTuple):
@@ -92,15 +102,19 @@ class Signals:
             if edge is None or now >= edge.due:
                 edge = self._novelty.open_context(actor, context, event)
             if edge.surprise:
+                if not habit.count and habit.windows >= 2 and event.kind == "person" and context[0] == _NETWORK:
+                    # People travel. Each of their habits that comes from the new network speaks for the owner.
+                    edge.surprise = max(min(1.0, edge.surprise), _FAMILIAR * edge.surprise)
                 strange *= 1 + edge.surprise
-        if target and habit.targets.get(target) != habit.turn:
-            new_target = self._count_target(habit, target)
+        spreads = bool(target) and habit.targets.get(target) != habit.turn
+        if spreads:
+            new_target = self._count_target(habit, target) + self._count_folder(actor, event)
         if not self._slot <= time < self._slot + SLOT:
             self._slot, self._hour = time // SLOT * SLOT, 1 << int(time // 3600 % 24)
         hour = self._hour
         actor.active |= hour
         if actor.odd & hour:
-            odd_hour = _HOUR_GAIN * actor.weight / (actor.weight + 3)
+            odd_hour = (_HOUR_GAIN if event.kind == "person" else 2 * _HOUR_GAIN) * actor.weight / (actor.weight + 3)
 
         habit.count += 1
         if habit.slot != self._slot:
@@ -110,17 +124,20 @@ class Signals:
             habit.burst = run
         most, widest, fastest = habit.limits
         excess = NO_EXCESS
-        if habit.count > most or habit.spread > widest or run > fastest:
-            excess = measure_excess(habit, self._clock, guessing=is_guess(event))
-        if not habit.windows and habit.count == 1:
-            excess = measure_sweep(actor, self._clock)
+        if habit.count > most or run > fastest or (spreads and habit.spread > widest):
+            excess = measure_excess(habit, self._clock, event, spreads=spreads)
+        if not habit.windows:
+            if habit.count == 1:
+                excess = measure_sweep(actor, habit, self._clock, event)
+            elif habit.count > DEBUT and habit.debut and not denied:
+                excess = measure_debut(habit, self._clock, excess)
 
         previous, refused = actor.previous, actor.refused
         actor.previous, actor.refused = key, refused + 1 if denied else 0
         sequence = 1.0 if habit.after.get(previous) == habit.turn else self._count_transition(actor, habit, previous)
         rarity, denials = habit.rarity, DENIED if denied else 1.0
         if refused >= _GUESSES and previous.startswith(event.action) and not denied and is_sign_in(event):
-            sequence, rarity = _GUESSED, 1.0
+            sequence, rarity = min(_MOST_GUESSED, 2.0 * refused), 1.0
 
         # This is `score_event` or more; it saves building the evidence of routine events.
         unusual = (1.0 + habit.surprise) * habit.peers * strange
@@ -169,7 +186,18 @@ class Signals:
                 self._memory.size += NAME_BYTES + len(target)
         if not habit.windows:
             return 0.0
-        return _TARGET_GAIN * self._clock.maturity * habit.weight / (habit.weight + 3) / (1 + 4 * habit.fresh_rate)
+        trust = self._clock.maturity * habit.weight / (habit.weight + 3)
+        many = min(_MOST_FRESH, max(1.0, habit.fresh / (3 + 2 * habit.fresh_rate))) ** (self._clock.maturity / 2)
+        return (1 + _TARGET_GAIN * trust / (1 + 4 * habit.fresh_rate)) * many - 1
+
+    def _count_folder(self, actor: Profile, event: Event) -> float:
+        """Count the folder of a secret, and return what it adds."""
+        if not (folder := name_folder(event)):
+            return 0.0
+        edge = actor.contexts.get(folder)
+        if edge is None or self._clock.age >= edge.due:
+            edge = self._novelty.open_context(actor, folder, event)
+        return edge.surprise
 
     def _count_transition(self, actor: Profile, habit: Habit, previous: str) -> float:
         """Count what came before an action, and return its factor: high if the action has few predecessors."""

@@ -18,13 +18,14 @@ from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.crowds import Crowd
 from sightline_secops.detection.habits import Edge, Habit, Meter, Profile
 from sightline_secops.detection.memory import Memory
+from sightline_secops.detection.waves import Wave
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
 _HEADER = b"sightline/secops-detector/v1\n"
 _CLASSES: dict[str, Any] = {
-    each.__name__: each for each in (Case, Clock, Crowd, Day, Edge, Entry, Habit, Meter, Profile)
+    each.__name__: each for each in (Case, Clock, Crowd, Day, Edge, Entry, Habit, Meter, Profile, Wave)
 }
 _GETTERS = {each: attrgetter(*(part.name for part in fields(each))) for each in _CLASSES.values()}
 _HELP = "restore state.db, or move only that file away and replay the logs; feedback.jsonl stays valid"
@@ -39,6 +40,7 @@ class State:
     docket: Docket = field(default_factory=Docket)
     budget: Budget = field(default_factory=Budget)
     crowds: dict[str, Crowd] = field(default_factory=dict)
+    waves: dict[str, Wave] = field(default_factory=dict)
 
     def list_tables(self) -> tuple[dict[str, Any], ...]:
         """Return the large parts, in the order in which they are stored."""
@@ -51,6 +53,7 @@ class State:
             self.budget.days,
             self.crowds,
             memory.visitors,
+            self.waves,
         )
 
 

@@ -5,13 +5,18 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from sightline_secops.detection.habits import ACTION
+from sightline_secops.detection.meanings import is_guess
 
 if TYPE_CHECKING:
     from sightline_secops.detection.clock import Clock
     from sightline_secops.detection.habits import Habit, Profile
+    from sightline_secops.model.events import Event
 
 SLOT = 300.0
 MOST = 100.0
+DEBUT = 10
+"""More calls than this are no try of a new action."""
+
 _KINDS = ("count", "spread", "burst")
 _TOLERANCES = ((2, 5), (1.5, 2), (2, 5))
 _UNKNOWN = (60.0, 5.0, 30.0)
@@ -24,7 +29,7 @@ class Excess(NamedTuple):
 
     Attributes:
         factor: For the score.
-        kind: `count`, `spread`, `burst`, `sweep`, or `accounts` for a crowd.
+        kind: `count`, `spread`, `burst`, `sweep`; `accounts` for a crowd, or `wave`.
         count: What was counted.
         usual: The actor's own usual peak; 0 if it has none.
         rises: In how many windows the count has crept up, or 0.
@@ -59,11 +64,14 @@ def find_limits(habit: Habit, in_group: Habit, *, denied: bool) -> list[float]:
     return limits
 
 
-def measure_excess(habit: Habit, clock: Clock, *, guessing: bool) -> Excess:
-    """Return the count of a habit that is furthest above its limit."""
-    found = NO_EXCESS
+def measure_excess(habit: Habit, clock: Clock, event: Event, *, spreads: bool) -> Excess:
+    """Return the count of a habit that is furthest above its limit. A usual target again adds nothing to `spread`."""
+    found, guessing = NO_EXCESS, is_guess(event)
     trust = (habit.weight + 2 * clock.maturity) / (habit.weight + 2.5)
-    for at, count in enumerate((habit.count, habit.spread, habit.run)):
+    # A program that lacks a permission retries. A person who makes many calls has reached for a script.
+    if not guessing:
+        trust *= 0.5 if event.outcome == "denied" else 1.5 if event.kind == "person" else 1
+    for at, count in enumerate((habit.count, habit.spread * spreads, habit.run)):
         if count > habit.limits[at]:
             meter = habit.meters[at] if habit.meters else None
             rises, limit = 0, habit.limits[at]
@@ -79,9 +87,18 @@ def measure_excess(habit: Habit, clock: Clock, *, guessing: bool) -> Excess:
     return found
 
 
-def measure_sweep(actor: Profile, clock: Clock) -> Excess:
-    """Return the excess of new actions in quick succession, as in a reconnaissance."""
-    if actor.sweep <= _SWEEP:
-        return NO_EXCESS
+def measure_sweep(actor: Profile, habit: Habit, clock: Clock, event: Event) -> Excess:
+    """Return the excess of new actions in quick succession, as in a reconnaissance. For a program, two are many."""
     trust = max(actor.surprises[ACTION], clock.maturity**2 / 2)
-    return Excess(min(MOST, (actor.sweep / _SWEEP) ** trust), "sweep", actor.sweep)
+    factor = (actor.sweep / _SWEEP) ** trust
+    if event.kind != "person":
+        factor = max(factor, actor.sweep**habit.debut)
+    return Excess(min(MOST, factor), "sweep", actor.sweep) if factor > 1 else NO_EXCESS
+
+
+def measure_debut(habit: Habit, clock: Clock, excess: Excess) -> Excess:
+    """Return the excess of an action that is new for the actor and at once used in bulk, together with another."""
+    factor = min(MOST, excess.factor * (habit.count / DEBUT) ** (habit.debut / 2))
+    if excess.kind == "spread":
+        return excess._replace(factor=factor)
+    return Excess(factor, "count", habit.count, span=min(clock.age - habit.due + habit.length, habit.length))
