@@ -92,3 +92,26 @@ def spray(accounts, address="203.0.113.77", **changes):
         )
         for n in range(accounts)
     ]
+
+
+def sign_ins(day, hour, count, *, outcome="ok", first=0):
+    """Return sign-ins within an hour, each of another account and from another network."""
+    return [
+        act(
+            at(day, hour) + 3000 * n / count,
+            f"customer-{first + n}",
+            "sign-in",
+            source="sign-in",
+            kind="person",
+            outcome=outcome,
+            address=f"240.{(first + n) // 250}.{(first + n) % 250}.1",
+        )
+        for n in range(count)
+    ]
+
+
+SHOP = [
+    event
+    for hour in range(30)
+    for event in (*sign_ins(7, hour, 10, first=250 * hour), *sign_ins(7, hour, 1, outcome="denied", first=9000 + hour))
+]

@@ -122,6 +122,14 @@ def test_the_threshold_follows_the_last_days():
     assert granted == [False, True, True]
 
 
+def test_the_last_incident_of_a_day_is_kept_for_a_grave_case():
+    """After six at noon, a seventh like them is refused, and one with five times their score is not."""
+    budget = Budget()
+    scores = [*[200] * 7, 1000]
+    granted = [budget.grant(at(7), f"c{n}", each, ("actor", f"a{n}"), 7, shadow=False) for n, each in enumerate(scores)]
+    assert granted == [*[True] * 6, False, True]
+
+
 def test_a_budget_of_nothing_raises_nothing():
     """The incident is still kept."""
     assert [each.status for each in run(break_in(), detector=resume(Settings(budget=0)))] == ["over-budget"]

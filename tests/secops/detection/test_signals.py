@@ -6,7 +6,7 @@ from sightline_secops.detection.detector import Detector
 from sightline_secops.detection.meanings import find_network
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.model.settings import Settings
-from tests.secops.detection.company import DAY, READS, SECRET, act, at, raised, resume, run, spray, work
+from tests.secops.detection.company import DAY, READS, SECRET, SHOP, act, at, raised, resume, run, sign_ins, spray, work
 
 
 def score(*events, detector=None):
@@ -211,29 +211,6 @@ def test_secrets_of_other_folders_are_found_and_new_ones_at_home_are_not():
     (reason,) = (each for each in incident.reasons if each.signal == "target")
     assert "It does not normally use apps/t2/" in reason.text
     assert reason.normal == "Its usual secrets are in apps/cart/."
-
-
-def sign_ins(day, hour, count, *, outcome="ok", first=0):
-    """Return sign-ins within an hour, each of another account and from another network."""
-    return [
-        act(
-            at(day, hour) + 3000 * n / count,
-            f"customer-{first + n}",
-            "sign-in",
-            source="sign-in",
-            kind="person",
-            outcome=outcome,
-            address=f"240.{(first + n) // 250}.{(first + n) % 250}.1",
-        )
-        for n in range(count)
-    ]
-
-
-SHOP = [
-    event
-    for hour in range(30)
-    for event in (*sign_ins(7, hour, 10, first=250 * hour), *sign_ins(7, hour, 1, outcome="denied", first=9000 + hour))
-]
 
 
 def test_credential_stuffing_is_one_incident():

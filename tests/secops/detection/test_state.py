@@ -14,7 +14,21 @@ from sightline_secops.detection import cases, memory, signals
 from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.detector import Detector
 from sightline_secops.model.settings import Settings
-from tests.secops.detection.company import DAY, HOUR, SECRET, act, at, break_in, raised, resume, run, spray, work
+from tests.secops.detection.company import (
+    DAY,
+    HOUR,
+    SECRET,
+    SHOP,
+    act,
+    at,
+    break_in,
+    raised,
+    resume,
+    run,
+    sign_ins,
+    spray,
+    work,
+)
 
 EVENTS = sorted([*work(7, 9), *break_in(), *spray(12), *break_in(8, "app-1")])
 
@@ -35,6 +49,14 @@ def test_batches_and_snapshots_change_nothing():
     whole = replay(EVENTS)
     assert len(whole[1]) > 3
     assert replay(EVENTS, range(3, len(EVENTS), 9)) == whole
+
+
+def test_a_snapshot_keeps_an_open_wave():
+    """Credential stuffing is interrupted before and after it becomes an incident."""
+    events = sorted([*SHOP, *sign_ins(8, 7, 60, outcome="denied", first=20_000)])
+    whole = replay(events)
+    assert whole[1]
+    assert replay(events, (len(SHOP) + 3, len(SHOP) + 30)) == whole
 
 
 def test_scores_come_from_the_past_only():

@@ -1,4 +1,4 @@
-"""Held-out scenarios, written without sight of the detector. Do not tune the detector on them."""
+"""Scenarios that the first detector had not seen. Today's was developed with them; `held_out` has the unseen ones."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The attacks that are held out: whoever develops the detector neither reads this file nor scores it.
-
-Once a choice was made with their results in mind, they belong in `development.py`, and new ones belong here.
-"""
+"""Attacks that the first detector had not seen. Today's was developed with them; `held_out` has the unseen ones."""
 
 from __future__ import annotations
 

@@ -12,6 +12,8 @@ FLOOR = 15.0
 
 _MAX_DAYS, _MAX_SCORES = 400, 256
 _ALIKE = 2
+_LAST = 400.0
+"""What the last incident of a budget takes at the beginning of a day; towards midnight, less."""
 
 
 @dataclass(slots=True)
@@ -76,10 +78,12 @@ class Budget:
         recent = filter(None, (self.days.get(str(each)) for each in range(today - 3, today + 1)))
         claim = score / 3 if any(told in each.topics for each in recent) else score
         # Beside what the last week predicts, a graver attack may come in the rest of the day.
-        unforeseen = (size - 1) / 4 * (1 - time % DAY / DAY) * min(1.0, math.sqrt(4 * FLOOR / claim))
+        rest = 1 - time % DAY / DAY
+        unforeseen = (size - 1) / 4 * rest * min(1.0, math.sqrt(4 * FLOOR / claim))
         expected = self._expect(time, claim, 2 * size, later=True) + unforeseen
         ahead = max(0.0, len(spent) / max(1, size) - max(0.2, time % DAY / DAY)) / 0.8
-        if expected > left - 0.75 or score < FLOOR * 12**ahead or (len(alike) >= _ALIKE and score < 4 * max(alike)):
+        floor = max(FLOOR * 12**ahead, _LAST * math.sqrt(rest) if left == 1 and size > 2 else 0.0)
+        if expected > left - 0.75 or score < floor or (len(alike) >= _ALIKE and score < 4 * max(alike)):
             return False
         day.actions[prefix + case], day.topics[told] = topic[1], True
         return True

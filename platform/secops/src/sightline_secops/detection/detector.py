@@ -238,7 +238,8 @@ class Detector:
         """Excuse what was rolled out. Return whether to wait for more programs, as another one has just changed."""
         excuse_changes(case, self._state.memory)
         entry = max(case.entries.values(), key=lambda each: each.score)
-        young = now < case.fed + WAIT and entry.end - entry.start < WAIT
+        clock = self._state.clock
+        young = abs((clock.time or 0.0) + now - clock.age - entry.start) < WAIT
         return young and is_change(entry) and self._state.budget.follows_change(entry.start, SPAN)
 
     def _decide(self, case: Case, score: float) -> Status | None:

@@ -187,7 +187,7 @@ class Signals:
         if not habit.windows:
             return 0.0
         trust = self._clock.maturity * habit.weight / (habit.weight + 3)
-        many = min(_MOST_FRESH, max(1.0, habit.fresh / (3 + 2 * habit.fresh_rate))) ** (self._clock.maturity / 2)
+        many: float = min(_MOST_FRESH, max(1.0, habit.fresh / (3 + 2 * habit.fresh_rate))) ** (self._clock.maturity / 2)
         return (1 + _TARGET_GAIN * trust / (1 + 4 * habit.fresh_rate)) * many - 1
 
     def _count_folder(self, actor: Profile, event: Event) -> float:
