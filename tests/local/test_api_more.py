@@ -75,6 +75,8 @@ def test_downtimes_in_both_forms(backend: Running, vendor: Any) -> None:
     assert (made.monitor_id, made.active, str(made.status)) == (monitor, True, "active")
     muted = api(vendor, "v1", "monitors_api", "MonitorsApi").get_monitor(monitor, with_downtimes=True)
     assert muted.matching_downtimes[0].id == made.id
+    listed = api(vendor, "v1", "monitors_api", "MonitorsApi").list_monitors(with_downtimes=True)
+    assert [each.matching_downtimes[0].id for each in listed if each.id == monitor] == [made.id]
     assert muted.options.silenced == {"*": 4_000_000_000}
     match = new.list_monitor_downtimes(monitor).data[0]
     assert match.id in [each.id for each in new.list_downtimes().data]

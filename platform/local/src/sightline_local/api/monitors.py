@@ -121,9 +121,13 @@ class Monitors:
             kept = kept[page * size : (page + 1) * size]
         every = await run_in_threadpool(self._backend.group_states.every, [monitor["id"] for monitor in kept])
         groups = [(each, every.get(str(each["id"]), {})) for each in kept]
-        return answer(
-            [add_overall_state(each, own) | _state(own, states) | {"matching_downtimes": []} for each, own in groups]
-        )
+        found = [
+            add_overall_state(each, own) | _state(own, states) | {"matching_downtimes": []} for each, own in groups
+        ]
+        if request.query_params.get("with_downtimes") == "true":
+            matches = await run_in_threadpool(lambda: [downtime_match.matching(self._backend, each) for each in kept])
+            found = [each | {"matching_downtimes": own} for each, own in zip(found, matches, strict=True)]
+        return answer(found)
 
     async def validate(self, request: Request) -> Response:
         """Say whether a body would be taken."""
