@@ -1,4 +1,4 @@
-"""The held-out episodes are only generated here: they are never scored, and no test names them."""
+"""The episodes of `reserve` are held out and only generated here: they are never scored, and no test names them."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from sightline_secops.bench import development, held_out, unseen
+from sightline_secops.bench import development, held_out, reserve, unseen
 from sightline_secops.bench.company.records import build_record
 from sightline_secops.bench.company.roster import DAY, PLATFORM, REGIONS, Recruiter
 from sightline_secops.bench.company.steps import Call, aws, kube
@@ -30,8 +30,12 @@ def split(run, events):
     return [each for each in events if each.id not in ids], [each for each in events if each.id in ids]
 
 
-# An odd and an even seed together play all held-out kinds.
-@pytest.fixture(scope="module", params=[("development", 7), ("held-out", 7), ("held-out", 8)], ids=str)
+# An odd and an even seed together play all kinds of a set of twenty.
+@pytest.fixture(
+    scope="module",
+    params=[("development", 7), ("held-out", 7), ("held-out", 8), ("reserve", 7), ("reserve", 8)],
+    ids=str,
+)
 def chosen(request):
     return request.param
 
@@ -100,7 +104,7 @@ def test_options():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("episodes", "count"), [("unseen", 16), ("held-out", 20)])
+@pytest.mark.parametrize(("episodes", "count"), [("unseen", 16), ("held-out", 20), ("reserve", 20)])
 def test_kinds(episodes, count):
     """Two seeds play all kinds of a set."""
     kinds = {episode.kind for seed in (0, 1) for episode in generate(seed, events=SMALL, episodes=episodes).episodes}
@@ -109,7 +113,7 @@ def test_kinds(episodes, count):
 
 def test_sets_share_no_kind():
     """No kind is in two sets."""
-    names = Counter(script.__name__ for each in (development, unseen, held_out) for script in each.SCRIPTS)
+    names = Counter(script.__name__ for each in (development, unseen, held_out, reserve) for script in each.SCRIPTS)
     assert set(names.values()) == {1}
 
 
@@ -127,7 +131,10 @@ def test_own_parameters_reach_the_record():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("episodes", "seed"), [("development", 7), ("unseen", 7), ("held-out", 7), ("held-out", 14)])
+@pytest.mark.parametrize(
+    ("episodes", "seed"),
+    [("development", 7), ("unseen", 7), ("held-out", 7), ("held-out", 14), ("reserve", 7), ("reserve", 14)],
+)
 def test_no_field_gives_attacks_away(episodes, seed):
     """Attacks have the actors, agents and most of the actions of harmless work, and people rest at weekends."""
     run = generate(seed, events=400_000, episodes=episodes)

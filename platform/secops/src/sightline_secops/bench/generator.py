@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Literal
 import numpy as np
 
 from sightline_core.garbage import pause_collection
-from sightline_secops.bench import development, held_out, unseen
+from sightline_secops.bench import development, held_out, reserve, unseen
 from sightline_secops.bench.company.background import Background, Habit, form_habits
 from sightline_secops.bench.company.chores import CHORES, PREPARE_ROLL_OUT
 from sightline_secops.bench.company.requests import ROW, Index
@@ -30,12 +30,18 @@ if TYPE_CHECKING:
     from sightline_secops.bench.company.stage import Script
     from sightline_secops.model.events import Event, Source
 
-Episodes = Literal["development", "unseen", "held-out", "none"]
+Episodes = Literal["development", "unseen", "held-out", "reserve", "none"]
 EPISODES_PER_RUN = 10
 MIN_DAYS = 5
 POISONING = "slow-poisoning"
 
-_SCRIPTS = {"development": development.SCRIPTS, "unseen": unseen.SCRIPTS, "held-out": held_out.SCRIPTS, "none": ()}
+_SCRIPTS = {
+    "development": development.SCRIPTS,
+    "unseen": unseen.SCRIPTS,
+    "held-out": held_out.SCRIPTS,
+    "reserve": reserve.SCRIPTS,
+    "none": (),
+}
 _FIRST_MONDAY = dt.datetime(2026, 3, 2, tzinfo=dt.UTC).timestamp()
 _SHADOW_HOURS = int(Settings().shadow_s // HOUR)
 _HOURS_AT_ONCE = 6

@@ -35,10 +35,10 @@ _events_option = click.option(
 )
 _episodes_option = click.option(
     "--episodes",
-    type=click.Choice(["development", "unseen", "held-out", "none"]),
+    type=click.Choice(["development", "unseen", "held-out", "reserve", "none"]),
     default="development",
     show_default=True,
-    help="The attacks. `development` and `unseen` serve to develop the detector; tune nothing on `held-out`.",
+    help="The attacks. `reserve` is held out: tune nothing on it. The other sets served to develop the detector.",
 )
 
 

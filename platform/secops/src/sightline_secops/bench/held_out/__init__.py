@@ -1,8 +1,4 @@
-"""The attacks that are held out: whoever develops the detector neither reads this package nor scores it.
-
-They were written without reading or running the detector. Once a choice is made with their results in mind, they are
-no longer held out.
-"""
+"""Attacks that served to develop the detector, despite this package's name. The set that is held out is `reserve`."""
 
 from __future__ import annotations
 
