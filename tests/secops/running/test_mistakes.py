@@ -5,9 +5,10 @@ from pathlib import Path
 
 import pytest
 
+from sightline_secops.running.findings import save_finding
 from sightline_secops.running.pipeline import Pipeline, RunOptions
 from sightline_secops.running.state import open_state
-from tests.secops.running.kit import ATTACK, START, attack, record, routine, secops, write
+from tests.secops.running.kit import ATTACK, START, attack, incident, record, routine, secops, write
 
 WHO = ("--for=1d", "--author=analyst-1", "--reason=planned")
 USER = "arn:aws:iam::111122223333:user/"
@@ -63,6 +64,17 @@ def test_feedback_covers_only_the_usual_networks_and_those_of_its_incident(capsy
     log = write(Path("log"), [record(START + 5 * DAY, "user-1", ATTACK[2], address)])
     incidents = secops(capsys, "replay", log, *STATE, "--json")[1]["incidents"]
     assert [each["status"] for each in incidents] == ["suppressed" if covered else "raised"]
+
+
+def test_feedback_takes_the_start_of_an_id_and_keeps_all_of_it(capsys, found):
+    """An empty one, as from an unset variable, fits no incident."""
+    (given,) = secops(capsys, "feedback", "add", found["id"][:4], *WHO, "--json")[1]["feedback"]
+    assert (given["incident"], given["actor"]) == (found["id"], found["actor"])
+    assert secops(capsys, "feedback", "add", "", *WHO)[0] == 2
+    with open_state(Path("secops-state")) as state:
+        save_finding(state, incident(found["id"][:4] + "other"))
+    code, _, err = secops(capsys, "feedback", "add", found["id"][:4], *WHO)
+    assert (code, "fits several" in err, found["id"] in err) == (2, True, True)
 
 
 def test_explain_takes_the_start_of_an_id_and_a_part_of_a_name(capsys, found):

@@ -88,7 +88,7 @@ def test_batches_and_snapshots_are_those_of_one_process(tmp_path):
                 assert remote.snapshot() == local.snapshot()
             else:
                 remote.read_ahead()
-                with pytest.raises(RuntimeError, match="not yielded"):
+                with pytest.raises(RuntimeError, match="next batch is being read"):
                     remote.snapshot()
             assert (batch, remote.counts, remote.watermark) == (expected, local.counts, local.watermark)
         assert remote.snapshot() == local.snapshot()

@@ -1,4 +1,4 @@
-"""Pauses Python's collector of reference cycles."""
+"""Pauses Python's collector of reference cycles, or lets it run less often."""
 
 from __future__ import annotations
 
@@ -20,3 +20,14 @@ def pause_collection() -> Iterator[None]:
     finally:
         if was_enabled:
             gc.enable()
+
+
+@contextmanager
+def collect_rarely() -> Iterator[None]:
+    """Let it run less often in long work with many lasting objects: scanning them can take a quarter of the time."""
+    before = gc.get_threshold()
+    gc.set_threshold(100_000, 50, 100)
+    try:
+        yield
+    finally:
+        gc.set_threshold(*before)

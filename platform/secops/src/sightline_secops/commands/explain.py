@@ -36,6 +36,8 @@ def command(*, what: str | None, folder: Path, as_json: bool) -> int:
         console.out(dumps(envelope(data)), end="")
     else:
         console.out_lines("\n".join(lines))
+        if any(each["status"] != "raised" for each in data.get("incidents", ())):
+            console.note("only `raised` incidents notify; for each of the others, `explain ID` says why it did not")
     return ExitCode.OK
 
 
@@ -63,6 +65,7 @@ def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:
     from sightline_core.outputs.log import visible
     from sightline_secops.model.incidents import Incident
     from sightline_secops.running.findings import read_finding
+    from sightline_secops.running.statuses import explain_status
     from sightline_secops.running.text import describe_finding
 
     finding = read_finding(state, what)
@@ -72,8 +75,10 @@ def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:
         detector = load_detector(state)
         what = complete_name(state, detector, what)
         finding = read_finding(state, what)
+    if isinstance(finding, Incident):
+        return {"incident": asdict(finding)}, describe_finding(finding, status=explain_status(finding, state))
     if finding:
-        return {"incident" if isinstance(finding, Incident) else "match": asdict(finding)}, describe_finding(finding)
+        return {"match": asdict(finding)}, describe_finding(finding)
     profile, (data, lines) = detector.describe(what), _list(state, what)
     normal = [f"What is normal for {what}", *(f"  {line}" for line in profile), ""]
     return {"actor": what, "profile": profile, **data}, [*map(visible, normal), *lines]

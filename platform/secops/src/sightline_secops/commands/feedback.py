@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
     from pathlib import Path
 
-    from sightline_secops.model.incidents import Step
+    from sightline_secops.model.incidents import Incident, Step
     from sightline_secops.running.journal import Entry, Journal
 
 
@@ -69,7 +69,10 @@ def add(
     folder: Path,
     as_json: bool,
 ) -> int:
-    """Add feedback on the actions of an INCIDENT, or by --actor and --action. There are no wildcards."""
+    """Add feedback on the actions of an INCIDENT, or by --actor and --action. There are no wildcards.
+
+    The start of the incident's ID is enough if it is unique.
+    """
     import secrets
 
     from sightline_core.suggest import suggestion
@@ -89,7 +92,8 @@ def add(
         with open_state(folder) as state:
             warnings = check_scope(state, actor or "", actions)
     else:
-        actor, steps = _read_steps(folder, incident, actions)
+        found = _read_incident(folder, incident)
+        incident, actor, steps = found.id, found.actor, _choose_steps(found, actions)
         actions = _unique(step.action for step in steps)
         places = places or _unique(step.place for step in steps)
         marks = marks or _unique(mark for step in steps for mark in step.marks)
@@ -141,22 +145,27 @@ def _open_journal(folder: Path) -> Journal:
     return Journal(folder)
 
 
-def _read_steps(folder: Path, name: str, actions: Sequence[str]) -> tuple[str, list[Step]]:
-    """Return the actor of an incident, and its steps with these actions, or all."""
+def _read_incident(folder: Path, name: str) -> Incident:
     from sightline_secops.model.incidents import Incident
     from sightline_secops.running.findings import read_finding
+    from sightline_secops.running.names import complete_id
     from sightline_secops.running.state import open_state
 
     with open_state(folder) as state:
-        incident = read_finding(state, name.encode(errors="replace").decode())
+        incident = read_finding(state, complete_id(state, name.encode(errors="replace").decode()))
     if not isinstance(incident, Incident):
         help_text = "for a Sigma match, write a Sigma filter" if incident else "`sightline secops explain` lists them"
         raise SightlineError(f"no incident `{name}`", where=str(folder), help=help_text)
+    return incident
+
+
+def _choose_steps(incident: Incident, actions: Sequence[str]) -> list[Step]:
+    """Return the steps with these actions, or all."""
     known = _unique(step.action for step in incident.timeline)
     for action in actions:
         if action not in known:
             raise SightlineError(f"the incident has no action `{action}`", help=f"it has: {', '.join(known)}")
-    return incident.actor, [step for step in incident.timeline if not actions or step.action in actions]
+    return [step for step in incident.timeline if not actions or step.action in actions]
 
 
 def _unique(texts: Iterable[str]) -> tuple[str, ...]:

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.pipeline import Pipeline
+    from sightline_secops.running.pipeline import Pipeline, RunOptions
     from sightline_secops.sigma.matches import Match
 
 _SHOWN_REJECTED = 3
@@ -60,6 +60,7 @@ def command(
     with ExitStack() as stack:
         process = stack.enter_context(start_reading(inputs, follow=False, has_rules=bool(rules)))
         # Both processes import at the same time.
+        from sightline_secops.running.cautions import explain_lateness
         from sightline_secops.running.pipeline import Pipeline, RunOptions
 
         resumable = folder is not None
@@ -92,6 +93,10 @@ def command(
             _print_findings(console, incidents, matches if matcher else None)
             _print_counts(console, pipeline, folder)
             _print_advice(console, incidents, folder)
+        if late := pipeline.counts.late:
+            console.warn(explain_lateness(late, follow=False))
+        if not pipeline.counts.events:
+            console.note(f"no event was read: {_explain_no_event(pipeline, options, since_s, folder)}")
         mark_shown(state)
         while courier.deliver():
             pass
@@ -137,3 +142,29 @@ def _print_advice(console: Console, incidents: Sequence[Incident], folder: Path 
         console.note(f"all incidents: {shell.command('sightline', 'secops', 'explain', '--state', folder)} [ID]")
     elif incidents:
         console.note("for all incidents and their timelines, use --json, or --state and `sightline secops explain`")
+
+
+def _explain_no_event(pipeline: Pipeline, options: RunOptions, since_s: float | None, folder: Path | None) -> str:
+    from sightline_core.durations import format_duration
+    from sightline_core.outputs import shell
+    from sightline_secops.running.text import format_time
+
+    counts, total = pipeline.counts, pipeline.stream.counts
+    if not counts.read and len(pipeline.stream.list_empty()) >= len(set(options.inputs)):
+        return "the inputs have no records"
+    # Old files of CloudTrail are not opened, so --since can skip everything without a count.
+    if since_s and options.since and (counts.skipped or not (counts.read or total.events)):
+        anew = "; a state cannot go back, so first move state.db away" if folder else ""
+        return (
+            f"--since {format_duration(since_s)} skips all before {format_time(options.since)}, and the inputs have "
+            f"no new event after that. For older logs, use a longer --since or none{anew}"
+        )
+    if counts.read:
+        return "no record is a new event of CloudTrail, Kubernetes, Vault or a sign-in"
+    if not (folder and total.read):
+        return "the inputs have no records"
+    explain = shell.command("sightline", "secops", "explain", "--state", folder)
+    return (
+        f"the inputs have nothing new for this state. `{explain}` lists its incidents; to read everything again, use "
+        "another --state"
+    )

@@ -11,7 +11,6 @@ from sightline_secops.detection.detector import Detector
 from sightline_secops.knowledge.tables import load_table
 from sightline_secops.model.events import SOURCES
 from sightline_secops.running.findings import list_actors, list_ids
-from sightline_secops.running.pipeline import read_settings
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -26,7 +25,19 @@ _NO_WILDCARDS = "feedback has no wildcards"
 
 def load_detector(state: State) -> Detector:
     """Return the detector of the last checkpoint."""
-    return Detector(read_settings(state), state.read_snapshot("detector"))
+    return Detector(state.read_settings(), state.read_snapshot("detector"))
+
+
+def complete_id(state: State, word: str) -> str:
+    """Return the ID that begins with a word, or the word if there is none.
+
+    Raises:
+        SightlineError: There are several.
+    """
+    found = _find_ids(word, list_ids(state)) if word else []
+    if len(found) > 1 and word not in found:
+        raise SightlineError(f"`{word}` fits several IDs", help=f"use one of: {KnownNames(found).listing}")
+    return found[0] if len(found) == 1 else word
 
 
 def complete_name(state: State, detector: Detector, word: str) -> str:
@@ -38,7 +49,7 @@ def complete_name(state: State, detector: Detector, word: str) -> str:
     ids, actors = list_ids(state), {*detector.list_actors(), *list_actors(state)}
     if word in actors:
         return word
-    found = [each for each in ids if each.startswith((word, f"sigma-{word}"))] + _find_parts(word, actors)
+    found = _find_ids(word, ids) + _find_parts(word, actors)
     if len(found) == 1:
         return found[0]
     if found:
@@ -74,6 +85,10 @@ def refuse_wildcards(names: Sequence[str]) -> None:
     for name in names:
         if "*" in name or "?" in name:
             raise SightlineError(_NO_WILDCARDS, where=name, help="write each name in full, as `explain` shows it")
+
+
+def _find_ids(word: str, ids: Collection[str]) -> list[str]:
+    return [each for each in ids if each.startswith((word, f"sigma-{word}"))]
 
 
 def _find_parts(word: str, names: Collection[str]) -> list[str]:

@@ -15,12 +15,11 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core import atomic
 from sightline_core.errors import SightlineError
+from sightline_core.garbage import collect_rarely
 from sightline_secops.detection.detector import Detector
 from sightline_secops.events.stream import EventStream
-from sightline_secops.model.settings import Settings
 from sightline_secops.running.cautions import Cautions, explain_widening
 from sightline_secops.running.findings import delete_oldest, read_finding, save_finding
-from sightline_secops.running.garbage import collect_rarely
 from sightline_secops.running.health import Health
 from sightline_secops.running.journal import Journal
 from sightline_secops.running.outbox import Outbox
@@ -70,11 +69,6 @@ class RunOptions:
     resumable: bool = True
 
 
-def read_settings(state: State) -> Settings:
-    """Return the settings of the last run, or the defaults."""
-    return Settings(**state.read_note("settings", {}))
-
-
 class Pipeline:
     """Continues a state, whose folder the caller has locked.
 
@@ -99,12 +93,12 @@ class Pipeline:
     ) -> None:
         self._state, self._options, self._warn, self._matcher, self._clock = state, options, warn, matcher, clock
         given: dict[str, Any] = {"budget": options.budget, "shadow_s": options.shadow_s}
-        self.settings = replace(read_settings(state), **{key: each for key, each in given.items() if each is not None})
+        self.settings = replace(state.read_settings(), **{key: each for key, each in given.items() if each is not None})
         self.rejected: deque[dict[str, str]] = deque(state.read_note("rejected", []), KEPT_REJECTED)
         self._detector = Detector(self.settings, state.read_snapshot("detector"))
         self.stream = self._open_stream(process)
         self._before = replace(self.stream.counts)
-        self._cautions = Cautions(self.stream, warn, clock)
+        self._cautions = Cautions(self.stream, warn, clock, follow=options.follow)
         if matcher and (saved := state.read_snapshot("sigma")):
             matcher.restore(saved)
         self._journal = Journal(state.folder)
@@ -156,7 +150,7 @@ class Pipeline:
                 yield saves
             else:
                 self._pending |= {each.id: each for each in self._detector.finish()}
-        self._cautions.check()
+        self._cautions.finish()
         self.health = replace(self.health, rejected=self.counts.broken)
         self._save()
         yield True

@@ -11,6 +11,7 @@ from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
+from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -123,6 +124,10 @@ class State:
     def write_note(self, name: str, value: Any) -> None:
         """Replace a small value."""
         self.database.execute("REPLACE INTO notes VALUES (?, ?)", (name, json.dumps(value)))
+
+    def read_settings(self) -> Settings:
+        """Return the settings of the last run, or the defaults."""
+        return Settings(**self.read_note("settings", {}))
 
     def read_snapshot(self, name: str) -> bytes | None:
         """Return a snapshot; None if there is none.

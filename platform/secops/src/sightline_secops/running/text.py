@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections import Counter
 from typing import TYPE_CHECKING
@@ -11,7 +12,7 @@ from sightline_core.outputs.log import visible
 from sightline_secops.model.incidents import MAX_STEPS, Incident
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable, Iterator, Sequence
 
     from sightline_secops.model.incidents import Step
     from sightline_secops.running.findings import Finding
@@ -39,9 +40,12 @@ def outline_incident(incident: Incident) -> list[str]:
     return [summarise_finding(incident), *map(visible, lines)]
 
 
-def describe_finding(finding: Finding, steps: int = MAX_STEPS) -> list[str]:
-    """Return a finding in full; of an incident's timeline the `steps` with the highest scores."""
-    lines = _describe_incident(finding, steps) if isinstance(finding, Incident) else _describe_match(finding)
+def describe_finding(finding: Finding, steps: int = MAX_STEPS, status: Sequence[str] = ()) -> list[str]:
+    """Return a finding in full; of an incident's timeline the `steps` with the highest scores.
+
+    `status` are sentences that say why an incident did not notify.
+    """
+    lines = _describe_incident(finding, steps, status) if isinstance(finding, Incident) else _describe_match(finding)
     return [visible(line) for line in lines]
 
 
@@ -69,14 +73,17 @@ def describe_feedback(entry: Entry, now: float) -> list[str]:
     return [visible(line) for line in lines]
 
 
-def _describe_incident(incident: Incident, steps: int) -> Iterator[str]:
+def _describe_incident(incident: Incident, steps: int, status: Sequence[str]) -> Iterator[str]:
     yield incident.title
     yield f"  incident   {incident.id}, revision {incident.revision}, {incident.status}"
-    yield f"  severity   {incident.severity}, score {incident.score:.1f}"
+    # Rounded up, it could reach the limit of the next severity.
+    yield f"  severity   {incident.severity}, score {math.floor(incident.score * 10) / 10:.1f}"
     yield f"  actor      {incident.actor} ({', '.join(filter(None, (incident.kind, incident.group)))})"
     yield f"  time       {_format_period(incident)}, {count_of(incident.event_count, 'event')}"
     yield from (f"  technique  {each.id} {each.name} ({each.tactic})" for each in incident.techniques)
     yield from (f"  feedback   {each}" for each in incident.feedback)
+    if status:
+        yield from ("", f"Status {incident.status}: nobody was notified", *(f"  {line}" for line in status))
     yield from ("", "Why")
     for number, reason in enumerate(incident.reasons, 1):
         yield f"  {number}. {reason.text}"

@@ -50,9 +50,9 @@ class RemoteStream:
             self._process.ask(Request.BATCH)
 
     def snapshot(self) -> bytes:
-        """See `EventStream`."""
+        """See `EventStream`. After `read_ahead`, take the next batch first: a restart would skip its events."""
         if self._is_ahead:
-            raise RuntimeError("the snapshot would be that of a batch that was not yielded")
+            raise RuntimeError("cannot take a snapshot while the next batch is being read")
         self._process.ask(Request.SNAPSHOT)
         saved: bytes = self._process.wait()
         return saved

@@ -14,8 +14,8 @@ from collections import deque
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.garbage import collect_rarely
 from sightline_secops.events.stream import EventStream
-from sightline_secops.running.garbage import collect_rarely
 from sightline_secops.running.reading.messages import KEPT_REJECTED, Opening, Report, Request, receive, send
 
 if TYPE_CHECKING:
