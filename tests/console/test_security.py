@@ -18,6 +18,7 @@ from .test_journeys import VIEWS, check_page
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 INCIDENTS = "/api/local/v1/security/incidents"
+LATE = {"id": "late", "status": "over-budget", "severity": "medium", "score": 99.96}
 HOSTILE = {
     "id": "hostile",
     "severity": "medium",
@@ -32,7 +33,7 @@ HOSTILE = {
 def backend(tmp_path_factory):
     with running(tmp_path_factory.mktemp("security") / "data") as started:
         worst = {"id": "worst", "severity": "critical", "actor": "user-2", "title": "user-2 shares a snapshot"}
-        started.ask(INCIDENTS, delivery({}, worst, {"id": "late", "status": "over-budget"}, HOSTILE))
+        started.ask(INCIDENTS, delivery({}, worst, LATE, HOSTILE))
         yield started
 
 
@@ -66,6 +67,25 @@ def test_the_queue_has_the_worst_first_and_links_to_those_that_did_not_notify(de
     expect(desk.page.locator(".notice")).to_contain_text("nobody was notified")
     expect(desk.page.locator(".acts .key")).to_contain_text("stops a trail")
     expect(desk.page.get_by_text("Not shown: 2 events")).to_be_visible()
+
+
+def test_the_statuses_that_do_not_notify_are_explained_without_a_mouse(desk):
+    """The explanation opens with such a filter, and an incident's page also says what to do."""
+    desk.visit("security")
+    legend = desk.page.locator(".fold")
+    expect(legend).not_to_contain_text("still learning")
+    desk.page.get_by_role("link", name="Over budget: 1").click()
+    for part in ("still learning", "kept for higher scores", "Feedback covers"):
+        expect(legend).to_contain_text(part)
+    check_page(desk.page, "security-statuses", desk.page.viewport_size["width"])
+    desk.visit("security/late")
+    expect(desk.page.locator(".notice")).to_contain_text("raise the detector's --budget")
+
+
+def test_a_shown_score_stays_within_its_severity(desk):
+    """High begins at 100."""
+    desk.visit("security/late")
+    expect(desk.page.locator(".headline")).to_contain_text("99.9 high from 100")
 
 
 def test_a_verdict_closes_an_incident_and_its_feedback_can_be_revoked(desk, backend):

@@ -8,7 +8,7 @@ import { FeedbackList } from "../security/feedback.tsx";
 import { IncidentRows, SEVERITIES, SILENT } from "../security/parts.tsx";
 import type { Feedback, IncidentRow } from "../security/types.ts";
 import { Choice, Filters, TextFilter } from "../ui/filters.tsx";
-import { Empty, Loaded, Panel } from "../ui/parts.tsx";
+import { Empty, Fact, Fold, Loaded, Panel } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
 
 const ORDER = Object.keys(SEVERITIES);
@@ -59,6 +59,17 @@ function Others({ incidents }: { incidents: IncidentRow[] }): JSX.Element {
   );
 }
 
+function Statuses(): JSX.Element {
+  return (
+    <Fold summary="What the statuses mean" open={(place.value.query.get("status") || "raised") !== "raised"}>
+      <dl class="pairs statuses">
+        <Fact name="Raised">It got a part of the day's budget of incidents. Only this status notifies.</Fact>
+        {Object.values(SILENT).map(([name, why, advice]) => <Fact key={name} name={name}>{why} {advice}</Fact>)}
+      </dl>
+    </Fold>
+  );
+}
+
 function Queue({ incidents }: { incidents: IncidentRow[] }): JSX.Element {
   if (incidents.length === 0 && !place.value.query.get("q")) {
     return (
@@ -72,6 +83,7 @@ function Queue({ incidents }: { incidents: IncidentRow[] }): JSX.Element {
   const rows = incidents.filter(passes).toSorted((one, other) => ORDER.indexOf(one.severity) - ORDER.indexOf(other.severity));
   return (
     <Panel title={plural(rows.length, "incident")} aside={<Others incidents={incidents} />}>
+      <Statuses />
       {rows.length === 0 ? <Empty title="No incident matches the filter" /> : <IncidentRows rows={rows} />}
     </Panel>
   );

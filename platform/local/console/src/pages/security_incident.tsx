@@ -22,6 +22,11 @@ export function SecurityIncidentPage({ id }: { id: string }): JSX.Element {
   );
 }
 
+/** Rounds down: 99.96 as 100 would contradict the severity. */
+function formatScore(score: number): string {
+  return exact(Math.floor(score * 10) / 10, 1);
+}
+
 function Detail({ page, done }: { page: IncidentPage; done: () => void }): JSX.Element {
   const { incident, related } = page;
   const silent = SILENT[incident.status];
@@ -36,11 +41,11 @@ function Detail({ page, done }: { page: IncidentPage; done: () => void }): JSX.E
           <Fact name="First event (UTC)"><Utc at={incident.start} /></Fact>
           <Fact name="Last event (UTC)"><Utc at={incident.end} /></Fact>
           <Fact name="Events">{exact(incident.event_count)}</Fact>
-          <Fact name="Score">{exact(incident.score, 0)} <span class="muted">high from 100, critical from 400</span></Fact>
+          <Fact name="Score">{formatScore(incident.score)} <span class="muted">high from 100, critical from 400</span></Fact>
           <Fact name="ID">{incident.id}</Fact>
         </dl>
       </div>
-      {silent && <p class="notice spaced">{silent[1]}</p>}
+      {silent && <p class="notice spaced"><strong>{silent[0]}.</strong> {silent[1]} {silent[2]}</p>}
       {incident.open && incident.triage && <p class="notice spaced">More events have joined this incident since its verdict.</p>}
       <div class="halves">
         <Reasons incident={incident} />

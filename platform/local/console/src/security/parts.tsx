@@ -15,11 +15,23 @@ export const VERDICTS: Record<VerdictName, Look> = {
   expected: ["ok", "Expected", "✓"],
   "false-positive": ["none", "False positive", "○"],
 };
-/** The name of each status that does not notify, and why it does not. */
-export const SILENT: Partial<Record<Status, [string, string]>> = {
-  shadow: ["Shadow", "The detector was still learning what is normal, so nobody was notified."],
-  "over-budget": ["Over budget", "Only a few incidents are raised each day. This one was not among them, so nobody was notified."],
-  suppressed: ["Suppressed", "Feedback covers these actions, so nobody was notified."],
+/** Each status that does not notify: its name, why it does not, and what to do. */
+export const SILENT: Partial<Record<Status, [string, string, string]>> = {
+  shadow: [
+    "Shadow",
+    "It would have been raised, but the detector was still learning what is normal (by default, for the first 3 days of the logs), so nobody was notified.",
+    "Examine it once: an attack that was already going on can pass for a habit.",
+  ],
+  "over-budget": [
+    "Over budget",
+    "Only a few incidents are raised each day, and this was not one, so nobody was notified. The budget was spent or kept for higher scores, or two incidents of that day were about the same action. It is considered again if its score grows by a quarter.",
+    "Examine it if you have time, the most severe first. If such incidents should notify, raise the detector's --budget.",
+  ],
+  suppressed: [
+    "Suppressed",
+    "Feedback covers these actions, so nobody was notified. The score is the one without feedback.",
+    "If they are no longer expected, revoke the feedback.",
+  ],
 };
 
 /** A time in UTC, as in audit logs and in the detector's sentences. */

@@ -54,6 +54,12 @@ function Summary({ step }: { step: Step }): JSX.Element {
   );
 }
 
+/** A line number needs no explanation, but the index in a list does. */
+function explainOrigin(origin: string): string {
+  const index = /#(\d+)$/.exec(origin)?.[1];
+  return index === undefined ? "" : `item ${index} of a list of records, counted from 0`;
+}
+
 function Details({ step }: { step: Step }): JSX.Element {
   return (
     <dl class="pairs">
@@ -64,7 +70,7 @@ function Details({ step }: { step: Step }): JSX.Element {
       <Fact name="User agent">{step.agent}</Fact>
       <Fact name="Score">{exact(step.score)}</Fact>
       <Fact name="Event ID">{step.event_id && <code>{step.event_id}</code>}</Fact>
-      <Fact name="Record">{step.origin && <code>{step.origin}</code>}</Fact>
+      <Fact name="Record">{step.origin && <><code>{step.origin}</code> <span class="muted">{explainOrigin(step.origin)}</span></>}</Fact>
     </dl>
   );
 }
