@@ -5,5 +5,5 @@ declarations:
   - controls: [iso27001:A.5.1]
     owner: Head of security
     statement: Management approved the policy.
-    date: 2027-01-15
-    expires: 2027-01-14
+    date: 2026-06-01
+    expires: 2026-05-31

@@ -5,6 +5,6 @@ declarations:
   - controls: [iso27001:A.5.1]
     owner: Head of security
     statement: Management approved the policy.
-    date: 2027-01-15
-    expires: 2028-01-14
+    date: 2026-06-01
+    expires: 2028-05-31
     documents: [polciy.md]

@@ -1,6 +1,7 @@
 """The examples on the pages of the codes, and those of the guide, are right."""
 
 import re
+from datetime import date
 from pathlib import Path
 
 import pytest
@@ -21,16 +22,17 @@ def load(small):
 
     def load(name, text):
         Path(name).write_text(text)
-        return load_configuration(Path(name), for_run=True)
+        return load_configuration(Path(name), for_run=True, today=date(2026, 6, 15))
 
     return load
 
 
 @pytest.mark.parametrize("name", examples("CMP"))
 def test_the_bad_example_gives_the_output_on_the_page(name, load):
-    """There is one finding, and no configuration."""
+    """There is one finding, and unless that is a warning, no configuration."""
     code, reading = name.partition(".")[0], load(name, (EXAMPLES / name).read_text())
-    assert ([each.code for each in reading.findings], reading.configuration) == ([code], None)
+    assert [each.code for each in reading.findings] == [code]
+    assert (reading.configuration is None) == (code not in {"CMP006", "CMP007"})
     hold_answer(code, render(reading.findings, reading.sources))
 
 
@@ -42,9 +44,10 @@ def test_the_good_example_has_no_findings(name, load):
 
 
 def test_the_project_of_the_guide_runs(small, load):
-    """Its plug-in proves its control."""
+    """Its plug-in proves its control, and its declaration counts."""
     check = "\nvault = check('vault-tls', 'TLS', controls={'iso27001:A.5.24': 'A part.'})(print)\n"
     (small.root / "on_call.py").write_text((small.root / "on_call.py").read_text() + check)
     assert load("compliance.yaml", re.search(r"(?s)```yaml\n(version: .*?)```", GUIDE)[1]).findings == []
     (small.root / "on-call.json").write_text('{"payments": ["user-17"]}')
-    assert small.run()["controls"]["iso27001:A.5.24"]["status"] == "proven"
+    controls = small.run()["controls"]
+    assert [controls[f"iso27001:{name}"]["status"] for name in ("A.5.24", "A.5.1")] == ["proven", "declared"]

@@ -9,23 +9,20 @@ from tests.compliance.assessing.small import BACKUP, DECLARATION, PLUGIN, POLICY
 
 
 def test_the_starter_works_with_and_without_its_examples(small):
-    """Git ignores the private key, and a second `init` changes nothing."""
+    """Git ignores the private key and the report, a second `init` changes nothing, and the sample counts at once."""
     folder, config = small.root / "new", ("--config", "new/compliance.yaml")
-    (folder / "policies").mkdir(parents=True)
-    (folder / ".git").mkdir()
+    (folder / ".git").mkdir(parents=True)
     (folder / ".gitignore").write_text("build")
     assert small.call("init", "--system", "no: 1", *config) == 0
     key = (folder / "compliance.key").read_bytes()
     assert (small.call("init", *config), (folder / "compliance.key").read_bytes()) == (2, key)
-    assert (folder / ".gitignore").read_text() == "build\n/compliance.key\n"
+    assert (folder / ".gitignore").read_text() == "build\n/compliance.key\n/compliance-report/\n"
     assert [small.call(name, *config) for name in ("status", "verify", "diff", "run")] == [3] * 4
     assert "source: ." in (folder / "compliance.yaml").read_text()
-    (folder / "policies/security.pdf").write_text("x")
     (folder / "compliance.yaml").write_text(re.sub("(?m)^#  ", "  ", (folder / "compliance.yaml").read_text()))
     (folder / "compliance.yaml").write_text(
         (folder / "compliance.yaml").read_text().replace("vault-*", "'*'") + "plugins: [../own.py]\n"
     )
-    small.wait(days=300)
     data = small.run(*config)
     assert (data["system"], data["controls"][POLICY]["status"]) == ("no: 1", "declared")
 
@@ -91,7 +88,7 @@ def test_run_sums_up_the_missing_fields_of_a_section(small):
     (small.root / "own.py").write_text(PLUGIN.replace('"not set"', 'f"`development.{name[:2]}` is not set"'))
     small.set_problems(backup=None, restore=None, review=None)
     small.record()
-    assert small.out.startswith("not configured 3 checks, missing in `development`: ba, re (2)\n\n")
+    assert small.out.startswith("not configured 3 checks, missing in `development`: ba, re (for 2 checks)\n\n")
 
 
 def test_status_sums_up_stale_checks_and_ends_with_notes(small):

@@ -173,6 +173,17 @@ def test_the_report_covers_the_period(small):
         assert part in row
 
 
+@pytest.mark.parametrize(("seconds", "said"), [(1, "1 second"), (300, "5 minutes"), (216_000, "2.5 days")])
+def test_the_longest_pause_has_a_unit_that_fits(small, seconds, said):
+    """It is never zero."""
+    small.configure(frameworks=["ssdf"])
+    small.call("run")
+    small.wait(seconds=seconds)
+    small.call("run")
+    small.call("report")
+    assert f"pause between two runs was {said}." in (small.root / "compliance-report/report.html").read_text()
+
+
 @pytest.mark.parametrize("kind", KeyKind)
 def test_the_instructions_verify_an_embedded_file(small, kind):
     """With jq and OpenSSL alone; another key fails."""

@@ -26,7 +26,7 @@ def write_junit(shop, body, days=1):
     ("body", "days", "problem"),
     [
         (f"<testsuite>{CASE}</testsuite>", 1, None),
-        (CASE, 8, "junit.xml is 8.0 days old; the limit is 7d"),
+        (CASE, 8, "junit.xml is 8 days old; the limit is 7d"),
         (CASE, -2, "junit.xml is dated 2026-06-17, in the future"),
         ("", 1, "no test passed"),
         ('<testcase name="a" status="notrun"/><testcase name="b"><skipped/></testcase>', 1, "no test passed"),
@@ -169,7 +169,7 @@ def test_a_tool_that_did_not_finish_found_nothing_in_vain(successful, results, s
     [
         ({}, {}, "no earlier scan shows that it is new"),
         ({}, {"PublishedDate": "2026-06-01T00:00:00Z"}, None),
-        ({}, {"VendorIDs": ["CVE-2026-0000"]}, "known for up to 166 days; the limit is 30d"),
+        ({}, {"VendorIDs": ["CVE-2026-0000"]}, "known for up to 165.5 days; the limit is 30d"),
         ({20: False}, {"PublishedDate": "2020-01-01T00:00:00Z"}, None),
         ({50: False}, {}, "known for up to 50 days; the limit is 30d"),
         ({60: False, 50: True, 5: False}, {}, "known for up to 60 days; the limit is 30d"),

@@ -7,6 +7,7 @@ import subprocess
 
 import pytest
 
+from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.checks.development import source
 from sightline_compliance.reporting.page import HASH_FILES
 from sightline_core.errors import SightlineError
@@ -97,6 +98,17 @@ def test_images_are_told_from_stages(text, lines, shop):
     """Arguments have their defaults."""
     shop.write({"api.Dockerfile": text}, source=".")
     assert [int(each.split(":")[1]) for each in shop.problems("base-images")] == lines
+
+
+def test_a_dockerfile_that_git_does_not_track_is_explained(shop):
+    """Outside a repository, git is not the reason."""
+    shop.write({"a.py": ""}, source=".")
+    with pytest.raises(NotConfiguredError, match="the source code has no Dockerfile"):
+        shop.run("base-images")
+    shop.commit()
+    shop.write({"Dockerfile": "FROM a"})
+    with pytest.raises(NotConfiguredError, match="git tracks no Dockerfile"):
+        shop.run("base-images")
 
 
 def write_workflow(shop, *steps, on="push", jobs=None, **fields):

@@ -18,7 +18,7 @@ from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Sequence
     from datetime import datetime
 
     from sightline_compliance.evidence.history import Entry
@@ -35,11 +35,13 @@ def assess(
     *,
     past: bool = False,
     thorough: bool = False,
+    current: bool = False,
 ) -> Assessment:
     """Assess the system at a time. With `past`, later runs are left out; without, a clock may be a little ahead.
 
     Checks, declarations and exclusions are those that the latest run signed, not those in the files. With `thorough`,
-    the observations of all runs are verified, not only those that count.
+    the observations of all runs are verified, not only those that count. With `current`, a declaration ends as soon as
+    the file of a bound document changes; without, only when a run has seen that.
     """
     spec = configuration.spec
     later = [index for index, each in enumerate(history) if each.run and not each.problem and each.run.time > time]
@@ -58,17 +60,28 @@ def assess(
     warnings, altered = problems.copy(), period.find_altered(runs)
     if len(warnings) > _MOST_WARNINGS:
         warnings[_MOST_WARNINGS:] = ["there are more problems: `sightline compliance verify` lists all"]
+    present = configuration.digests if current else {}
+    changed = [(each, name) for each in scope.declarations for name in each.list_changed(present)]
+    told = {name for _, name in changed}
     if run and latest is history[0]:
-        warnings += _find_changes(configuration, run, evidence.values())
+        warnings += _find_changes(configuration, run, evidence.values(), told)
+    warnings += [
+        f"the declaration of {each.owner} for {', '.join(each.controls)} does not count: it is about another version "
+        f"of {name}"
+        for each, name in changed
+    ]
     warnings += [
         f"{name} has changed since it was declared (run {number} signed the original); the owner must renew `date`"
         for name, number in altered.items()
+        if name not in told
     ]
     return Assessment(
         system=spec.system,
         time=time,
         frameworks=tuple(each for each in load_frameworks().values() if each.id in spec.frameworks),
-        verdicts={name: judge(control, evidence.values(), scope, time.date()) for name, control in controls.items()},
+        verdicts={
+            name: judge(control, evidence.values(), scope, time.date(), present) for name, control in controls.items()
+        },
         evidence=evidence,
         scope=scope,
         run=run,
@@ -76,6 +89,7 @@ def assess(
         warnings=tuple(warnings),
         chain=period.describe_chain(entries, runs, problems, thorough=thorough),
         altered=altered,
+        present=present,
     )
 
 
@@ -131,12 +145,15 @@ def _check_age(evidence: Evidence, time: datetime) -> Evidence:
     return replace(evidence, state=State.STALE, detail=detail)
 
 
-def _find_changes(configuration: Configuration, run: Run, evidence: Iterable[Evidence]) -> Iterator[str]:
+def _find_changes(
+    configuration: Configuration, run: Run, evidence: Iterable[Evidence], told: Collection[str]
+) -> Iterator[str]:
     if older := sum(each.observation.configuration != run.configuration for each in evidence if each.observation):
         yield f"{count_of(older, 'check')} last ran with another compliance.yaml than run {run.number}"
     if run.configuration != configuration.digest:
         yield f"compliance.yaml has changed since run {run.number}; changes count when a run has signed them"
     signed = {name: digest for each in run.scope.declarations for name, digest in each.documents.items()}
+    present = configuration.digests
     for name, digest in signed.items():
-        if configuration.documents.get(name, digest) != digest:
+        if present.get(name, digest) != digest and name not in told:
             yield f"{name} is no longer the document that run {run.number} signed"

@@ -66,10 +66,11 @@ def _compare_documents(old: Assessment, new: Assessment) -> Iterator[Change]:
         {name: digest for each in side.scope.declarations for name, digest in each.documents.items()}
         for side in (old, new)
     )
+    unrenewed = {*new.altered, *(name for each in new.scope.declarations for name in each.list_changed({}))}
     for name, digest in after.items():
         if before.get(name, digest) != digest:
-            direction = Direction.REGRESSION if name in new.altered else Direction.OTHER
-            reason = "its declaration was not renewed" if name in new.altered else "its declaration covers the change"
+            direction = Direction.REGRESSION if name in unrenewed else Direction.OTHER
+            reason = "its declaration was not renewed" if name in unrenewed else "its declaration covers the change"
             yield Change("document", name, before[name][:12], digest[:12], direction, reason)
 
 

@@ -181,6 +181,7 @@ class Assessment:
         warnings: What is wrong with the history, and what has changed since that run.
         chain: The state of the history.
         altered: The documents that changed after their declaration, each with a run that signed the original.
+        present: The SHA-256 of the documents as they are now; empty for a past time.
     """
 
     system: str
@@ -194,6 +195,7 @@ class Assessment:
     warnings: tuple[str, ...]
     chain: Chain
     altered: Mapping[str, int]
+    present: Mapping[str, str]
 
     def select(self, framework: str) -> list[Verdict]:
         """Return the verdicts of a framework."""

@@ -21,17 +21,20 @@ def list_notices(assessment: Assessment) -> Iterator[str]:
         yield f"{each.check.id} failed in run {each.track.last_failed_run}, and is now {spell(each.state)}"
     if removed := assessment.chain.removed:
         yield f"the history begins with run {removed + 1}: earlier runs were removed"
-    yield from _list_expiring(assessment)
+    yield from _list_by_date(assessment)
     if number := sum(not each.justification for each in assessment.select("iso27001")) if assessment.run else 0:
         yield f"`inclusions` gives no reason for {count_of(number, 'control')} of ISO/IEC 27001 (clause 6.1.3 d)"
 
 
-def _list_expiring(assessment: Assessment) -> Iterator[str]:
+def _list_by_date(assessment: Assessment) -> Iterator[str]:
     today, declarations = assessment.time.date(), assessment.scope.declarations
     for declared in declarations:
         renewed = {name for each in declarations if each.expires > declared.expires for name in each.controls}
         verdicts = (assessment.verdicts.get(name) for name in declared.controls if name not in renewed)
         names = [each.control.id for each in verdicts if each and each.status is not Status.NOT_APPLICABLE]
-        if names and (declared.expires - today).days <= _NOTICE_DAYS:
+        if declared.date > today:
+            controls = ", ".join(declared.controls)
+            yield f"counts only from {declared.date}: the declaration of {declared.owner} for {controls}"
+        elif names and (declared.expires - today).days <= _NOTICE_DAYS:
             verb = "expired" if declared.expires < today else "expires"
             yield f"{verb} on {declared.expires}: the declaration of {declared.owner} for {', '.join(names)}"

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_compliance.assessing.model import ADVERSE, State, Status, Verdict, spell
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
     from datetime import date
 
     from sightline_compliance.assessing.model import Evidence
@@ -15,11 +15,13 @@ if TYPE_CHECKING:
     from sightline_compliance.frameworks import Control
 
 
-def judge(control: Control, evidence: Iterable[Evidence], scope: Scope, day: date) -> Verdict:
-    """Return the verdict on a day, from the evidence of all checks."""
+def judge(
+    control: Control, evidence: Iterable[Evidence], scope: Scope, day: date, present: Mapping[str, str]
+) -> Verdict:
+    """Return the verdict on a day, from the evidence of all checks and the `present` digests of documents."""
     own = tuple(each for each in evidence if control.id in each.check.controls)
     stated = [each for each in scope.declarations if control.id in each.controls]
-    in_force = tuple(each for each in stated if each.date <= day <= each.expires)
+    in_force = tuple(each for each in stated if each.is_in_force(day, present))
     adverse = _describe(each for each in own if each.state in ADVERSE)
     states = {each.state for each in own}
     if control.id in scope.exclusions:
@@ -36,7 +38,7 @@ def judge(control: Control, evidence: Iterable[Evidence], scope: Scope, day: dat
             [*(f"by {each.owner} until {each.expires}" for each in in_force), _describe(own)],
         )
     else:
-        status, reasons = Status.NO_EVIDENCE, [_describe(own), _explain_lapse(stated, day)]
+        status, reasons = Status.NO_EVIDENCE, [_describe(own), _explain_lapse(stated, day, present)]
     justification = scope.exclusions.get(control.id) or scope.inclusions.get(control.id, "")
     return Verdict(control, status, "; ".join(filter(None, reasons)), own, in_force, justification)
 
@@ -48,8 +50,11 @@ def _describe(evidence: Iterable[Evidence]) -> str:
     return "; ".join(f"{spell(state)}: {', '.join(found)}" for state, found in names.items())
 
 
-def _explain_lapse(stated: Sequence[Declared], day: date) -> str:
+def _explain_lapse(stated: Sequence[Declared], day: date, present: Mapping[str, str]) -> str:
     if not stated:
         return "no declaration"
+    for each in stated:
+        if each.date <= day <= each.expires:
+            return f"the declaration is about another version of {', '.join(each.list_changed(present))}"
     last = max(stated, key=lambda each: each.expires)
     return f"the declaration expired on {last.expires}" if last.expires < day else f"declared only from {last.date}"

@@ -66,7 +66,7 @@ def require_configuration(file: Path, console: Console, *, as_json: bool, for_ru
     """
     from sightline_compliance.project.loading import load_configuration
 
-    reading = load_configuration(file, for_run=for_run)
+    reading = load_configuration(file, for_run=for_run, today=read_clock().date())
     if reading.configuration is None and as_json:
         console.out(dumps(envelope(None, reading.findings)), end="")
     else:
@@ -86,7 +86,8 @@ def assess_project(
 
     now = read_clock()
     history = read_history(configuration, now, anchor or "")
-    assessment = assess(configuration, history, at or now, past=at is not None, thorough=thorough)
+    time = at or now
+    assessment = assess(configuration, history, time, past=at is not None, thorough=thorough, current=time >= now)
     for warning in assessment.warnings:
         console.warn(visible(warning))
     if not history:

@@ -44,7 +44,7 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
     console, now = Console.detect(), _options.read_clock()
     configuration = _options.require_configuration(file, console, as_json=as_json)
     history = read_history(configuration, now)
-    after = _assess_point(configuration, history, new) if new else assess(configuration, history, now)
+    after = _assess_point(configuration, history, new) if new else assess(configuration, history, now, current=True)
     for warning in after.warnings:
         console.warn(visible(warning))
     old = old or next((str(each.number) for each in history[1:] if not each.problem), None)

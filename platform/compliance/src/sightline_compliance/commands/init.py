@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_compliance.commands._options import config_option, json_option
+from sightline_compliance.commands import _options
 from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
@@ -17,14 +17,15 @@ if TYPE_CHECKING:
 
 @click.command("init", help=__doc__)
 @click.option("--system", metavar="NAME", help="What is assessed.  [default: the name of the folder]")
-@config_option
-@json_option
+@_options.config_option
+@_options.json_option
 def command(system: str | None, file: Path, *, as_json: bool) -> int:
     """Write the files, unless one of them exists."""
     from sightline_compliance.project.starter import write_starter
 
     console = Console.detect()
-    written = write_starter(file, (system or "").strip() or file.resolve().parent.name.strip() or "system")
+    name = (system or "").strip() or file.resolve().parent.name.strip() or "system"
+    written = write_starter(file, name, _options.read_clock().date())
     if as_json:
         console.out(dumps(envelope({"files": [str(path) for path in written]})), end="")
         return ExitCode.OK

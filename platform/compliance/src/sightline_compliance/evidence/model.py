@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
@@ -64,7 +64,7 @@ class Observation:
 
 @dataclass(frozen=True, slots=True)
 class Declared:
-    """A declaration, with the SHA-256 of each document."""
+    """A declaration, with the SHA-256 that the run found for each document, and those that it is `bound` to."""
 
     controls: tuple[str, ...]
     owner: str
@@ -72,6 +72,20 @@ class Declared:
     date: Day
     expires: Day
     documents: Mapping[str, str]
+    # OSCAL's UUID of a declaration is derived from its repr, and must stay.
+    bound: Mapping[str, str] = field(default_factory=dict, repr=False)
+
+    def list_changed(self, present: Mapping[str, str]) -> list[str]:
+        """Return the bound documents that had another digest in the run, or have another one in `present`."""
+        return [
+            name
+            for name, digest in self.bound.items()
+            if self.documents.get(name) != digest or present.get(name, digest) != digest
+        ]
+
+    def is_in_force(self, day: Day, present: Mapping[str, str]) -> bool:
+        """Whether it counts on a day; `present` is as in `list_changed`."""
+        return self.date <= day <= self.expires and not self.list_changed(present)
 
 
 @dataclass(frozen=True, slots=True)

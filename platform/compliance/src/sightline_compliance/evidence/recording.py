@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from sightline_compliance.checking import Check
     from sightline_compliance.evidence.model import Observation, Outcome
     from sightline_compliance.project.loading import Configuration
-    from sightline_compliance.project.spec import ComplianceSpec, Justification
+    from sightline_compliance.project.spec import ComplianceSpec, Declaration, Justification
     from sightline_signing.signer import Signer
 
 
@@ -87,17 +87,7 @@ def _describe_run(
         previous = folder.hash_statement(envelope)
     except SightlineError:
         previous = ""  # A damaged history must not prevent new evidence; it is reported when it is read.
-    declarations = tuple(
-        Declared(
-            each.controls,
-            each.owner,
-            each.statement.strip(),
-            each.date,
-            each.expires,
-            {name: configuration.documents[name] for name in each.documents},
-        )
-        for each in spec.declarations
-    )
+    declarations = tuple(_describe_declaration(each, configuration) for each in spec.declarations)
     names = [*configuration.checks, *filter(CHECK_ID.fullmatch, spec.checks)]
     off = {name: why for name in names if (why := spec.find_settings(name).not_applicable)}
     scope = Scope(spec.description.strip(), declarations, _expand(spec.exclusions), _expand(spec.inclusions), off)
@@ -105,6 +95,15 @@ def _describe_run(
     return Run(
         spec.system, last + 1, clock(), previous, configuration.digest, version(), checks, digests, outcomes, scope
     )
+
+
+def _describe_declaration(given: Declaration, configuration: Configuration) -> Declared:
+    documents = [configuration.documents[entry] for entry in given.documents]
+    digests = {each.name: each.digest for each in documents}
+    # If a document is listed twice, a digest that does not fit wins.
+    bound = {each.name: each.bound for each in documents if each.bound == each.digest}
+    bound |= {each.name: each.bound for each in documents if each.bound not in {"", each.digest}}
+    return Declared(given.controls, given.owner, given.statement.strip(), given.date, given.expires, digests, bound)
 
 
 def _expand(entries: Iterable[Justification]) -> dict[str, str]:

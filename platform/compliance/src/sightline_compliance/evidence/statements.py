@@ -69,13 +69,15 @@ def read_run(statement: Statement) -> Run:
 
 
 def describe_declaration(declared: Declared) -> dict[str, Any]:
-    """Return a declaration as JSON values."""
-    return asdict(declared) | {"date": str(declared.date), "expires": str(declared.expires)}
+    """Return a declaration as JSON values, with `bound` only if there is any."""
+    fields = asdict(declared) | {"date": str(declared.date), "expires": str(declared.expires)}
+    return {name: value for name, value in fields.items() if value or name != "bound"}
 
 
 def _read_declaration(fields: Mapping[str, Any]) -> Declared:
     begins, ends = date.fromisoformat(fields["date"]), date.fromisoformat(fields["expires"])
-    return Declared(tuple(fields["controls"]), fields["owner"], fields["statement"], begins, ends, fields["documents"])
+    documents, bound = fields["documents"], dict(fields.get("bound", {}))
+    return Declared(tuple(fields["controls"]), fields["owner"], fields["statement"], begins, ends, documents, bound)
 
 
 def _list_subjects(configuration: str, digests: Mapping[str, str]) -> tuple[Subject, ...]:

@@ -34,3 +34,17 @@ PLUGIN = Code(
     "controls that it fails could otherwise count as proven.",
     fix="Correct the plug-in, or remove it from `plugins`.",
 )
+FUTURE = Code(
+    "CMP006",
+    "declaration dated in the future",
+    "A declaration counts from its `date` on, in UTC. Until then, it is no evidence for its controls. This is a "
+    "warning.",
+    fix="Write the day on which the owner confirmed it.",
+)
+CHANGED_DOCUMENT = Code(
+    "CMP007",
+    "document does not have the declared digest",
+    "A document that is written as `FILE@sha256:DIGEST` binds the declaration to that content. With another content, "
+    "also if only the line endings differ, the declaration does not count. This is a warning.",
+    fix="Restore the document, or let the owner confirm the new one; then write its digest and that day as `date`.",
+)

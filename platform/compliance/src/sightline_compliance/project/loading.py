@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.discovery import find_checks
 from sightline_compliance.project import codes
+from sightline_compliance.project.declarations import check_dates, read_documents
 from sightline_compliance.project.plugins import CHECK_ID, add_plugins
 from sightline_compliance.project.selection import select_controls, suggest_control
 from sightline_compliance.project.spec import VERSION, ComplianceSpec
@@ -18,15 +19,16 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, read_spec_text
 from sightline_core.suggest import suggestion
-from sightline_signing.files import hash_file
 from sightline_signing.key_files import load_verifier
 from sightline_signing.policy.public_keys import read_public_key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
+    from datetime import date
     from pathlib import Path
 
     from sightline_compliance.checking import Check
+    from sightline_compliance.project.declarations import Document
     from sightline_compliance.project.spec import Declaration, Justification, Key
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.spec import Spec
@@ -52,7 +54,7 @@ class Configuration:
         digest: The SHA-256 of its text, with line feeds and in UTF-8.
         keys: The public keys.
         checks: The built-in checks and those of plug-ins; empty unless it was loaded for a run.
-        documents: The SHA-256 of the declarations' documents that can be read, by path.
+        documents: The declarations' documents that can be read, by their entries.
     """
 
     spec: ComplianceSpec
@@ -60,12 +62,17 @@ class Configuration:
     digest: str
     keys: tuple[TrustedKey, ...]
     checks: Mapping[str, Check]
-    documents: Mapping[str, str]
+    documents: Mapping[str, Document]
 
     @property
     def evidence(self) -> Path:
         """The folder of the runs."""
         return self.root / self.spec.evidence
+
+    @property
+    def digests(self) -> dict[str, str]:
+        """The SHA-256 of those documents, by path."""
+        return {each.name: each.digest for each in self.documents.values()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,8 +84,10 @@ class Reading:
     sources: Mapping[str, str]
 
 
-def load_configuration(file: Path, *, for_run: bool = False) -> Reading:
+def load_configuration(file: Path, *, for_run: bool = False, today: date | None = None) -> Reading:
     """Read the file. Only `for_run` imports plug-ins and requires documents: to verify evidence runs no user's code.
+
+    With `today`, each declaration of a later day gets a warning.
 
     Raises:
         SightlineError: It cannot be read.
@@ -90,7 +99,9 @@ def load_configuration(file: Path, *, for_run: bool = False) -> Reading:
         return Reading(None, ordered([_explain_comma(each, text) for each in findings]), sources)
     root = file.parent.resolve()
     _check_statements(spec)
-    keys, documents = _read_keys(spec, root), _hash_documents(spec, root, required=for_run)
+    if today:
+        check_dates(spec, today)
+    keys, documents = _read_keys(spec, root), read_documents(spec, root, required=for_run)
     checks = add_plugins(spec, root, find_checks(), sources) if for_run else {}
     if for_run and not any(each.code == codes.PLUGIN for each in findings):
         _check_settings(spec, checks, root)
@@ -163,23 +174,3 @@ def _read_keys(spec: Spec[ComplianceSpec], root: Path) -> tuple[TrustedKey, ...]
             spec.report(codes.INVALID, "this key is listed twice", span, help="remove one of the entries")
         keys[verifier.keyid] = TrustedKey(entry, verifier, pem)
     return tuple(keys.values())
-
-
-def _hash_documents(spec: Spec[ComplianceSpec], root: Path, *, required: bool) -> dict[str, str]:
-    digests = {}
-    for declaration in spec.value.declarations:
-        for index, name in enumerate(declaration.documents):
-            try:
-                digests[name] = _hash_document(root / name)
-            except SightlineError as error:
-                if required:
-                    span, fix = spec.span(declaration, "documents", index), codes.UNUSABLE_FILE.help
-                    spec.report(codes.UNUSABLE_FILE, "cannot read the document", span, label=error.why, help=fix)
-    return digests
-
-
-def _hash_document(path: Path) -> str:
-    # A device or a pipe may never end.
-    if not path.is_file():
-        raise SightlineError("not a file", why="not a file" if path.exists() else "no such file")
-    return hash_file(path).removeprefix("sha256:")

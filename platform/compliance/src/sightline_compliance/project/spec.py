@@ -50,7 +50,9 @@ class Declaration:
     statement: Annotated[Words, Doc("What is done.")]
     date: Annotated[Day, Doc("When the owner confirmed it.")]
     expires: Annotated[Day, Doc("The last day on which it counts, in UTC.")]
-    documents: Annotated[tuple[File, ...], Doc("Files that support it; `run` records their digests.")] = ()
+    documents: Annotated[
+        tuple[File, ...], Doc("Files that support it. With FILE@sha256:DIGEST, it counts only for that content.")
+    ] = ()
 
 
 @spec_class

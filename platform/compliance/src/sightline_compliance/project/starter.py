@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import TYPE_CHECKING
 
 from sightline_compliance.project.spec import VERSION
@@ -12,9 +13,11 @@ from sightline_signing.files import write_file
 from sightline_signing.key_files import generate
 
 if TYPE_CHECKING:
+    from datetime import date
     from pathlib import Path
 
 _KEY = "compliance.key"
+_IGNORED = (f"/{_KEY}", "/compliance-report/")
 _STARTER = """\
 version: {version}
 system: {system}
@@ -36,9 +39,10 @@ declarations:
 #  - controls: [iso27001:A.5.1]
 #    owner: Head of security
 #    statement: Management approved the security policy, and all staff have acknowledged it.
-#    date: 2027-01-15
-#    expires: 2028-01-14
-#    documents: [policies/security.pdf]
+#    date: {today}
+#    expires: {expires}
+#    # With `@sha256`, it counts only until the document changes; `run` prints the digest to add.
+#    # documents: [policies/security.pdf@sha256]
 
 # For the Statement of Applicability: why controls do not apply, and why the others do.
 exclusions:
@@ -50,8 +54,8 @@ inclusions:
 """
 
 
-def write_starter(file: Path, system: str) -> list[Path]:
-    """Write the file, a key pair beside it, and a `.gitignore` for the private key; return the paths.
+def write_starter(file: Path, system: str, today: date) -> list[Path]:
+    """Write the file, a key pair beside it, and a `.gitignore` for the private key and the report; return the paths.
 
     Raises:
         SightlineError: The file or the key exists, or cannot be written.
@@ -62,9 +66,11 @@ def write_starter(file: Path, system: str) -> list[Path]:
             raise SightlineError("the file exists", where=str(path), help="use another folder, with --config")
     lines = read_text(ignore).splitlines() if ignore.exists() else []
     # First, so that the key is never there without it.
-    if f"/{_KEY}" not in lines:
-        write_file(ignore, "\n".join([*lines, f"/{_KEY}", ""]).encode())
+    if missing := [each for each in _IGNORED if each not in lines]:
+        write_file(ignore, "\n".join([*lines, *missing, ""]).encode())
     generate(key)
     source = "\n  source: ." if (file.parent / ".git").exists() else ""
-    write_file(file, _STARTER.format(version=VERSION, system=format_string(system), key=_KEY, source=source).encode())
+    days = {"today": today, "expires": today + timedelta(days=364)}
+    text = _STARTER.format(version=VERSION, system=format_string(system), key=_KEY, source=source, **days)
+    write_file(file, text.encode())
     return [file, key, public, ignore]

@@ -10,6 +10,7 @@ from sightline_compliance.assessing.comparing import Direction
 from sightline_compliance.assessing.model import ADVERSE, SILENT, State, Status, spell
 from sightline_compliance.assessing.notices import list_notices
 from sightline_compliance.evidence.model import Outcome, format_time
+from sightline_compliance.project.declarations import format_binding
 from sightline_core.counts import count_of
 from sightline_core.outputs.log import visible
 
@@ -49,7 +50,7 @@ def describe_unconfigured(observations: Iterable[Observation], console: Console)
             others.setdefault(each.summary, []).append(each.check)
     label = _label(Outcome.NOT_CONFIGURED, console)
     for section, counts in sorted(fields.items()):
-        listed = ", ".join(name + f" ({number})" * (number > 1) for name, number in sorted(counts.items()))
+        listed = ", ".join(name + f" (for {number} checks)" * (number > 1) for name, number in sorted(counts.items()))
         yield f"{label} {count_of(counts.total(), 'check')}, missing in `{section}`: {listed}"
     for summary, checks in sorted(others.items()):
         yield f"{label} {visible(summary)}: {', '.join(checks)}"
@@ -114,7 +115,10 @@ def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> It
             yield f"    signed: {each.file.path}, observed at {format_time(each.observation.time)}"
     for declared in verdict.declarations:
         yield f"  declared by {visible(declared.owner)} on {declared.date}: {visible(declared.statement)}"
-        yield from (f"    {visible(name)} sha256:{digest}" for name, digest in declared.documents.items())
+        for name, digest in declared.documents.items():
+            yield f"    {visible(format_binding(name, digest))}"
+        if declared.documents.keys() - declared.bound.keys():
+            yield "    To let the declaration end when a document changes, write it like this in `documents`."
     yield f"  remains for people: {verdict.remains}"
     if control.related:
         yield f"  related: {', '.join(control.related)}"

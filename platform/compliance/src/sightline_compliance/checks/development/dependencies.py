@@ -53,7 +53,7 @@ def check_locked(project: Project) -> Result:
             problems.append(Problem(name, f"no hash for {count_of(len(loose), 'package')}: {', '.join(loose[:5])}"))
     sizes = {name: len(packages) for name, packages in locked.locks.items()}
     if not sizes and not problems:
-        raise NotConfiguredError("the source code has no manifest or lock file of a known package manager")
+        raise NotConfiguredError(find_source(project).describe_lack("manifest or lock file of a known package manager"))
     if not any(sizes.values()) and all(
         find_acceptance(project, "locked-dependencies", each.where) for each in locked.problems
     ):
@@ -138,7 +138,7 @@ def check_base_images(project: Project) -> Result:
     source = find_source(project)
     names = [name for name in source.list_own() if _DOCKERFILE.fullmatch(name) and not name.endswith(_NO_DOCKERFILE)]
     if not names:
-        raise NotConfiguredError("the source code has no Dockerfile")
+        raise NotConfiguredError(source.describe_lack("Dockerfile"))
     problems, count = [], 0
     for name in names:
         images = list(_list_images(read_text(project, source.locate(name))))

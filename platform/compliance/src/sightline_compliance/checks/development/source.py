@@ -75,7 +75,7 @@ def check_owners(project: Project) -> Result:
     source = find_source(project)
     name = next((each for each in _OWNER_FILES if each in source.files), None)
     if name is None:
-        raise NotConfiguredError("the source code has no CODEOWNERS", help="add .github/CODEOWNERS")
+        raise NotConfiguredError(source.describe_lack("CODEOWNERS"), help="add .github/CODEOWNERS")
     sections = _read_owners(read_text(project, source.locate(name)))
     owners: set[str] = set()
     problems = []

@@ -13,7 +13,7 @@ from sightline_compliance.collecting.development.inputs import (
 from sightline_compliance.collecting.development.problems import Problem, conclude, shorten
 from sightline_compliance.collecting.development.sarif import SEVERITIES
 from sightline_compliance.collecting.development.scans import read_scans
-from sightline_compliance.project.values import DAY
+from sightline_compliance.project.values import DAY, spell_span
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 
@@ -26,8 +26,8 @@ def _find_age(project: Project, each: Match, limit: int) -> str:
     """Return how it exceeds a limit; empty if it does not."""
     if each.since is None:
         return "no earlier scan shows that it is new"
-    days = count_days(each.since, project.now)
-    return f"known for up to {days:.0f} days; the limit is {format_duration(limit)}" if days * DAY > limit else ""
+    age = count_days(each.since, project.now) * DAY
+    return f"known for up to {spell_span(age)}; the limit is {format_duration(limit)}" if age > limit else ""
 
 
 def _list_open(project: Project) -> tuple[list[tuple[str, Match]], list[str]]:

@@ -44,6 +44,10 @@ class Source:
         """Return the facts that say which version it is."""
         return {"commit": self.commit} | ({"uncommitted": list(self.changed[:100])} if self.changed else {})
 
+    def describe_lack(self, what: str) -> str:
+        """Return the sentence that there is no such file. In a repository, there may be one that was not added."""
+        return f"git tracks no {what}" if self.commit else f"the source code has no {what}"
+
     def locate(self, name: str) -> str:
         """Return the path of a file, relative to the project."""
         return os.path.normpath(Path(self.folder, name))

@@ -63,7 +63,7 @@ def read_workflows(project: Project) -> tuple[list[Workflow], tuple[Problem, ...
     """
     source = find_source(project)
     if not any(map(_WORKFLOW.fullmatch, source.files)):
-        raise NotConfiguredError("the source code has no workflow of GitHub Actions", help="declare how it is built")
+        raise NotConfiguredError(source.describe_lack("workflow of GitHub Actions"), help="declare how it is built")
     found: list[Workflow] = []
     invalid = []
     for name in source.list_own():
