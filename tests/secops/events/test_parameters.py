@@ -29,6 +29,14 @@ def test_a_trust_policy_names_the_other_account():
     assert event.parameters == f"roleName: deploy; Effect: Allow; Principal: {OUTSIDER}; Action: sts:AssumeRole"
 
 
+def test_a_replication_names_its_destination_and_an_attachment_its_policy():
+    rule = {"Destination": {"Bucket": "arn:aws:s3:::copy", "Account": "444455556666"}}
+    replication = call("s3", "PutBucketReplication", {"ReplicationConfiguration": {"Rule": rule}})
+    assert replication.parameters == "Destination: arn:aws:s3:::copy, 444455556666"
+    policy = "arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess"
+    assert call("iam", "AttachRolePolicy", {"policyArn": policy}).parameters == f"policyArn: {policy}"
+
+
 def test_a_routine_request_keeps_none():
     assert call("ec2", "DescribeImages", {"imageId": "ami-1"}).parameters == ""
 

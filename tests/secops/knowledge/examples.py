@@ -170,6 +170,18 @@ EXAMPLES = [
     kube("list", "pods", None, "anonymous", user=ANONYMOUS, responseStatus={"code": 200}),
     kube("list", "pods", user=ANONYMOUS, responseStatus={"code": 403}),
     kube("create", "services", {"spec": {"type": "NodePort"}}, "node-port"),
+    kube("create", "services", {"spec": {"externalIPs": ["203.0.113.9"]}}, "external-ip"),
+    kube("create", "services", {"spec": {"externalIPs": []}}),
+    kube("patch", "configmaps", None, "system-settings", "kube-system"),
+    kube("get", "configmaps", None, "", "kube-system"),
+    kube("update", "configmaps", None, "", "kube-system", user={"username": "eks:addon-manager"}),
+    kube("create", "mutatingwebhookconfigurations", {"webhooks": [{"rules": [{"resources": ["pods"]}]}]}),
+    kube(
+        "create",
+        "mutatingwebhookconfigurations",
+        {"webhooks": [{"rules": [{"resources": ["secrets"]}]}]},
+        "sees-secrets",
+    ),
     kube("create", "secrets", {"type": "kubernetes.io/service-account-token"}, "long-lived-token"),
     kube("create", "serviceaccounts/token", {"spec": {"expirationSeconds": 3607}}),
     kube(

@@ -13,6 +13,20 @@ MISSING = program.missing("kube-apiserver", "etcd", "kubectl")
 pytestmark = [pytest.mark.real_servers, pytest.mark.skipif(bool(MISSING), reason=MISSING)]
 
 POD = "/spec/template/spec"
+WEBHOOK = {
+    "apiVersion": "admissionregistration.k8s.io/v1",
+    "kind": "MutatingWebhookConfiguration",
+    "metadata": {"name": "labels"},
+    "webhooks": [
+        {
+            "name": "labels.example.com",
+            "clientConfig": {"service": {"namespace": "default", "name": "web"}},
+            "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["secrets"]}],
+            "admissionReviewVersions": ["v1"],
+            "sideEffects": "None",
+        }
+    ],
+}
 COMMANDS = {
     "create serviceaccount default": "",
     "run plain --image=example.com/a": "",
@@ -29,6 +43,9 @@ COMMANDS = {
     "create token default": "",
     "create token default --duration=8760h": "long-lived-token",
     "create service nodeport web --tcp=80": "node-port",
+    'patch service web -p {"spec":{"externalIPs":["203.0.113.9"]}}': "external-ip",
+    "create configmap aws-auth --namespace=kube-system": "system-settings",
+    "create --dry-run=server --validate=false -f webhook.json": "sees-secrets",
     "label namespace default pod-security.kubernetes.io/enforce=privileged": "protection-off",
 }
 
@@ -39,12 +56,13 @@ def test_commands_have_their_marks(tmp_path):
     rules = [{"level": "Request", "users": ["admin"]}]
     policy.write_text(json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": rules}))
     arguments = [f"--audit-policy-file={policy}", f"--audit-log-path={log}"]
-    found = {}
+    (tmp_path / "webhook.json").write_text(json.dumps(WEBHOOK))
+    found, home = {}, {"HOME": str(tmp_path)}
     with kube_apiserver(tmp_path / "cluster", arguments=arguments) as cluster:
         kubectl = [program.need("kubectl"), f"--kubeconfig={cluster.kubeconfig(tmp_path / 'kubeconfig')}"]
         for command in COMMANDS:
             seen = len(log.read_text().splitlines())
-            subprocess.run([*kubectl, *command.split()], check=True, capture_output=True, env={"HOME": str(tmp_path)})
+            subprocess.run([*kubectl, *command.split()], check=True, capture_output=True, env=home, cwd=tmp_path)
             records = map(json.loads, log.read_text().splitlines()[seen:])
             found[command] = " ".join(sorted({mark for each in records for mark in find_marks("kubernetes", "", each)}))
     assert found == COMMANDS

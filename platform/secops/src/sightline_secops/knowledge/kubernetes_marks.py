@@ -21,6 +21,8 @@ _WORKLOADS = (
     "cronjobs",
 )
 _CHANGES = {"create", "update", "patch"}
+_SETTINGS = {"configmaps", "daemonsets", "deployments"}
+_OWN_USERS = ("system:node:", "system:kube-", "system:apiserver", "system:serviceaccount:kube-system:", "eks:")
 _CAPABILITIES = {"ALL", "SYS_ADMIN", "SYS_MODULE", "SYS_PTRACE", "SYS_RAWIO", "DAC_READ_SEARCH"}
 _SENSITIVE_TREES = (
     "/etc/kubernetes",
@@ -55,6 +57,8 @@ def find_marks(_action: str, record: dict[str, Any]) -> list[str]:
         marks.append("all-secrets")
     if resource == "pods" and target.get("namespace") == "kube-system" and _starts_or_enters(record):
         marks.append("system-namespace")
+    if resource in _SETTINGS and verb in _CHANGES and target.get("namespace") == "kube-system" and not _is_own(record):
+        marks.append("system-settings")
     body = record.get("requestObject")
     if body and verb in _CHANGES and (rule := _RULES.get(resource)) and target.get("subresource") != "status":
         marks.extend(rule(_read_body(body)))
@@ -71,9 +75,11 @@ def _starts_or_enters(record: dict[str, Any]) -> bool:
     part = get_text(record, "objectRef", "subresource")
     if part:
         return part in {"exec", "attach", "ephemeralcontainers"}
-    user = get_text(record, "user", "username")
-    own = user.startswith(("system:node:", "system:kube-controller-manager", "system:serviceaccount:kube-system:"))
-    return record.get("verb") == "create" and not own
+    return record.get("verb") == "create" and not _is_own(record)
+
+
+def _is_own(record: dict[str, Any]) -> bool:
+    return get_text(record, "user", "username").startswith(_OWN_USERS)
 
 
 def _read_body(body: object) -> object:
@@ -132,6 +138,14 @@ def _judge_token(body: object) -> Iterator[str]:
 def _judge_service(body: object) -> Iterator[str]:
     if any(get(spec, "type") == "NodePort" for spec in find(body, "spec")):
         yield "node-port"
+    if any(get(spec, "externalIPs") for spec in find(body, "spec")):
+        yield "external-ip"
+
+
+def _judge_webhooks(body: object) -> Iterator[str]:
+    # Policy engines match `*`, so only a rule that names secrets is marked.
+    if "secrets" in find_texts(list(find(body, "rules")), "resources"):
+        yield "sees-secrets"
 
 
 def _judge_certificate_request(body: object) -> Iterator[str]:
@@ -149,6 +163,7 @@ _RULES: Mapping[str, Callable[[object], Iterator[str]]] = {
     **dict.fromkeys(("clusterrolebindings", "rolebindings"), _judge_binding),
     **dict.fromkeys(("clusterroles", "roles"), _judge_role),
     **dict.fromkeys(("serviceaccounts", "secrets"), _judge_token),
+    **dict.fromkeys(("mutatingwebhookconfigurations", "validatingwebhookconfigurations"), _judge_webhooks),
     "services": _judge_service,
     "certificatesigningrequests": _judge_certificate_request,
     "namespaces": _judge_namespace,

@@ -19,15 +19,18 @@ if TYPE_CHECKING:
 
     from sightline_secops.model.events import Source
 
-_LEAST_RISK = 0.3
+_LEAST_RISK = 0.2
 _MAX_VALUES, _MAX_DEPTH = 40, 10
 _NAMES = {
     "cloudtrail": (
         "effect principal notprincipal action notaction resource policyarn rolearn role username rolename groupname "
         "userid accountid accountids valuestoadd group cidrip cidripv6 fromport toport documentname instanceids "
-        "instancetype imageid imageuri image kmskeyid dbsnapshotidentifier publiclyaccessible"
+        "instancetype imageid imageuri image kmskeyid dbsnapshotidentifier publiclyaccessible destination expiration "
+        "principalarn"
     ),
-    "kubernetes": "roleref subjects verbs resources image serviceaccountname hostpath expirationseconds signername",
+    "kubernetes": (
+        "roleref subjects verbs resources image serviceaccountname hostpath expirationseconds signername service"
+    ),
     "vault": "policies token_ttl",
 }
 _SHOWN = {source: frozenset(names.split()) for source, names in _NAMES.items()}

@@ -55,7 +55,7 @@
 - technique: T1098.001
   next: Ask the affected user or owner whether they requested it; if not, revoke the new credential.
   rows:
-    other-user: 0.6 sets or removes another user's credentials
+    other-user: 0.6 changes another user's credentials
     password-changed: 0.55 sets a database's master password
 - technique: T1552
   next: Count the instances that were read, and rotate any secrets in their user data.
@@ -104,6 +104,15 @@
   next: Check what the service exposes, and who can reach the nodes.
   rows:
     node-port: 0.35 opens a port on every node
+- technique: T1565.001
+  next: Compare it with the former version. It may decide who can enter the cluster, or where names resolve to.
+  rows:
+    system-settings: 0.5 changes the cluster's own settings in kube-system
+- technique: T1557
+  next: Check who receives the traffic, and whether a change request covers it.
+  rows:
+    external-ip: 0.6 claims the cluster's traffic to an outside address
+    sees-secrets: 0.7 has the cluster's secrets sent to a webhook
 - technique: T1649
   next: Check the subject of the request before it is approved, as such a certificate cannot be revoked.
   rows:

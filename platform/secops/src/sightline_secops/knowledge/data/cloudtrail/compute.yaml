@@ -121,6 +121,8 @@
     lambda:Invoke: 0.04 calls a function
     glue:CreateJob|glue:UpdateJob: 0.2 sets the script and role of a Glue job
     codebuild:CreateProject|codebuild:UpdateProject: 0.24 sets the commands and role of a build
+    codepipeline:UpdatePipeline: 0.24 changes a pipeline
+    codepipeline:OverrideStageCondition: 0.35 overrides a condition of a pipeline
     codebuild:StartBuild: 0.08 starts a build
     datapipeline:CreatePipeline|datapipeline:PutPipelineDefinition: 0.38 sets the commands and role of a data pipeline
     states:CreateStateMachine|states:UpdateStateMachine: 0.15 sets the steps and role of a state machine
@@ -152,6 +154,9 @@
   rows:
     ecr:PutImage: 0.12 pushes a container image
     ecr:PutImageTagMutability: 0.28 changes whether tags of images can be overwritten
+    ecr:CreatePullThroughCacheRule: 0.25 lets a registry serve the images of another
+    codeartifact:PublishPackageVersion: 0.16 publishes a package
+    codeartifact:AssociateExternalConnection|codeartifact:PutPackageOriginConfiguration: 0.3 changes where packages may come from
     ec2:RegisterImage|ec2:ImportImage|ec2:ImportSnapshot: 0.22 adds an image for instances
 - technique: T1489
   next: Check whether the owner wanted it stopped, and what depends on it.
@@ -161,6 +166,7 @@
     eks:DeleteCluster|ecs:DeleteCluster: 0.32 deletes a cluster
     ecs:DeleteService|eks:DeleteNodegroup|autoscaling:DeleteAutoScalingGroup: 0.18 deletes a service or a group of instances
     lambda:DeleteFunction: 0.14 deletes a function
+    lambda:PutFunctionConcurrency: 0.16 limits how often a function runs at once
     elasticloadbalancing:DeleteLoadBalancer|cloudfront:DeleteDistribution: 0.18 deletes a load balancer or distribution
     cloudformation:DeleteStack: 0.2 deletes a stack
     route53:DeleteHostedZone: 0.35 deletes a DNS zone
@@ -182,6 +188,8 @@
   rows:
     cloudfront:UpdateDistribution|cloudfront:CreateFunction|cloudfront:UpdateFunction|cloudfront:PublishFunction: 0.2 changes how a distribution handles requests
     appsync:UpdateResolver|appsync:UpdateGraphqlApi: 0.18 changes how a GraphQL API handles requests
+    ec2:ReplaceRoute: 0.22 sends a route's traffic elsewhere
+    route53resolver:CreateResolverRule|route53resolver:UpdateResolverRule: 0.3 forwards DNS queries to another server
     elasticloadbalancing:CreateRule|elasticloadbalancing:ModifyRule|elasticloadbalancing:ModifyListener: 0.12 changes how a load balancer handles requests
 - rows:
     ec2:StartInstances|ec2:RebootInstances: 0.1 starts or restarts instances

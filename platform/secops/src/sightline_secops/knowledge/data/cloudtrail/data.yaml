@@ -78,9 +78,13 @@
     backup:PutBackupVaultAccessPolicy|glacier:SetVaultAccessPolicy: 0.4 changes who may use a backup vault
     backup:StartCopyJob: 0.25 copies a backup to another vault
     ram:CreateResourceShare|ram:AssociateResourceShare: 0.32 shares resources
+    ec2:EnableAddressTransfer: 0.6 offers an Elastic IP address to another account
     ssm:ModifyDocumentPermission: 0.42 shares a document of Systems Manager
     sns:AddPermission|sqs:AddPermission|events:PutPermission: 0.3 lets another account use a topic, queue or bus
     sns:Subscribe: 0.14 subscribes to a topic
+    ses:CreateReceiptRule|ses:UpdateReceiptRule: 0.3 decides where incoming mail goes
+    dynamodb:EnableKinesisStreamingDestination: 0.25 streams a table's changes
+    events:CreateApiDestination: 0.25 adds an HTTP endpoint to which events can be sent
     logs:CreateExportTask: 0.28 exports logs to a bucket
     logs:PutSubscriptionFilter|logs:PutDestinationPolicy: 0.2 forwards logs
     datasync:CreateTask|dms:CreateReplicationTask|appflow:CreateFlow: 0.32 sets up a transfer of data
@@ -130,6 +134,7 @@
     backup:UpdateRecoveryPointLifecycle|backup:UpdateBackupPlan|backup:UpdateRegionSettings: 0.35 changes what is backed up or for how long
     ec2:DeleteSnapshot|ec2:DeregisterImage: 0.18 deletes a snapshot or image
     ec2:UnlockSnapshot|rbin:DeleteRule|rbin:UnlockRule: 0.55 removes the protection of snapshots
+    s3:PutObjectRetention|s3:PutObjectLegalHold: 0.2 changes whether an object can be deleted
     dlm:DeleteLifecyclePolicy: 0.42 stops scheduled snapshots
     rds:DeleteDBSnapshot|rds:DeleteDBClusterSnapshot|rds:DeleteDBInstanceAutomatedBackup: 0.32 deletes a backup of a database
     dynamodb:DeleteBackup|redshift:DeleteClusterSnapshot|fsx:DeleteBackup: 0.32 deletes a backup

@@ -67,6 +67,8 @@
     events:DeleteRule|events:RemoveTargets: 0.18 deletes an EventBridge rule or its targets
     budgets:DeleteBudget|ce:DeleteAnomalyMonitor|ce:DeleteAnomalySubscription: 0.45 deletes a warning about costs
     bedrock:DeleteGuardrail: 0.45 deletes a guardrail of models
+    logs:DeleteDataProtectionPolicy: 0.45 stops masking sensitive data in logs
+    apigateway:UpdateAuthorizer|apigateway:DeleteAuthorizer: 0.3 changes how an API checks its callers
     ec2:DisableEbsEncryptionByDefault: 0.7 stops encrypting new volumes
     ec2:DisableSnapshotBlockPublicAccess|ec2:DisableImageBlockPublicAccess: 0.78 allows public snapshots or images
     ec2:EnableSerialConsoleAccess: 0.62 allows access to the serial consoles of instances
