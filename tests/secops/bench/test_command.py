@@ -27,13 +27,15 @@ def test_generated_logs_are_scored(tmp_path):
 @pytest.mark.slow
 def test_scenarios():
     """Several runs, in processes of their own, give a column for each scenario."""
-    table = run("company", "--events", 20_000, "--seeds", 1, "--scenario", "threefold", "--scenario", "changes")
+    scenarios = ("--scenario", "threefold", "--scenario", "changes")
+    table = run("company", "--events", 20_000, "--seeds", 1, "--budget", 2, *scenarios)
     rows = {
         cells[1].strip(): [each.strip() for each in cells[2:-1]]
         for line in table.splitlines()
         if (cells := line.split("|"))[1:]
     }
     assert rows[""] == ["threefold", "changes"]
+    assert rows["most on one day"] == ["2 of 2", "2 of 2"]
     assert [" of 1" in cell for cell in rows["slow poisoning found"]] == [False, True]
 
 

@@ -1,4 +1,4 @@
-"""Attacks that the first detector had not seen. Today's was developed with them; `held_out` has the unseen ones."""
+"""Attacks that the first detector had not seen. Today's was developed with them; `reserve` has the unseen ones."""
 
 from __future__ import annotations
 

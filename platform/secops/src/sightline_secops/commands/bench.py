@@ -5,7 +5,7 @@ These commands report and do not judge: the exit code is 0 whatever the figures 
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -84,6 +84,9 @@ def compare_detectors(folder: Path, *, half: Half, seeds: int, as_json: bool) ->
 )
 @_episodes_option
 @_events_option
+@click.option(
+    "--budget", type=click.IntRange(1, 1000), default=Settings().budget, show_default=True, help="Incidents a day."
+)
 @click.option("--only", type=click.Choice(["knowledge", "learned"]), help="Use only this part of the detector.")
 @json_option
 def try_company(
@@ -93,6 +96,7 @@ def try_company(
     scenarios: tuple[Scenario, ...],
     episodes: Episodes,
     events: int,
+    budget: int,
     only: str | None,
     as_json: bool,
 ) -> None:
@@ -101,7 +105,7 @@ def try_company(
     from sightline_secops.bench.series import TrialJob, run_jobs, summarise
     from sightline_secops.bench.tables import format_summaries
 
-    console, settings = Console.detect(), _DETECTORS[only or "both"]
+    console, settings = Console.detect(), replace(_DETECTORS[only or "both"], budget=budget)
     trials: dict[Scenario, list[Any]] = {scenario: [] for scenario in scenarios}
     jobs = [
         TrialJob(each, first_seed + number, events, episodes, settings) for each in trials for number in range(seeds)
