@@ -156,14 +156,13 @@ def test_networks(address, network):
 
 
 def test_a_second_new_action_counts_more_for_a_program_than_for_a_person():
-    """Two new actions in a row are a sweep only for the workload."""
+    """People try things; a program's second new action in a row is already a sweep."""
 
     def gain(actor):
         first, second = act(at(7), actor, "ec2:CreateTags"), act(at(7) + 5, actor, "iam:CreateRole")
         return score(first, second) / score(second)
 
-    assert gain("user-0") == pytest.approx(1)
-    assert gain("app-0") > 1.5
+    assert 1 < gain("user-0") < 1.5 < gain("app-0")
 
 
 def test_a_new_action_in_bulk_is_more_than_a_try():
@@ -193,9 +192,9 @@ def test_habits_speak_for_a_traveller_but_not_for_a_program():
 
 
 def test_a_kubelet_gets_no_discount():
-    """Its credentials can be stolen, unlike those of the control plane."""
+    """Its credentials can be stolen, more easily than those of the control plane."""
     event = act(at(7), "system:node", "list secrets", source="kubernetes", kind="service", writes=False)
-    assert score(event._replace(group="system:nodes")) > 3 * score(event._replace(group="system"))
+    assert score(event._replace(group="system:nodes")) > 1.5 * score(event._replace(group="system"))
 
 
 def read_secret(time, path, actor="user-0"):
@@ -239,6 +238,15 @@ def test_feedback_can_cover_credential_stuffing():
     expected = Feedback("f-1", "many-addresses:sign-in", ("sign-in",), (), (), at(7), at(9), "analyst", "load test")
     incidents = run([*SHOP, *sign_ins(8, 7, 60, outcome="denied", first=20_000)], days=2, feedback=[expected])
     assert [each.status for each in incidents] == ["suppressed"]
+
+
+def test_a_roll_out_does_not_excuse_bulk_use_of_its_action():
+    """Four programs begin to scan a table. The last also goes through forty others."""
+    fleet = [act(at(day, 3 * n), f"app-{app}", SECRET) for day in range(7, 12) for n in range(8) for app in (2, 3)]
+    changes = [act(at(12, 1) + 5 * app, f"app-{app}", "dynamodb:Scan", target="flags") for app in range(4)]
+    bulk = [changes[3]._replace(time=changes[3].time + 1 + n, target=f"table-{n}") for n in range(40)]
+    assert raised(run([*fleet, *changes], days=6)) == []
+    assert [each.actor for each in raised(run([*fleet, *changes, *bulk], days=6))] == ["app-3"]
 
 
 def test_the_second_program_of_a_roll_out_waits_for_the_third():

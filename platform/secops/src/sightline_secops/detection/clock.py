@@ -66,6 +66,11 @@ class Clock:
         """How much learned evidence counts now."""
         return measure_maturity(self.age)
 
+    @property
+    def experience(self) -> float:
+        """How much evidence counts that takes days to learn: in proportion to the history, and 1 after two days."""
+        return min(1.0, self.age / (2 * DAY))
+
 
 def measure_maturity(age: float) -> float:
     """Return how much learned evidence counts at an age: 0.3 at first, about half after an hour, 1 after two days."""

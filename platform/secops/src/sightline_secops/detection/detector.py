@@ -87,13 +87,14 @@ class Detector:
             if not learning:
                 score, finding = self._signals.weigh(event)
             else:
-                if not cover and (event.outcome == "denied" or event.address in crowds):
+                signs_in = is_sign_in(event)
+                if not cover and (signs_in or event.outcome == "denied" or event.address in crowds):
                     crowd = self._follow_crowd(event, given)
-                if is_sign_in(event) and not cover and crowd is NO_EXCESS:
+                if signs_in and not cover and crowd is NO_EXCESS:
                     self._follow_wave(event, given)
                 score, finding = assess(event, crowd, expected=bool(cover))
-            # The denials of a spray are one incident of the address, not one of each account.
-            if finding and not (crowd.count and event.outcome == "denied"):
+            # A spray's denials and strangers' sign-ins are one incident of the address, not one of each account.
+            if finding and not (crowd.count and (event.outcome == "denied" or crowd.kind == "strangers")):
                 self._file(event, finding, cover)
             scores.append(0.0 if cover else score)
         return Observed(np.array(scores, dtype=np.float64), self._take())

@@ -180,6 +180,34 @@ def _settle(turns: dict[str, int], most: int, *, learned: bool) -> dict[str, int
 
 
 @dataclass(slots=True)
+class Moves:
+    """In how many of their windows a group's members stayed where they were known, and went somewhere new.
+
+    `staying` and `moving` are those of the group's open window.
+    """
+
+    stayed: float = 0.0
+    moved: float = 0.0
+    staying: int = 0
+    moving: int = 0
+
+    def count(self, *, new: bool) -> None:
+        """Count a member's window."""
+        self.moving += new
+        self.staying += not new
+
+    def learn(self) -> None:
+        """Learn the window that has closed."""
+        self.stayed, self.moved = 0.97 * self.stayed + self.staying, 0.97 * self.moved + self.moving
+        self.staying = self.moving = 0
+
+    @property
+    def odds(self) -> float:
+        """How many stays come to one move."""
+        return (self.stayed + 1) / (self.moved + 1)
+
+
+@dataclass(slots=True)
 class Profile(Edge):
     """An actor, a peer group, or all actors of one kind in one source. As an edge, it is its own activity.
 
@@ -195,6 +223,9 @@ class Profile(Edge):
         sweep: How many actions were new, with less than ten minutes between them.
         swept: The clock's age at the last of them.
         folders: How many folders of secrets were new in the open window.
+        networks: The same for networks.
+        moves: Of a group, by the kind of move.
+        counted: Of an actor, the kinds of stays and moves that its groups have counted in its open window.
     """
 
     actions: dict[str, Habit] = field(default_factory=dict)
@@ -208,6 +239,9 @@ class Profile(Edge):
     sweep: int = 0
     swept: float = 0.0
     folders: int = 0
+    networks: int = 0
+    moves: dict[str, Moves] = field(default_factory=dict)
+    counted: list[str] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         # An earlier release's snapshot lacks the facets that were added since.

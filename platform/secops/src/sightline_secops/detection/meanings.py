@@ -21,7 +21,7 @@ AVERAGE_RISK = 0.3
 MANY_ADDRESSES = "many-addresses:"
 """With a source, the actor of a wave of denied sign-ins."""
 
-_SERVICE = 0.3
+_SERVICES = {"cloudtrail": 0.3, "vault": 0.3, "kubernetes": 0.6}
 _NODES = "system:nodes"
 _GUESS = 0.2
 _KV_PREFIXES = frozenset({"data", "metadata", "subkeys", "delete", "undelete", "destroy"})
@@ -40,13 +40,15 @@ def find_meaning(event: Event) -> Meaning:
 def weigh_event(event: Event, *, knowledge: bool) -> tuple[float, float, str]:
     """Return an event's risk, the factor of that risk, and its tactic.
 
-    The platform's own services count less, as their credentials are out of reach. Those of a kubelet are not.
+    The platform's own services count less, as their credentials are hard to reach. Those of a kubelet are not.
     """
     if not knowledge:
         return AVERAGE_RISK, weigh_risk(AVERAGE_RISK), ""
     meaning = find_meaning(event)
     risk = max(meaning.risk, _GUESS) if is_guess(event) else meaning.risk
-    factor = weigh_risk(risk) * (_SERVICE if event.kind == "service" and event.group != _NODES else 1)
+    factor = weigh_risk(risk) * (
+        _SERVICES.get(event.source, 1) if event.kind == "service" and event.group != _NODES else 1
+    )
     return risk, factor, meaning.technique.tactic if meaning.technique else ""
 
 

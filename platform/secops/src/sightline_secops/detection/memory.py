@@ -16,8 +16,8 @@ if TYPE_CHECKING:
     from sightline_secops.model.events import Event
 
 MAX_BYTES = 160_000_000
-PROFILE_BYTES, HABIT_BYTES, EDGE_BYTES, NAME_BYTES = 900, 900, 260, 100
-_LEARNED_BYTES = 900
+PROFILE_BYTES, HABIT_BYTES, EDGE_BYTES, NAME_BYTES = 1100, 900, 260, 100
+_LEARNED_BYTES = 1300
 _MAX_EDGES = 4096
 _CROWDED, _MAX_VISITORS = 10_000, 150_000
 _FORGOTTEN = 90 * DAY
@@ -58,7 +58,8 @@ class Memory:
             if profile.reopen(clock):
                 self.size += _LEARNED_BYTES * (not profile.hours)
                 profile.learn_hours(length)
-            profile.active = profile.folders = 0
+            profile.active = profile.folders = profile.networks = 0
+            profile.counted.clear()
             _forget(profile, clock)
             profile.surprises = [_measure_regularity(profile, facet, clock) for facet in FACETS]
         return profile
@@ -135,6 +136,8 @@ class Memory:
         profile = self.groups.get(key) or self._add_profile(self.groups, key, clock)
         if clock.age >= profile.due:
             profile.reopen(clock)
+            for moves in profile.moves.values():
+                moves.learn()
             _forget(profile, clock)
             profile.members = max((edge.members + edge.adopters for edge in profile.actions.values()), default=0)
             profile.surprises = [_measure_likeness(profile, facet, clock) for facet in FACETS]
@@ -182,9 +185,11 @@ def _trim(profile: Profile, most: int) -> int:
 
 def _measure_regularity(actor: Profile, facet: int, clock: Clock) -> float:
     """Return how surprising a new edge is. As in Good-Turing, those seen once predict how many new ones are to come."""
+    if not actor.windows:
+        return 0.0
     edges = actor.list_edges(facet)
     # An actor's first folder says no more than its first use of a secret.
-    if not actor.windows or (facet == FOLDER and not edges):
+    if facet == FOLDER and not edges:
         return 0.0
     once = sum(not edge.windows for edge in edges.values())
     expected = once / (actor.weight + 0.01)

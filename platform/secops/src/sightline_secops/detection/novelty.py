@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_secops.detection.habits import ACTION, FOLDER, NETWORK, PLACE, RISKY, RISKY_FROM, ROLE, Meter
 from sightline_secops.detection.meanings import name_groups, name_habit, weigh_event
 from sightline_secops.detection.memory import NAME_BYTES
+from sightline_secops.detection.moves import follow_move
 from sightline_secops.detection.volume import find_limits
 
 if TYPE_CHECKING:
@@ -87,6 +88,7 @@ class Novelty:
         damping = self._join(in_group, in_all, new=new)
         if not new:
             edge.reopen(clock)
+        actor.networks += new and facet == NETWORK
         surprise = 0.0
         if not edge.windows:
             common = _measure_commonness((group, in_group), (everybody, in_all), new=new)
@@ -102,6 +104,7 @@ class Novelty:
                 unknown = 0.5 * max(0.0, 1 - in_all.members / (everybody.members + 1)) if in_all.windows else 1
                 surprise += theirs * unknown / (1 + actor.weight) ** 2
         edge.surprise = _GAINS[facet] * surprise**2 * damping
+        edge.surprise += (follow_move(actor, group, key, event.source, clock) - 1) * (1 + edge.surprise) * damping
         if facet == FOLDER and new and actor.surprises[FOLDER]:
             # One new folder may be a new task; several in a day are a search.
             actor.folders += 1

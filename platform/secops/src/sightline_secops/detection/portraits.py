@@ -1,4 +1,4 @@
-"""What is normal for an actor, in words."""
+"""What an actor does and what is normal for it, in words."""
 
 from __future__ import annotations
 
@@ -7,12 +7,15 @@ from typing import TYPE_CHECKING
 
 from sightline_secops.detection.clock import DAY, HOUR, MINUTE
 from sightline_secops.detection.habits import ACTION, FOLDER, NETWORK, PLACE, ROLE
+from sightline_secops.knowledge.actions import describe_action
+from sightline_secops.knowledge.marks import MARKS
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_secops.detection.clock import Clock
     from sightline_secops.detection.habits import Profile
+    from sightline_secops.model.events import Event
 
 NO_HISTORY = "Nothing has been learned about this actor yet."
 _USUAL = {
@@ -35,6 +38,16 @@ def name_span(seconds: float) -> str:
         if seconds >= 2 * size:
             return count_things(seconds / size, unit)
     return count_things(max(1, seconds), "second")
+
+
+def describe_deed(event: Event, most: int = 3) -> str:
+    """Return what an event does, with its marks, to follow the actor's name."""
+    does = describe_action(event.source, event.action, event.writes).does
+    marked = [MARKS[mark].does for mark in event.marks if mark in MARKS]
+    # A mark that has the action's verb and noun says the same, more exactly.
+    words = does.split()
+    repeated = any(each.startswith(f"{words[0]} ") and words[-1] in each.split() for each in marked)
+    return join_names(list(dict.fromkeys(marked if repeated else [does, *marked]))[:most])
 
 
 def join_names(names: Sequence[str], most: int = 3, total: int = 0) -> str:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_secops.detection.meanings import find_meaning, is_guess
-from sightline_secops.detection.portraits import count_things, describe_actor
-from sightline_secops.detection.reasons import describe_deed, find_reasons
+from sightline_secops.detection.portraits import count_things, describe_actor, describe_deed
+from sightline_secops.detection.reasons import find_reasons
+from sightline_secops.detection.volume import CROWDS
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.tables import load_techniques
 from sightline_secops.model.incidents import MAX_STEPS, Incident, Step
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
 _SPRAYING, _STUFFING, _GUESSING, _VALID_ACCOUNTS = (
     load_techniques()[each] for each in ("T1110.003", "T1110.004", "T1110.001", "T1078")
 )
+_CROWD_TECHNIQUES = {"accounts": _SPRAYING, "strangers": _VALID_ACCOUNTS, "wave": _STUFFING}
 _MAX_TARGETS = 20
 _HIGH, _CRITICAL = 100.0, 400.0
 _CIRCUMSTANCES = {
@@ -56,7 +58,7 @@ def write_incident(case: Case, status: Status, counted: Sequence[Entry], memory:
         group=event.group,
         start=min(entry.start for entry in entries),
         end=max(entry.end for entry in entries),
-        title=_name_spray(ranked) if _is_spray(ranked[0]) else _write_title(leading, reasons),
+        title=_name_crowd(ranked) if _is_crowd(ranked[0]) else _write_title(ranked[0], len(shown), reasons),
         techniques=_list_techniques(leading),
         reasons=reasons,
         profile=describe_actor(memory.actors.get(event.actor), clock),
@@ -67,33 +69,39 @@ def write_incident(case: Case, status: Status, counted: Sequence[Entry], memory:
     )
 
 
-def _is_spray(entry: Entry) -> bool:
-    return entry.finding.excess.kind in {"accounts", "wave"}
+def _is_crowd(entry: Entry) -> bool:
+    return entry.finding.excess.kind in CROWDS
 
 
 def _is_wave(entry: Entry) -> bool:
     return entry.finding.excess.kind == "wave"
 
 
-def _name_spray(ranked: Sequence[Entry]) -> str:
+def _name_crowd(ranked: Sequence[Entry]) -> str:
     count = max(len(each.targets) + each.more_targets for each in ranked)
     if _is_wave(ranked[0]):
         return f"Many addresses try {count_things(max(count, ranked[0].finding.excess.count), 'account')}"
     accounts = count_things(count, "account")
+    if ranked[0].finding.excess.kind == "strangers":
+        admitted = max(each.finding.excess.count for each in ranked)
+        return f"{ranked[0].worst.actor} signs in as {count_things(admitted, 'account')}"
     return f"{ranked[0].worst.actor} tries {accounts}" + " and gets in" * any(e.worst.outcome == "ok" for e in ranked)
 
 
-def _write_title(leading: Sequence[Entry], reasons: Sequence[Reason]) -> str:
-    event = leading[0].worst
+def _write_title(strongest: Entry, steps: int, reasons: Sequence[Reason]) -> str:
+    event = strongest.worst
     outcome = "" if event.outcome == "ok" else f" ({event.outcome})"
-    told = (_CIRCUMSTANCES[each.signal] for each in reasons if each.signal in _CIRCUMSTANCES and each.share >= 0.3)
-    more = f", with {count_things(len(leading) - 1, 'more step')}" if len(leading) > 1 else ""
-    return f"{event.actor} {describe_deed(event, 2)}{outcome}{next(told, '')}{more}"
+    signals = [each.signal for each in reasons if each.share >= 0.3]
+    if strongest.finding.excess.kind in {"", "sweep"} and "volume" in signals:
+        signals.remove("volume")
+    told = next((_CIRCUMSTANCES[signal] for signal in signals if signal in _CIRCUMSTANCES), "")
+    more = f", with {count_things(steps - 1, 'more step')}" if steps > 1 else ""
+    return f"{event.actor} {describe_deed(event, 2)}{outcome}{told}{more}"
 
 
 def _list_techniques(leading: Sequence[Entry]) -> tuple[Technique, ...]:
-    if _is_spray(leading[0]):
-        return (_STUFFING if _is_wave(leading[0]) else _SPRAYING,)
+    if _is_crowd(leading[0]):
+        return (_CROWD_TECHNIQUES[leading[0].finding.excess.kind],)
     found: list[Technique | None] = []
     for entry in leading:
         event, evidence = entry.worst, entry.finding.evidence
@@ -110,7 +118,7 @@ def _write_next_step(leading: Sequence[Entry]) -> str:
     event = leading[0].worst
     if _is_wave(leading[0]):
         return "Look for sign-ins that succeeded from new networks in these hours, and reset those accounts' passwords."
-    if _is_spray(leading[0]):
+    if _is_crowd(leading[0]):
         return f"Block {event.address}. Reset the credentials of each account that it got into, and end their sessions."
     advice = next((step for entry in leading if (step := find_meaning(entry.worst).next_step)), "")
     if all(entry.worst.outcome != "ok" for entry in leading):
@@ -135,14 +143,14 @@ def _write_step(entry: Entry) -> Step:
         targets=tuple(entry.targets)[:_MAX_TARGETS],
         target_count=len(entry.targets) + entry.more_targets,
         place=event.place,
-        address=event.address,
+        address="" if _is_wave(entry) else event.address,
         agent=event.agent,
         via=event.via,
         marks=event.marks,
-        technique=find_meaning(event).technique,
+        technique=_CROWD_TECHNIQUES.get(entry.finding.excess.kind) or find_meaning(event).technique,
         first_seen=not entry.finding.windows,
         score=0.0 if entry.feedback else round(entry.score, 2),
         event_id=entry.first.id,
         origin=entry.first.origin,
-        parameters=event.parameters,
+        parameters=f"one of the addresses: {event.address}" if _is_wave(entry) else event.parameters,
     )

@@ -11,12 +11,14 @@ from sightline_secops.detection.meanings import name_groups, name_habit
 if TYPE_CHECKING:
     from sightline_secops.detection.cases import Case, Entry
     from sightline_secops.detection.memory import Memory
+    from sightline_secops.detection.volume import Excess
 
 SPAN, WAIT = 60 * MINUTE, 15 * MINUTE
 """For `SPAN` after an incident about a change, further changes are raised only when they are `WAIT` old."""
 
 _GRAVE = 10.0
 _ADOPTERS = 3
+_BULK, _BULK_GAP = 30, 5.0
 
 
 def is_change(entry: Entry) -> bool:
@@ -30,11 +32,17 @@ def excuse_changes(case: Case, memory: Memory) -> None:
     """Take the novelty from the changes in a case that other programs have made since, too."""
     excused = [entry for entry in case.entries.values() if is_change(entry) and _is_rolled_out(entry, memory)]
     for entry in excused:
-        evidence = entry.finding.evidence._replace(first_seen=1.0, peers=1.0, place=1.0, hour=1.0, volume=1.0)
+        volume = entry.finding.evidence.volume if _is_bulk(entry.finding.excess) else 1.0
+        evidence = entry.finding.evidence._replace(first_seen=1.0, peers=1.0, place=1.0, hour=1.0, volume=volume)
         entry.finding, entry.score = entry.finding._replace(evidence=evidence), score_event(evidence)
         memory.excuse(entry.worst)
     if excused:
         case.top = max(entry.score for entry in case.entries.values())
+
+
+def _is_bulk(excess: Excess) -> bool:
+    """Whether a roll-out does not explain an excess: many targets, or many calls at once."""
+    return excess.kind == "spread" or (excess.count > _BULK and excess.span < _BULK_GAP * excess.count)
 
 
 def _is_rolled_out(entry: Entry, memory: Memory) -> bool:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import math
 from typing import TYPE_CHECKING, NamedTuple
 
+from sightline_secops.detection.contexts import weigh_contexts
 from sightline_secops.detection.evidence import NOTABLE, Evidence, score_event
-from sightline_secops.detection.habits import ACTION, MAX_TARGETS, NETWORK, PLACE, RISKY_FROM, ROLE
+from sightline_secops.detection.habits import ACTION, MAX_TARGETS, NETWORK, RISKY_FROM
 from sightline_secops.detection.meanings import is_sign_in, name_contexts, name_folder, name_habit, weigh_event
 from sightline_secops.detection.memory import MAX_BYTES, NAME_BYTES
 from sightline_secops.detection.novelty import Novelty
@@ -14,6 +14,7 @@ from sightline_secops.detection.volume import (
     DEBUT,
     NO_EXCESS,
     SLOT,
+    SWEEP,
     Excess,
     measure_debut,
     measure_excess,
@@ -30,7 +31,7 @@ if TYPE_CHECKING:
     from sightline_secops.model.settings import Settings
 
 DENIED = 2.0
-_TARGET_GAIN, _HOUR_GAIN, _TRANSITION_GAIN = 3.0, 2.0, 0.5
+_TARGET_GAIN, _HOUR_GAIN, _TRANSITION_GAIN = 5.0, 2.0, 0.5
 _GUESSES, _MOST_GUESSED = 8, 64.0
 _REPEATS = -0.15
 _FAMILIAR, _MOST_FRESH = 0.6, 9.0
@@ -127,10 +128,10 @@ class Signals:
         if habit.count > most or run > fastest or (spreads and habit.spread > widest):
             excess = measure_excess(habit, self._clock, event, spreads=spreads)
         if not habit.windows:
-            if habit.count == 1:
+            if habit.count == 1 and now - actor.swept < 2 * SLOT:
                 excess = measure_sweep(actor, habit, self._clock, event)
             elif habit.count > DEBUT and habit.debut and not denied:
-                excess = measure_debut(habit, self._clock, excess)
+                excess = measure_debut(habit, self._clock, event, excess)
 
         previous, refused = actor.previous, actor.refused
         actor.previous, actor.refused = key, refused + 1 if denied else 0
@@ -148,17 +149,16 @@ class Signals:
         if score < NOTABLE and strange == 1.0 and not watched:
             return score if run == 1 else score * run**_REPEATS, None
 
-        new = {int(each[0]): actor.contexts[each].surprise for each in contexts if each in actor.contexts}
-        # People travel, and one who keeps to their habits in every other way is likely to be the owner.
-        doubt = math.sqrt(rarity) if event.kind == "person" and excess is NO_EXCESS else 1.0
+        usual = excess is NO_EXCESS or (excess.kind == "sweep" and excess.count <= SWEEP)
+        network, place, role = weigh_contexts(event, actor, habit, self._clock, rarity if usual else 1.0)
         evidence = Evidence(
             knowledge=habit.knowledge,
             rarity=rarity,
             first_seen=1 + habit.surprise,
             peers=habit.peers,
-            network=1 + new.get(NETWORK, 0.0) * doubt,
-            place=1 + new.get(PLACE, 0.0),
-            role=1 + new.get(ROLE, 0.0),
+            network=network,
+            place=place,
+            role=role,
             target=1 + new_target,
             hour=1 + odd_hour,
             volume=excess.factor,

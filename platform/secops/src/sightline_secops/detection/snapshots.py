@@ -16,7 +16,7 @@ from sightline_secops.detection.budget import Budget, Day
 from sightline_secops.detection.cases import Case, Docket, Entry
 from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.crowds import Crowd
-from sightline_secops.detection.habits import Edge, Habit, Meter, Profile
+from sightline_secops.detection.habits import Edge, Habit, Meter, Moves, Profile
 from sightline_secops.detection.memory import Memory
 from sightline_secops.detection.waves import Wave
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 _HEADER = b"sightline/secops-detector/v1\n"
 _CLASSES: dict[str, Any] = {
-    each.__name__: each for each in (Case, Clock, Crowd, Day, Edge, Entry, Habit, Meter, Profile, Wave)
+    each.__name__: each for each in (Case, Clock, Crowd, Day, Edge, Entry, Habit, Meter, Moves, Profile, Wave)
 }
 _GETTERS = {each: attrgetter(*(part.name for part in fields(each))) for each in _CLASSES.values()}
 _HELP = "restore state.db, or move only that file away and replay the logs; feedback.jsonl stays valid"

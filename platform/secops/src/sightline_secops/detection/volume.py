@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from typing import TYPE_CHECKING, NamedTuple
 
 from sightline_secops.detection.habits import ACTION
@@ -14,6 +15,9 @@ if TYPE_CHECKING:
 
 SLOT = 300.0
 MOST = 100.0
+SWEEP = 6
+"""More new actions in a row than this are no ordinary piece of work."""
+
 DEBUT = 10
 """More calls than this are no try of a new action."""
 
@@ -21,7 +25,7 @@ _KINDS = ("count", "spread", "burst")
 _TOLERANCES = ((2, 5), (1.5, 2), (2, 5))
 _UNKNOWN = (60.0, 5.0, 30.0)
 _UNKNOWN_DENIED = (8.0, 4.0, 5.0)
-_SWEEP = 6
+_HASTY = 5
 
 
 class Excess(NamedTuple):
@@ -29,7 +33,7 @@ class Excess(NamedTuple):
 
     Attributes:
         factor: For the score.
-        kind: `count`, `spread`, `burst`, `sweep`; `accounts` for a crowd, or `wave`.
+        kind: `count`, `spread`, `burst`, `sweep`; for a crowd, one of `CROWDS`.
         count: What was counted.
         usual: The actor's own usual peak; 0 if it has none.
         rises: In how many windows the count has crept up, or 0.
@@ -45,6 +49,13 @@ class Excess(NamedTuple):
 
 
 NO_EXCESS = Excess()
+CROWDS = frozenset({"accounts", "strangers", "wave"})
+"""One address is denied as many accounts, or gets into many; many addresses are denied."""
+
+
+def saturate(factor: float) -> float:
+    """Return a factor that nears `MOST` without reaching it, so that the strongest event has the last count."""
+    return MOST * factor / (MOST + factor - 1)
 
 
 def find_limits(habit: Habit, in_group: Habit, *, denied: bool) -> list[float]:
@@ -71,6 +82,7 @@ def measure_excess(habit: Habit, clock: Clock, event: Event, *, spreads: bool) -
     # A program that lacks a permission retries. A person who makes many calls has reached for a script.
     if not guessing:
         trust *= 0.5 if event.outcome == "denied" else 1.5 if event.kind == "person" else 1
+    haste = _measure_haste(habit, clock, event)
     for at, count in enumerate((habit.count, habit.spread * spreads, habit.run)):
         if count > habit.limits[at]:
             meter = habit.meters[at] if habit.meters else None
@@ -80,9 +92,9 @@ def measure_excess(habit: Habit, clock: Clock, event: Event, *, spreads: bool) -
             # Guesses and different targets say more than repeats, and a steady climb says more than one high day.
             telling = guessing or _KINDS[at] == "spread"
             power = 1.4 * trust + rises / 4 if telling else trust * (1 if meter else 0.5) + rises / 12
-            factor = min(MOST, (count / limit) ** min(power, 4))
+            factor = min(MOST, (count / limit) ** min(power, 4) * haste)
             if factor > found.factor:
-                span = min(clock.age - habit.due + habit.length, SLOT if _KINDS[at] == "burst" else habit.length)
+                span = min(_measure_span(habit, clock), SLOT if _KINDS[at] == "burst" else math.inf)
                 found = Excess(factor, _KINDS[at], count, meter.usual if meter else 0.0, rises, span)
     return found
 
@@ -90,15 +102,30 @@ def measure_excess(habit: Habit, clock: Clock, event: Event, *, spreads: bool) -
 def measure_sweep(actor: Profile, habit: Habit, clock: Clock, event: Event) -> Excess:
     """Return the excess of new actions in quick succession, as in a reconnaissance. For a program, two are many."""
     trust = max(actor.surprises[ACTION], clock.maturity**2 / 2)
-    factor = (actor.sweep / _SWEEP) ** trust
-    if event.kind != "person":
-        factor = max(factor, actor.sweep**habit.debut)
+    factor = (actor.sweep / SWEEP) ** trust
+    if event.kind == "person":
+        factor = max(factor, 1) * actor.sweep ** (clock.experience / 2)
+    else:
+        factor = max(factor, actor.sweep ** (habit.debut * (1 + clock.experience / 2)))
     return Excess(min(MOST, factor), "sweep", actor.sweep) if factor > 1 else NO_EXCESS
 
 
-def measure_debut(habit: Habit, clock: Clock, excess: Excess) -> Excess:
+def measure_debut(habit: Habit, clock: Clock, event: Event, excess: Excess) -> Excess:
     """Return the excess of an action that is new for the actor and at once used in bulk, together with another."""
-    factor = min(MOST, excess.factor * (habit.count / DEBUT) ** (habit.debut / 2))
+    haste = _measure_haste(habit, clock, event) ** habit.debut if excess is NO_EXCESS else 1
+    factor = min(MOST, excess.factor * haste * (habit.count / DEBUT) ** (habit.debut / 2))
     if excess.kind == "spread":
         return excess._replace(factor=factor)
-    return Excess(factor, "count", habit.count, span=min(clock.age - habit.due + habit.length, habit.length))
+    return Excess(factor, "count", habit.count, span=_measure_span(habit, clock))
+
+
+def _measure_haste(habit: Habit, clock: Clock, event: Event) -> float:
+    """Return the factor for a program's excess that comes all at once. New work mostly comes at an even pace."""
+    if event.kind == "person" or event.outcome == "denied":
+        return 1.0
+    return float(max(1.0, habit.run / _HASTY) ** (clock.experience / 2))
+
+
+def _measure_span(habit: Habit, clock: Clock) -> float:
+    """Return for how long a habit's window has been open."""
+    return min(clock.age - habit.due + habit.length, habit.length)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_secops.detection.clock import HOUR
 from sightline_secops.detection.crowds import restore_event
 from sightline_secops.detection.meanings import MANY_ADDRESSES
-from sightline_secops.detection.volume import MOST, NO_EXCESS, Excess
+from sightline_secops.detection.volume import NO_EXCESS, Excess, saturate
 
 if TYPE_CHECKING:
     from sightline_secops.model.events import Event
@@ -82,6 +82,4 @@ def count_wave(waves: dict[str, Wave], event: Event, now: float) -> tuple[Excess
     if wave.hours < _LEAST_HOURS or len(wave.denied) <= wave.limit:
         return NO_EXCESS, []
     events, wave.waiting = wave.waiting, []
-    # The factor nears its limit without reaching it, so that the strongest event has the last count.
-    factor = (len(wave.denied) / wave.limit) ** 3
-    return Excess(MOST * factor / (MOST + factor - 1), "wave", len(wave.denied), wave.peak), events
+    return Excess(saturate((len(wave.denied) / wave.limit) ** 3), "wave", len(wave.denied), wave.peak), events
