@@ -109,10 +109,23 @@ def test_a_replay_gives_the_same_output_and_state(capsys, tmp_path, cores):
     assert (said[0], said[1]["counts"]["broken"], "no log file" in said[2]) == (1, KEPT_REJECTED + 6, True)
 
 
+def test_batches_that_are_read_far_ahead_have_their_own_counts(tmp_path):
+    """Also if more were asked for than there are; after the last, there is a snapshot again."""
+    inputs = [str(write(tmp_path / "log", routine(9000)))]
+    local = EventStream(inputs)
+    with closing(ReadingProcess()) as process:
+        remote = RemoteStream(process, Opening(inputs, follow=False, since=None, saved=None), print)
+        for expected, batch in zip(local.read(), remote.read(), strict=True):
+            remote.read_ahead(8)
+            assert (batch, remote.counts, remote.is_ahead) == (expected, local.counts, True)
+        assert (remote.snapshot(), remote.counts.events) == (local.snapshot(), 9000)
+
+
 @pytest.mark.parametrize("ends_by", ["crash", "stop"])
 def test_a_checkpoint_between_batches_that_were_read_ahead_is_exact(tmp_path, monkeypatch, ends_by):
     """The run that continues it ends with the state of an uninterrupted one."""
     options = pipeline.RunOptions([str(write_attacks(tmp_path, 12_000))])
+    monkeypatch.setattr(pipeline, "_BATCHES_AHEAD", 2)
 
     def run(name, *, interrupted=False):
         (tmp_path / name).mkdir(exist_ok=True)
@@ -121,12 +134,13 @@ def test_a_checkpoint_between_batches_that_were_read_ahead_is_exact(tmp_path, mo
             if not interrupted:
                 list(running.run())
             elif ends_by == "stop":
-                list(running.run(lambda: running.counts.events >= 6000))
+                list(running.run(lambda: running.counts.events >= 4000))
             else:
                 with closing(running.run()) as steps:
-                    for every_s in (1e9, 1e9, 0, 1e9, 1e9):
+                    # The checkpoint is due at the second batch, when the third has been asked for already.
+                    for every_s, saves in ((1e9, False), (0, False), (0, True), (1e9, False), (1e9, False)):
                         monkeypatch.setattr(pipeline, "CHECKPOINT_EVERY_S", every_s)
-                        assert next(steps) == (not every_s)
+                        assert next(steps) == saves
         return running.counts.events
 
     assert run("whole") == 12_032

@@ -44,6 +44,8 @@ _WORK_PER_CHECKPOINT = 20
 """The time between two checkpoints is at least this many times what the last one took."""
 _FEW_EVENTS = 200
 """After a smaller batch, the next may be a second away, and a checkpoint should not wait for it."""
+_BATCHES_AHEAD = 8
+"""Batches take unequal times to read and to score. When following, it is one, as each may take a second to come."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,13 +135,14 @@ class Pipeline:
 
         with closing(self.stream.read()) as batches, collect_rarely():
             for batch in batches:
-                if isinstance(self.stream, RemoteStream) and len(batch) > _FEW_EVENTS and not (is_due() or stopped()):
-                    # The stream leaves this batch behind, so a checkpoint or the end must wait for the next.
-                    self.stream.read_ahead()
-                    self._observe(batch)
+                remote = self.stream if isinstance(self.stream, RemoteStream) else None
+                if remote and len(batch) > _FEW_EVENTS and not (is_due() or stopped()):
+                    remote.read_ahead(1 if self._options.follow else _BATCHES_AHEAD)
+                self._observe(batch)
+                if remote and remote.is_ahead:
+                    # The stream has left this batch behind, so a checkpoint or the end must wait for a later one.
                     yield False
                     continue
-                self._observe(batch)
                 if stopped():
                     break
                 if saves := is_due():

@@ -1,6 +1,6 @@
 """Stands for the `EventStream` of the second process.
 
-That process reads a batch only when it is asked to, so it is at most one batch ahead, and otherwise exactly here.
+That process reads a batch only when it is asked to, so once all those have been taken, it is exactly here.
 """
 
 from __future__ import annotations
@@ -21,14 +21,19 @@ if TYPE_CHECKING:
 class RemoteStream:
     """Is like `EventStream`; of many records that are rejected between two batches, `reject` gets only the last.
 
-    Its attributes are those just after the batch that was yielded last, also while the next is read.
+    Its attributes are those just after the batch that was yielded last, also while the next are read.
     """
 
     def __init__(self, process: ReadingProcess, opening: Opening, reject: Callable[[Rejected], None]) -> None:
         self._process, self._reject = process, reject
-        self._is_ahead = False
+        self._unanswered = 1
         process.ask(opening)
         self._take_report()
+
+    @property
+    def is_ahead(self) -> bool:
+        """Whether a batch was asked for that has not been yielded yet."""
+        return self._unanswered > 0
 
     def list_empty(self) -> list[str]:
         """See `EventStream`."""
@@ -40,18 +45,20 @@ class RemoteStream:
             self.read_ahead()
             events = self._take_report()
             if events is None:
+                while self.is_ahead:
+                    self._take_report()
                 return
             yield unpack(events)
 
-    def read_ahead(self) -> None:
-        """Let the next batch be read now. Until it is yielded, there is no snapshot."""
-        if not self._is_ahead:
-            self._is_ahead = True
+    def read_ahead(self, batches: int = 1) -> None:
+        """Let the next batches be read now. Until they are yielded, there is no snapshot."""
+        while self._unanswered < batches:
+            self._unanswered += 1
             self._process.ask(Request.BATCH)
 
     def snapshot(self) -> bytes:
-        """See `EventStream`. After `read_ahead`, take the next batch first: a restart would skip its events."""
-        if self._is_ahead:
+        """See `EventStream`. After `read_ahead`, take those batches first: a restart would skip their events."""
+        if self.is_ahead:
             raise RuntimeError("cannot take a snapshot while the next batch is being read")
         self._process.ask(Request.SNAPSHOT)
         saved: bytes = self._process.wait()
@@ -59,7 +66,7 @@ class RemoteStream:
 
     def _take_report(self) -> bytes | None:
         report: Report = self._process.wait()
-        self._is_ahead = False
+        self._unanswered -= 1
         self.counts, self.watermark, self.problem = report.counts, report.watermark, report.problem
         self._empty = report.empty
         for rejected in report.rejected:

@@ -12,6 +12,7 @@ import threading
 import traceback
 from collections import deque
 from contextlib import suppress
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.garbage import collect_rarely
@@ -36,12 +37,26 @@ def main() -> None:
     channel.set_inheritable(False)
     requests: queue.SimpleQueue[Any] = queue.SimpleQueue()
     threading.Thread(target=_listen, args=(channel.makefile("rb"), requests.put)).start()
+    replies: queue.Queue[object] = queue.Queue()
+    threading.Thread(target=_answer, args=(channel.makefile("wb"), replies)).start()
     try:
-        with channel.makefile("wb") as replies, collect_rarely():
+        with collect_rarely():
             for reply in _guard(_reply(requests.get)):
-                send(replies, reply)
+                replies.put(reply)
+        replies.join()
     finally:
-        os._exit(1)  # a normal exit would wait for the thread, and the first process for this one
+        os._exit(1)  # a normal exit would wait for the threads, and the first process for this one
+
+
+def _answer(pipe: BufferedIOBase, replies: queue.Queue[object]) -> None:
+    """Send replies. A batch is larger than the socket's buffer, and reading must not wait until it is taken."""
+    try:
+        with suppress(OSError):
+            while True:
+                send(pipe, replies.get())
+                replies.task_done()
+    finally:
+        os._exit(1)
 
 
 def _listen(pipe: BufferedIOBase, put: Callable[[object], None]) -> None:
@@ -59,7 +74,8 @@ def _reply(take: Callable[[], Any]) -> Iterator[Report | bytes]:
     stream = _open(take(), rejected.append)
     batches, events = stream.read_packed(), None
     while True:
-        yield Report(events, stream.counts, stream.watermark, stream.problem, stream.list_empty(), list(rejected))
+        counts = replace(stream.counts)  # the next batch may be read before this one is sent
+        yield Report(events, counts, stream.watermark, stream.problem, stream.list_empty(), list(rejected))
         rejected.clear()
         while take() is Request.SNAPSHOT:
             yield stream.snapshot()
