@@ -1,10 +1,12 @@
 """Results that would surprise say why they are so, and what to do."""
 
 import time
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
+from sightline_secops.running import pipeline as pipelines
 from sightline_secops.running.findings import save_finding
 from sightline_secops.running.pipeline import Pipeline, RunOptions
 from sightline_secops.running.state import open_state
@@ -87,6 +89,54 @@ def test_explain_says_why_an_incident_did_not_notify(capsys, status, why, advice
     assert (f"Status {status}: nobody was notified" in out, why in out, advice in out) == (True, True, True), out
     assert "notified" not in secops(capsys, "explain", "loud")[1]
     assert "`explain ID` says why" in secops(capsys, "explain")[2]
+
+
+@pytest.mark.parametrize(
+    ("budget", "said", "advises_more"),
+    [(1, "went to 1 other incident. That is all of it.", True), (1000, "2 were about the same action, `", False)],
+)
+def test_explain_says_what_became_of_the_budget(capsys, budget, said, advises_more):
+    """A larger one is advised only where it can help."""
+    records = routine(300) + [
+        each for user in range(3) for each in attack(START + 5 * DAY + user * 600, f"user-{user}")
+    ]
+    found = secops(capsys, "replay", write(Path("log"), records), *STATE, f"--budget={budget}", "--json")[1]
+    *_, last = (each for each in found["incidents"] if each["status"] == "over-budget")
+    out = " ".join(secops(capsys, "explain", last["id"])[1].split())
+    assert (said in out, "raise --budget" in out) == (True, advises_more), out
+
+
+def test_a_new_budget_is_said_to_apply_to_new_events(capsys):
+    """Not for a new state, nor if it stays the same."""
+    log = write(Path("log"), routine(10))
+    said = [secops(capsys, "replay", log, *STATE, f"--budget={budget}")[2] for budget in (4, 4, 9, 9)]
+    assert ["from 4 to 9 for new events only" in each for each in said] == [False, False, True, False]
+    assert "--budget" not in said[0]
+
+
+def test_a_since_that_reads_nothing_does_not_mark_the_state(capsys):
+    """Nothing was skipped, so the next replay does not advise to start anew."""
+    log = write(Path("log"), routine(10))
+    said = [secops(capsys, "replay", log, *STATE, *more)[2] for more in ((), ("--since=21d",), ())]
+    assert ("nothing new" in said[2], "cannot go back" in said[2]) == (True, False)
+
+
+def test_an_interrupted_replay_says_what_is_saved(capsys, monkeypatch):
+    """The next one reads the rest."""
+    log, run = write(Path("log"), routine(4100)), Pipeline.run
+
+    def interrupt(self):
+        with closing(run(self)) as steps:
+            for every_s in (0, 1e9):
+                patch.setattr(pipelines, "CHECKPOINT_EVERY_S", every_s)
+                yield next(steps)
+        raise KeyboardInterrupt
+
+    with monkeypatch.context() as patch:
+        patch.setattr(Pipeline, "run", interrupt)
+        code, _, err = secops(capsys, "replay", log, *STATE)
+    assert (code, "the last checkpoint has 2,000 of 4,000 events" in err) == (130, True), err
+    assert secops(capsys, "replay", log, *STATE, "--json")[1]["counts"]["events"] == 2100
 
 
 @pytest.mark.parametrize(("score", "shown"), [(99.96, "99.9"), (100, "100.0"), (399.99999999999994, "399.9")])

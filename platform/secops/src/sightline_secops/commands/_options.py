@@ -19,7 +19,9 @@ RULES = click.Path(exists=True, path_type=Path)
 inputs_argument = click.argument("inputs", nargs=-1, required=True, metavar="INPUT...")
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 state_option = click.option("--state", "folder", type=FOLDER, default=STATE, show_default=True, help="State folder.")
-since_option = click.option("--since", "since_s", type=DurationOption(1), help="Skip what is older, such as 14d.")
+since_option = click.option(
+    "--since", "since_s", type=DurationOption(1), help="Skip what is older, such as 14d; at most 365d."
+)
 
 
 def detector_options(command: Callable[..., Any]) -> Callable[..., Any]:

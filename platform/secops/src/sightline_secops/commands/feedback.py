@@ -124,10 +124,12 @@ def list_feedback(*, show_all: bool, folder: Path, as_json: bool) -> int:
 @state_option
 @json_option
 def revoke(*, name: str, author: str, reason: str, folder: Path, as_json: bool) -> int:
-    """Revoke feedback. It stays in the journal."""
+    """Revoke feedback. It stays in the journal. The start of its ID is enough."""
     from sightline_core.suggest import suggestion
+    from sightline_secops.running.names import complete_id
 
     journal = _open_journal(folder)
+    name = complete_id(name, journal.read())
     entry = journal.read().get(name)
     if entry is None:
         help_text = suggestion(name, journal.read(), "`sightline secops feedback list` shows the IDs")
@@ -147,12 +149,12 @@ def _open_journal(folder: Path) -> Journal:
 
 def _read_incident(folder: Path, name: str) -> Incident:
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.findings import read_finding
+    from sightline_secops.running.findings import list_ids, read_finding
     from sightline_secops.running.names import complete_id
     from sightline_secops.running.state import open_state
 
     with open_state(folder) as state:
-        incident = read_finding(state, complete_id(state, name.encode(errors="replace").decode()))
+        incident = read_finding(state, complete_id(name.encode(errors="replace").decode(), list_ids(state)))
     if not isinstance(incident, Incident):
         help_text = "for a Sigma match, write a Sigma filter" if incident else "`sightline secops explain` lists them"
         raise SightlineError(f"no incident `{name}`", where=str(folder), help=help_text)

@@ -47,7 +47,6 @@ def command(
     from dataclasses import asdict
 
     from sightline_core.envelope import dumps, envelope
-    from sightline_core.progress import progress_line
     from sightline_secops.commands._detecting import choose_destinations, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
     from sightline_secops.running.delivery import Courier
@@ -71,10 +70,8 @@ def command(
         state = stack.enter_context(open_state(place, create=True))
         courier = stack.enter_context(closing(Courier(state, to, console.warn)))
         courier.fetch_feedback()
-        pipeline, tell = Pipeline(state, options, console.warn, matcher, process=process), progress_line(console)
-        for _ in pipeline.run():
-            tell(f"{pipeline.counts.events:,} events")
-        console.redraw("")
+        pipeline = Pipeline(state, options, console.warn, matcher, process=process)
+        _read(console, pipeline, resumable=resumable)
         incidents, matches = (
             list(list_findings(state, Incident, unshown=True)),
             list(list_findings(state, Match, unshown=True)),
@@ -107,6 +104,23 @@ def command(
     if matches or any(each.status != "suppressed" for each in incidents):
         return ExitCode.NO
     return ExitCode.OK if pipeline.counts.events else ExitCode.NOTHING
+
+
+def _read(console: Console, pipeline: Pipeline, *, resumable: bool) -> None:
+    from sightline_core.progress import progress_line
+
+    tell, saved = progress_line(console), 0
+    try:
+        for is_saved in pipeline.run():
+            saved = pipeline.counts.events if is_saved else saved
+            tell(f"{pipeline.counts.events:,} events")
+    except KeyboardInterrupt:
+        console.redraw("")
+        if resumable and pipeline.counts.events:
+            done = f"{saved:,} of {pipeline.counts.events:,} events"
+            console.note(f"the last checkpoint has {done}; the same command continues from there")
+        raise
+    console.redraw("")
 
 
 def _print_findings(console: Console, incidents: Sequence[Incident], matches: Sequence[Match] | None) -> None:

@@ -9,9 +9,10 @@ from sightline_secops.detection.clock import DAY
 
 FLOOR = 15.0
 """No lower score is an incident, however quiet the day."""
+ALIKE = 2
+"""After so many incidents of a day about one action, another needs four times their score."""
 
 _MAX_DAYS, _MAX_SCORES = 400, 256
-_ALIKE = 2
 _LAST = 400.0
 """What the last incident of a budget takes at the beginning of a day; towards midnight, less."""
 
@@ -83,10 +84,15 @@ class Budget:
         expected = self._expect(time, claim, 2 * size, later=True) + unforeseen
         ahead = max(0.0, len(spent) / max(1, size) - max(0.2, time % DAY / DAY)) / 0.8
         floor = max(FLOOR * 12**ahead, _LAST * math.sqrt(rest) if left == 1 and size > 2 else 0.0)
-        if expected > left - 0.75 or score < floor or (len(alike) >= _ALIKE and score < 4 * max(alike)):
+        if expected > left - 0.75 or score < floor or (len(alike) >= ALIKE and score < 4 * max(alike)):
             return False
         day.actions[prefix + case], day.topics[told] = topic[1], True
         return True
+
+    def list_granted(self, time: float) -> list[str]:
+        """Return the leading actions of a day's incidents; those of the shadow period only if it has no others."""
+        actions = self.days.get(str(int(time // DAY)), Day()).actions
+        return [action for name, action in actions.items() if not name.startswith("shadow ")] or [*actions.values()]
 
     def note_change(self, time: float) -> None:
         """Remember that an incident was raised which a roll-out could explain."""

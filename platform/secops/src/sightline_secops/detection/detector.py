@@ -126,6 +126,10 @@ class Detector:
         """Return the actions that anybody has used."""
         return {key.partition(" (")[0] for group in self._state.memory.groups.values() for key in group.actions}
 
+    def list_granted(self, time: float) -> list[str]:
+        """Return the leading action of each incident that got a part of a day's budget."""
+        return self._state.budget.list_granted(time)
+
     def _find_cover(self, given: dict[str, list[Feedback]], event: Event) -> str:
         """Return the ID of feedback that covers an event. Stolen credentials are used from elsewhere."""
         for each in given.get(event.actor, ()):

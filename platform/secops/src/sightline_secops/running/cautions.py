@@ -76,6 +76,14 @@ def explain_widening(cutoff: float) -> str:
     )
 
 
+def explain_new_budget(earlier: int, budget: int) -> str:
+    """Return the warning for a run that changes the budget of its state."""
+    return (
+        f"--budget changes from {earlier} to {budget} for new events only; earlier incidents keep their status. To "
+        "compare budgets, replay with another --state"
+    )
+
+
 def explain_lateness(late: int, *, follow: bool) -> str:
     """Return the warning for a number of late events: what that means, and what to do."""
     meaning = (

@@ -28,13 +28,13 @@ def load_detector(state: State) -> Detector:
     return Detector(state.read_settings(), state.read_snapshot("detector"))
 
 
-def complete_id(state: State, word: str) -> str:
+def complete_id(word: str, ids: Collection[str]) -> str:
     """Return the ID that begins with a word, or the word if there is none.
 
     Raises:
         SightlineError: There are several.
     """
-    found = _find_ids(word, list_ids(state)) if word else []
+    found = _find_ids(word, ids) if word else []
     if len(found) > 1 and word not in found:
         raise SightlineError(f"`{word}` fits several IDs", help=f"use one of: {KnownNames(found).listing}")
     return found[0] if len(found) == 1 else word
@@ -88,7 +88,7 @@ def refuse_wildcards(names: Sequence[str]) -> None:
 
 
 def _find_ids(word: str, ids: Collection[str]) -> list[str]:
-    return [each for each in ids if each.startswith((word, f"sigma-{word}"))]
+    return [each for each in ids if each.startswith((word, f"sigma-{word}", f"feedback-{word}"))]
 
 
 def _find_parts(word: str, names: Collection[str]) -> list[str]:

@@ -18,7 +18,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.garbage import collect_rarely
 from sightline_secops.detection.detector import Detector
 from sightline_secops.events.stream import EventStream
-from sightline_secops.running.cautions import Cautions, explain_widening
+from sightline_secops.running.cautions import Cautions, explain_new_budget, explain_widening
 from sightline_secops.running.findings import delete_oldest, read_finding, save_finding
 from sightline_secops.running.health import Health
 from sightline_secops.running.journal import Journal
@@ -112,6 +112,8 @@ class Pipeline:
         self._events: Counter[str] = Counter()
         self.health = Health(newest=state.read_note("newest", {}))
         self._cutoff = self._move_cutoff(state.read_note("cutoff", 0), options.since or 0)
+        if self._before.events and self.settings.budget != (earlier := state.read_settings().budget):
+            warn(explain_new_budget(earlier, self.settings.budget))
         if state.read_note("created") is None:
             state.write_note("created", clock())
 
@@ -233,7 +235,9 @@ class Pipeline:
                 outbox.add(finding, notify=save_finding(state, finding), datadog=self._options.datadog)
             delete_oldest(state)
             state.write_note("settings", asdict(self.settings))
-            state.write_note("cutoff", self._cutoff)
+            # A run that has read nothing has left nothing behind.
+            if self.counts.read or self._cutoff < state.read_note("cutoff", 0):
+                state.write_note("cutoff", self._cutoff)
             state.write_note("first", self._first)
             state.write_note("newest", self.health.newest)
             state.write_note("rejected", list(self.rejected))

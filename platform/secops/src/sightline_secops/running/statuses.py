@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs import shell
+from sightline_secops.detection.budget import ALIKE
+from sightline_secops.running.names import load_detector
+from sightline_secops.running.text import format_time
 
 if TYPE_CHECKING:
     from sightline_secops.model.incidents import Incident
@@ -25,17 +29,7 @@ def explain_status(incident: Incident, state: State) -> list[str]:
                 "It will not notify later. Examine it once: an attack that was already going on can pass for a habit.",
             ]
         case "over-budget":
-            return [
-                (
-                    f"It got no part of its day's budget of incidents (--budget, now {settings.budget}). That was "
-                    "spent or kept for higher scores, or two incidents of that day were about the same action."
-                ),
-                "It is considered again if its score grows by a quarter.",
-                (
-                    "Examine it if you have time. If such incidents should notify, raise --budget; if others use the "
-                    "budget up for expected work, give feedback on those."
-                ),
-            ]
+            return _explain_budget(incident, load_detector(state).list_granted(incident.end), settings.budget)
         case "suppressed":
             revoke = ("sightline", "secops", "feedback", "revoke")
             return [
@@ -51,3 +45,22 @@ def explain_status(incident: Incident, state: State) -> list[str]:
             ]
         case _:
             return []
+
+
+def _explain_budget(incident: Incident, granted: list[str], size: int) -> list[str]:
+    """Say what became of the budget; `granted` has the leading actions of the incidents that got a part of it."""
+    action = max(incident.timeline, key=lambda step: step.score).action
+    advice = "If such incidents should notify, raise --budget; if the others are expected work, give feedback on them."
+    if len(granted) >= size:
+        why = "That is all of it."
+    elif (alike := granted.count(action)) >= ALIKE:
+        why = f"{alike} were about the same action, `{action}`. With any budget, another needs four times their score."
+        advice = "If those are expected work, give feedback on them."
+    else:
+        why = "Whatever was left was kept for higher scores."
+    return [
+        f"It got no part of the budget (--budget, now {size}).",
+        f"That of {format_time(incident.end)[:10]} went to {count_of(len(granted), 'other incident')}. {why}",
+        "It is considered again if its score grows by a quarter.",
+        f"Examine it if you have time. {advice}",
+    ]

@@ -31,7 +31,7 @@
     logs:DeleteLogStream: 0.35 deletes a log stream
     ses:DeleteIdentity|ses:DeleteEmailIdentity: 0.25 deletes a sender of email
 - technique: T1562.001
-  next: Restore the defence, and review what this actor did while it was off.
+  next: If this was not planned, undo it, and review what this actor did while the defence was weaker.
   rows:
     guardduty:DeleteDetector: 0.92 deletes a GuardDuty detector
     guardduty:UpdateDetector|guardduty:UpdateMemberDetectors|guardduty:UpdateOrganizationConfiguration: 0.5 changes what GuardDuty watches
