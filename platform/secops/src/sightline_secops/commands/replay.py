@@ -71,7 +71,7 @@ def command(
         courier = stack.enter_context(closing(Courier(state, to, console.warn)))
         courier.fetch_feedback()
         pipeline = Pipeline(state, options, console.warn, matcher, process=process)
-        _read(console, pipeline, resumable=resumable)
+        _read(console, pipeline, resumable=resumable and "-" not in inputs)
         incidents, matches = (
             list(list_findings(state, Incident, unshown=True)),
             list(list_findings(state, Match, unshown=True)),
