@@ -117,6 +117,7 @@ def test_feedback_holds_until_it_is_revoked(capsys, tmp_path, revoked):
     if revoked:
         start = data["feedback"][0]["id"].removeprefix("feedback-")[:4]
         assert "revoked at" in secops(capsys, "feedback", "revoke", start, *WHO)[1]
+        assert "revoked at" in secops(capsys, "feedback", "revoke", data["feedback"][0]["id"], *WHO)[1]
     _, data, _ = secops(capsys, "replay", write(log, attack(now + 60)), "--state", "secops-state", "--json")
     assert ("raised" in [each["status"] for each in data["incidents"]]) == revoked
     assert len(secops(capsys, "feedback", "list", "--json")[1]["feedback"]) == 1 - revoked

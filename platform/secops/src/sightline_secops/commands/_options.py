@@ -20,7 +20,10 @@ inputs_argument = click.argument("inputs", nargs=-1, required=True, metavar="INP
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 state_option = click.option("--state", "folder", type=FOLDER, default=STATE, show_default=True, help="State folder.")
 since_option = click.option(
-    "--since", "since_s", type=DurationOption(1), help="Skip what is older, such as 14d; at most 365d."
+    "--since",
+    "since_s",
+    type=DurationOption(1),
+    help="Only read events newer than this duration, such as 14d. The maximum is 365d.",
 )
 
 

@@ -17,6 +17,7 @@ from sightline_secops.commands._options import json_option, state_option
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from sightline_secops.detection.detector import Detector
     from sightline_secops.running.state import State
 
 
@@ -61,6 +62,7 @@ def _list(state: State, actor: str | None) -> tuple[dict[str, Any], list[str]]:
 
 def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:
     from dataclasses import asdict
+    from functools import cache
 
     from sightline_core.outputs.log import visible
     from sightline_secops.model.incidents import Incident
@@ -68,17 +70,23 @@ def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:
     from sightline_secops.running.statuses import explain_status
     from sightline_secops.running.text import describe_finding
 
+    @cache
+    def load() -> Detector:
+        # The snapshot may be large, and most incidents are explained without it.
+        from sightline_secops.running.names import load_detector
+
+        return load_detector(state)
+
     finding = read_finding(state, what)
     if finding is None:
-        from sightline_secops.running.names import complete_name, load_detector
+        from sightline_secops.running.names import complete_name
 
-        detector = load_detector(state)
-        what = complete_name(state, detector, what)
+        what = complete_name(state, load(), what)
         finding = read_finding(state, what)
     if isinstance(finding, Incident):
-        return {"incident": asdict(finding)}, describe_finding(finding, status=explain_status(finding, state))
+        return {"incident": asdict(finding)}, describe_finding(finding, status=explain_status(finding, state, load))
     if finding:
         return {"match": asdict(finding)}, describe_finding(finding)
-    profile, (data, lines) = detector.describe(what), _list(state, what)
+    profile, (data, lines) = load().describe(what), _list(state, what)
     normal = [f"What is normal for {what}", *(f"  {line}" for line in profile), ""]
     return {"actor": what, "profile": profile, **data}, [*map(visible, normal), *lines]

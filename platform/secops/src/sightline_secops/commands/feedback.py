@@ -124,15 +124,16 @@ def list_feedback(*, show_all: bool, folder: Path, as_json: bool) -> int:
 @state_option
 @json_option
 def revoke(*, name: str, author: str, reason: str, folder: Path, as_json: bool) -> int:
-    """Revoke feedback. It stays in the journal. The start of its ID is enough."""
+    """Revoke feedback. It stays in the journal. ID may be a unique prefix."""
     from sightline_core.suggest import suggestion
     from sightline_secops.running.names import complete_id
 
     journal = _open_journal(folder)
-    name = complete_id(name, journal.read())
-    entry = journal.read().get(name)
+    entries = journal.read()
+    name = complete_id(name, entries)
+    entry = entries.get(name)
     if entry is None:
-        help_text = suggestion(name, journal.read(), "`sightline secops feedback list` shows the IDs")
+        help_text = suggestion(name, entries, "`sightline secops feedback list` shows the IDs")
         raise SightlineError(f"no feedback `{name}`", where=str(folder), help=help_text)
     if entry.did == "add":
         journal.revoke(entry.feedback, author, reason, time.time())

@@ -95,7 +95,8 @@ class Pipeline:
     ) -> None:
         self._state, self._options, self._warn, self._matcher, self._clock = state, options, warn, matcher, clock
         given: dict[str, Any] = {"budget": options.budget, "shadow_s": options.shadow_s}
-        self.settings = replace(state.read_settings(), **{key: each for key, each in given.items() if each is not None})
+        earlier = state.read_settings()
+        self.settings = replace(earlier, **{key: each for key, each in given.items() if each is not None})
         self.rejected: deque[dict[str, str]] = deque(state.read_note("rejected", []), KEPT_REJECTED)
         self._detector = Detector(self.settings, state.read_snapshot("detector"))
         self.stream = self._open_stream(process)
@@ -112,8 +113,8 @@ class Pipeline:
         self._events: Counter[str] = Counter()
         self.health = Health(newest=state.read_note("newest", {}))
         self._cutoff = self._move_cutoff(state.read_note("cutoff", 0), options.since or 0)
-        if self._before.events and self.settings.budget != (earlier := state.read_settings().budget):
-            warn(explain_new_budget(earlier, self.settings.budget))
+        if self._before.events and self.settings.budget != earlier.budget:
+            warn(explain_new_budget(earlier.budget, self.settings.budget))
         if state.read_note("created") is None:
             state.write_note("created", clock())
 
@@ -129,6 +130,7 @@ class Pipeline:
             SightlineError: An input or the state cannot be used.
         """
         saved_at, cost_s, saved_counts = time.monotonic(), 0.0, replace(self.stream.counts)
+        remote = self.stream if isinstance(self.stream, RemoteStream) else None
 
         def is_due() -> bool:
             waited_s = time.monotonic() - saved_at
@@ -137,7 +139,6 @@ class Pipeline:
 
         with closing(self.stream.read()) as batches, collect_rarely():
             for batch in batches:
-                remote = self.stream if isinstance(self.stream, RemoteStream) else None
                 if remote and len(batch) > _FEW_EVENTS and not (is_due() or stopped()):
                     remote.read_ahead(1 if self._options.follow else _BATCHES_AHEAD)
                 self._observe(batch)
@@ -235,7 +236,7 @@ class Pipeline:
                 outbox.add(finding, notify=save_finding(state, finding), datadog=self._options.datadog)
             delete_oldest(state)
             state.write_note("settings", asdict(self.settings))
-            # A run that has read nothing has left nothing behind.
+            # If a run has read nothing, its --since has skipped nothing for good.
             if self.counts.read or self._cutoff < state.read_note("cutoff", 0):
                 state.write_note("cutoff", self._cutoff)
             state.write_note("first", self._first)

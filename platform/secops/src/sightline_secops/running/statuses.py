@@ -8,15 +8,17 @@ from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs import shell
 from sightline_secops.detection.budget import ALIKE
-from sightline_secops.running.names import load_detector
 from sightline_secops.running.text import format_time
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from sightline_secops.detection.detector import Detector
     from sightline_secops.model.incidents import Incident
     from sightline_secops.running.state import State
 
 
-def explain_status(incident: Incident, state: State) -> list[str]:
+def explain_status(incident: Incident, state: State, load_detector: Callable[[], Detector]) -> list[str]:
     """Return sentences; none for a raised incident. The settings are those of the last run, and may have changed."""
     settings = state.read_settings()
     match incident.status:
@@ -29,7 +31,7 @@ def explain_status(incident: Incident, state: State) -> list[str]:
                 "It will not notify later. Examine it once: an attack that was already going on can pass for a habit.",
             ]
         case "over-budget":
-            return _explain_budget(incident, load_detector(state).list_granted(incident.end), settings.budget)
+            return _explain_budget(incident, load_detector().list_granted(incident.end), settings.budget)
         case "suppressed":
             revoke = ("sightline", "secops", "feedback", "revoke")
             return [
@@ -57,10 +59,10 @@ def _explain_budget(incident: Incident, granted: list[str], size: int) -> list[s
         why = f"{alike} were about the same action, `{action}`. With any budget, another needs four times their score."
         advice = "If those are expected work, give feedback on them."
     else:
-        why = "Whatever was left was kept for higher scores."
+        why = "Any remainder was reserved for higher scores."
     return [
         f"It got no part of the budget (--budget, now {size}).",
-        f"That of {format_time(incident.end)[:10]} went to {count_of(len(granted), 'other incident')}. {why}",
+        f"The budget of {format_time(incident.end)[:10]} went to {count_of(len(granted), 'other incident')}. {why}",
         "It is considered again if its score grows by a quarter.",
         f"Examine it if you have time. {advice}",
     ]

@@ -1,6 +1,6 @@
 """Stands for the `EventStream` of the second process.
 
-That process reads a batch only when it is asked to, so once all those have been taken, it is exactly here.
+That process reads a batch only on request. When no request is open, its position is that of the last batch yielded.
 """
 
 from __future__ import annotations
