@@ -29,6 +29,19 @@ def test_a_service_needs_no_database(tmp_path: Path, file: str) -> None:
     assert not list(tmp_path.glob("*.db"))
 
 
+@pytest.mark.parametrize("mode", ["none", "otel", "ddtrace"])
+def test_the_master_holds_no_flask_and_shares_its_objects(tmp_path: Path, mode: str) -> None:
+    """What the worker finds before it imports the app is what it has inherited."""
+    if mode != "none":
+        pytest.importorskip({"otel": "opentelemetry.sdk", "ddtrace": "ddtrace"}[mode])
+    report = "import gc, sys; print('flask:', 'flask' in sys.modules, 'frozen:', gc.get_freeze_count() > 1000)"
+    write_module(tmp_path / "weather.py", report)
+    done = run(
+        START, PYTHONPATH=str(tmp_path), SIGHTLINE_DATA=str(tmp_path), SIGHTLINE_PORT="0", SIGHTLINE_TELEMETRY=mode
+    )
+    assert "flask: False frozen: True" in done.stdout
+
+
 @pytest.mark.parametrize(
     ("file", "code", "message"),
     [

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import sys
 from importlib import import_module
@@ -91,6 +92,11 @@ def _create_data_directory(settings: ServiceSettings) -> None:
         ) from error
 
 
+def _share_memory(_arbiter: Arbiter, _worker: object) -> None:
+    # A garbage collection writes to each object that it visits, so the worker would copy most pages of the master.
+    gc.freeze()
+
+
 def _create_app(module: str, settings: ServiceSettings) -> Flask:
     # Imported in the worker, not before the fork: reference counting soon copies the shared pages, which costs 8 MB per
     # service, 24 MB with ddtrace.
@@ -135,6 +141,7 @@ def run(name: str, package: str = "") -> None:
             "errorlog": "-",
             "worker_tmp_dir": "/dev/shm" if os.path.isdir("/dev/shm") else None,  # noqa: S108, PTH112 - recommended by gunicorn: writing its heartbeat file must not block on a disk
             "control_socket_disable": True,
+            "pre_fork": _share_memory,
         },
         lambda: _create_app(module, settings),
     ).run()

@@ -9,7 +9,6 @@ from collections.abc import Iterable, Iterator
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
-import flask
 import structlog
 
 from . import load_runs, signals, traffic
@@ -21,6 +20,7 @@ from .tracing import Tracing
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import StartResponse, WSGIEnvironment
+    from flask import Flask
 
 ENVIRON_KEY = "sightline.scope"
 
@@ -131,8 +131,11 @@ class _Body:
             self._request.finish()
 
 
-def install(app: flask.Flask, tracing: Tracing, metrics: Metrics, traffic_key: str, *, access_log: bool) -> None:
+def install(app: "Flask", tracing: Tracing, metrics: Metrics, traffic_key: str, *, access_log: bool) -> None:
     """Instrument `app`. Call it right after creating the app: earlier hooks run outside the span."""
+    # Imported here, so that gunicorn's master, which only logs, does not hold a copy of Flask.
+    import flask
+
     tracing.instrument_flask(app)
 
     def enter() -> None:
