@@ -107,7 +107,7 @@ def test_all_steps_pass_and_nothing_leaves_the_machine(tmp_path: Path) -> None:
             process.kill()
             process.wait()
     result: dict[str, Any] = json.loads(output)["data"]
-    assert result["not_held"] == [], narrated(folder)
+    assert result["not_held"] == [], f"{narrated(folder)}{result['steps'][-1]}"
     assert process.returncode == 0
     facts = {name: value for step in result["steps"] for name, value in step["facts"].items()}
     assert facts["paged_after_s"] <= 180
@@ -131,7 +131,7 @@ def test_without_a_fault_under_opentelemetry(tmp_path: Path) -> None:
     process = demo(folder, "--json", "--no-fault", "--telemetry", "otel", "--warm-up", "20s")
     output, _ = process.communicate(timeout=240)
     result = json.loads(output)["data"]
-    assert result["not_held"] == [], narrated(folder)
+    assert result["not_held"] == [], f"{narrated(folder)}{result['steps'][-1]}"
     assert [step["step"] for step in result["steps"]] == [1, 2, 3, 4, 6]
     assert process.returncode == 0
     assert left(folder) == []
