@@ -27,6 +27,7 @@ class StallMeter:
         self._delays: dict[int, float] = {}
         self._samples: list[tuple[float, float]] = []
         self._sampled = time.monotonic()
+        self._worked = time.process_time()
         self.total_s = 0.0
 
     def restart(self) -> None:
@@ -34,14 +35,14 @@ class StallMeter:
         self._find_descendants()
         self._delays = {pid: _read_delay(pid) for pid in (*self._family, self._parent.pid)}
         self._samples, self._sampled, self.total_s = [], time.monotonic(), 0.0
+        self._worked = time.process_time()
 
     def sample(self) -> None:
         """Measure the time since the last sample."""
         now = time.monotonic()
-        passed, self._sampled = now - self._sampled, now
+        late = max(self._measure_pause(now) - TICK_S, 0.0)
+        passed, self._sampled, self._worked = now - self._sampled, now, time.process_time()
         self._find_descendants()
-        # This thread is late if the whole process, or the whole machine, was paused.
-        late = passed - TICK_S if passed > 2 * TICK_S else 0.0
         delayed = sum(self._measure(process, passed) for process in (*self._family.values(), self._parent))
         stalled = min(passed, max(late, delayed))
         self._samples.append((now, stalled))
@@ -50,8 +51,14 @@ class StallMeter:
     def sum_since(self, moment: float) -> float:
         """Return the seconds of stalls since a monotonic time, with a pause that has not been sampled yet."""
         now = time.monotonic()
-        unsampled = now - max(self._sampled, moment) if now - self._sampled > 2 * TICK_S else 0.0
+        unsampled = min(self._measure_pause(now), now - moment)
         return unsampled + sum(min(stalled, at - moment) for at, stalled in self._samples if at > moment)
+
+    def _measure_pause(self, now: float) -> float:
+        """Return for how long the process or the machine was paused since the last sample; 0 if it is not overdue."""
+        # A sample is also late if the journey's code computes and holds the GIL, which is no fault of the runner.
+        idle = now - self._sampled - (time.process_time() - self._worked)
+        return idle if idle > 2 * TICK_S else 0.0
 
     def _find_descendants(self) -> None:
         """Look only at new processes; `psutil.Process.children` reads all of the machine's each time."""
