@@ -20,7 +20,7 @@ import urllib3
 from sightline_local.store import Store
 from tests.local.kit import total
 from tests.local.test_process import process
-from tests.support.process import free_port
+from tests.support.servers import ports
 from tests.support.service import wait_for
 
 if TYPE_CHECKING:
@@ -80,7 +80,7 @@ def serve(folder: Path, workers: int, port: int, environ: dict[str, str]) -> sub
 @pytest.mark.parametrize("mode", ["otel", "ddtrace"])
 def test_the_backend_counts_what_the_database_holds(mode: Mode, workers: int, tmp_path: Path) -> None:
     """800 carts by four buyers, while workers end by kill -9."""
-    port, chance, pool = free_port(), random.Random(workers), urllib3.PoolManager(maxsize=4, retries=False)
+    port, chance, pool = ports.free(1)[0], random.Random(workers), urllib3.PoolManager(maxsize=4, retries=False)
 
     def buy(_number: int) -> bool:
         with suppress(urllib3.exceptions.HTTPError):

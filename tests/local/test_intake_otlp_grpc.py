@@ -23,6 +23,7 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 
 from sightline_core.errors import SightlineError
 from sightline_local.store.writer import Writer
+from tests.support.servers import ports
 
 from .kit import running, total
 
@@ -88,9 +89,7 @@ def test_a_port_in_use_is_an_error_only_if_it_was_asked_for(
         assert "--otlp-grpc-port" in caught.value.help
         assert caught.value.why == "Address already in use"
         monkeypatch.setattr("sightline_local.server.OTLP_GRPC_PORT", port)
-        with socket.socket() as free:
-            free.bind(("127.0.0.1", 0))
-            other = free.getsockname()[1]
+        (other,) = ports.free(1)
         with running(tmp_path / "b", otlp_port=other) as found:
             assert found.port("otlp_grpc") not in {port, 0}
             assert call(found, b"") is grpc.StatusCode.OK

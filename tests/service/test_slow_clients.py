@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from tests.support.servers import ports
+
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
@@ -51,8 +53,7 @@ def _port(tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
     package.mkdir()
     (package / "__init__.py").touch()
     (package / "app.py").write_text(APP)
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = int(free.getsockname()[1])
+    (port,) = ports.free(1)
     env = {
         **os.environ,
         "PYTHONPATH": str(folder),

@@ -10,7 +10,8 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from tests.support.process import Process, free_port, process
+from tests.support.process import Process, process
+from tests.support.servers.ports import free
 from tests.support.service import TOKEN
 
 if TYPE_CHECKING:
@@ -88,7 +89,7 @@ def open_shop(folder: Path, **environ: str) -> Iterator[Shop]:
     """Prepare a shop with a Redis of its own; nothing runs yet."""
     from tests.support.redis import redis_server  # only here: the quick tests do without a Redis
 
-    ports = {name: free_port() for name in NAMES}
+    ports = dict(zip(NAMES, free(len(NAMES)), strict=True))
     with redis_server() as (redis_url, _):
         peers = {f"SIGHTLINE_{name.upper()}_URL": f"http://127.0.0.1:{port}" for name, port in ports.items()}
         yield Shop(folder, {"SIGHTLINE_REDIS_URL": redis_url, **peers, **environ}, ports)

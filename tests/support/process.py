@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import signal
-import socket
 import subprocess
 import sys
 import urllib.error
@@ -13,18 +12,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from tests.support.servers import ports
 from tests.support.service import TOKEN, TRAFFIC_KEY, wait_for
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
     from pathlib import Path
-
-
-def free_port() -> int:
-    """Return a port that nobody listens on now."""
-    with socket.socket() as found:
-        found.bind(("127.0.0.1", 0))
-        return int(found.getsockname()[1])
 
 
 @dataclass
@@ -61,7 +54,7 @@ class Process:
 @contextmanager
 def process(name: str, folder: Path, environ: Mapping[str, str], port: int = 0, package: str = "") -> Iterator[Process]:
     """Start a service and wait until it is ready; it ends with the block."""
-    where = port or free_port()
+    where = port or ports.free(1)[0]
     env = {key: value for key, value in os.environ.items() if not key.startswith(("SIGHTLINE_", "DD_", "OTEL_"))}
     env |= {
         "SIGHTLINE_ENV": "test",

@@ -8,7 +8,7 @@ import pytest
 from sightline_eks.components import shop
 from tests.eks.fleets import environment
 from tests.eks.shop.rendering import fill, invent_secret, list_secrets, list_templates
-from tests.support.process import free_port
+from tests.support.servers import ports
 from tests.support.servers.asking import ask
 from tests.support.servers.fixtures import require
 from tests.support.servers.process import Server
@@ -25,7 +25,7 @@ def test_the_agent_encodes_each_secret_for_its_file(tmp_path):
     templates = {
         tmp_path / name / file: text for name, pod in pods.items() for file, text in list_templates(pod).items()
     }
-    address, token = f"127.0.0.1:{free_port()}", "root"
+    address, token = f"127.0.0.1:{ports.free(1)[0]}", "root"
     options = ["-dev", "-dev-no-store-token", f"-dev-root-token-id={token}", f"-dev-listen-address={address}"]
     server = Server("vault", [need("vault"), "server", *options], tmp_path, {"HOME": str(tmp_path)})
 

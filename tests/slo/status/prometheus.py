@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import shutil
-import socket
 import subprocess
 import time
 from typing import TYPE_CHECKING
@@ -12,6 +11,8 @@ from urllib.error import URLError
 from urllib.request import urlopen
 
 import pytest
+
+from tests.support.servers import ports
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -38,9 +39,7 @@ def serving(folder: Path, openmetrics: str) -> AbstractContextManager[str]:
         (folder / "prometheus.yml").write_text("global: {scrape_interval: 1h}\n")
         create = [program("promtool"), "tsdb", "create-blocks-from", "openmetrics"]
         subprocess.run([*create, "history.txt", "data"], cwd=folder, check=True, capture_output=True)
-        with socket.socket() as free:
-            free.bind(("127.0.0.1", 0))
-            address = f"127.0.0.1:{free.getsockname()[1]}"
+        address = f"127.0.0.1:{ports.free(1)[0]}"
         command = [program("prometheus"), "--config.file=prometheus.yml", "--storage.tsdb.path=data"]
         command += [f"--web.listen-address={address}", "--storage.tsdb.retention.time=90d", "--log.level=error"]
         process = subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

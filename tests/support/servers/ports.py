@@ -6,8 +6,8 @@ import secrets
 import socket
 
 LOWEST, HIGHEST = 20_000, 32_000
-"""Below what Linux gives to outgoing connections (32768 and up): while a server is down in a test of restarts, no
-client's connection can take its port."""
+"""Below what Linux gives to outgoing connections and for port 0 (32768 and up): while a server starts, or is down in a
+test of restarts, neither a client nor another test's server is given its port."""
 
 
 def free(count: int) -> list[int]:

@@ -11,6 +11,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+from tests.support.servers import ports
+
 if TYPE_CHECKING:
     import ssl
     from collections.abc import Callable, Iterator
@@ -144,5 +146,4 @@ def faulty_site(tls: ssl.SSLContext | None = None) -> Iterator[Site]:
 
 
 def find_closed_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
+    return ports.free(1)[0]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_synthetics.load.ledger import read_totals
-from tests.support.process import free_port
+from tests.support.servers import ports
 from tests.synthetics.load.kit import LENIENT, LOCUST, SHOP_FILE, SIGHTLINE, SmallShop, serving
 
 if TYPE_CHECKING:
@@ -57,7 +57,7 @@ def test_two_runs_of_plain_locust_repeat_no_key(desk: Desk) -> None:
 
 def test_workers_of_plain_locust_have_own_keys_and_one_ledger(desk: Desk) -> None:
     """The master's books are the shop's, and only the master was told the settings."""
-    shop, port = SmallShop(), free_port()
+    shop, port = SmallShop(), ports.free(1)[0]
     with serving(shop) as target:
         master = desk.start(
             *(*LOCUST, "-f", SHOP_FILE, "--headless", "--users=2", "--spawn-rate=2", "--host", target.url, "--master"),
@@ -77,7 +77,7 @@ def test_workers_of_plain_locust_have_own_keys_and_one_ledger(desk: Desk) -> Non
 
 def test_a_killed_worker_ends_the_run_without_an_answer(desk: Desk) -> None:
     """The other worker is sent home, and the report names the lost one."""
-    address = f"127.0.0.1:{free_port()}"
+    address = f"127.0.0.1:{ports.free(1)[0]}"
     with serving(SmallShop()) as target:
         master = desk.run("--target", target.url, "--for=10m", "--workers=2", "--listen", address)
         killed, other = (desk.start(*SIGHTLINE, "worker", "--master", address) for _ in range(2))
