@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import time
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_demo import chain
+from sightline_demo import chain, memory, shopping, summary
 from sightline_demo.interrupt import DemoInterruptedError
-from sightline_demo.steps import s5_fault
+from sightline_demo.steps import s5_fault, s6_sum_up
 from sightline_demo.watch import BurnRateMonitor, list_burn_rate_monitors
 from tests.demo.stage import TRACE, Backend, Clock, stage
 
@@ -36,6 +38,34 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     assert f"trace  {TRACE}  (storefront, orders, payments)  fault: failing_payment" in text
     assert "payments   error   payments failed" in text
     assert outcome.facts["links"]["trace"].endswith(f"/#/traces/{TRACE}")
+
+
+@pytest.mark.parametrize("orders_return", [True, False])
+def test_quick_ends_with_the_next_order_and_claims_no_recovery(orders_return, tmp_path, monkeypatch):
+    """Orders from before the fault do not count."""
+    backend = Backend(Clock())
+
+    def count_orders(_):
+        return {"orders": 21 if orders_return and backend.clock() >= backend.fixed_at + 4 else 20}
+
+    monkeypatch.setattr(shopping, "totals", count_orders)
+    with stage(backend, tmp_path) as (context, _):
+        context.options = replace(context.options, quick=True)
+        outcome = s5_fault.run(context)
+    assert outcome.why_not == ("" if orders_return else "requests succeed again: no order after 250 s")
+    assert backend.state == "ALERT"
+    assert backend.fixed_at - backend.failing_since < s5_fault.OUTAGE_S
+    text = summary.as_text([outcome], {})
+    assert "recover" not in text
+    expected = time.strftime("will resolve by about %H:%M", time.localtime(backend.fixed_at + 360))
+    assert (expected in text) == orders_return
+
+
+def test_memory_above_the_target_is_reported_and_passes(tmp_path):
+    with stage(Backend(Clock()), tmp_path) as (context, _):
+        outcome = s6_sum_up.run(context, [], [memory.Row("backend", 1, 5000.0)])
+    assert outcome.held
+    assert "5000.0" in summary.as_text([outcome], {})
 
 
 def test_a_slower_alert_is_not_the_page(tmp_path: Path) -> None:

@@ -55,7 +55,7 @@ def test_the_text_has_times_memory_and_links() -> None:
     text = summary.as_text([outcome], {})
     assert "healthy after 4.2 s, alert after 61.0 s" in text
     assert "console  http://127.0.0.1:4280/" in text
-    assert "512.5  of 900" in text
+    assert "512.5\n" in text
     assert "trace    http://127.0.0.1:4280/#/traces/1" in text
 
 

@@ -24,7 +24,7 @@ from sightline_demo.context import RunContext
 from sightline_demo.environment import build_environment
 from sightline_demo.folder import create_run_folder
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
-from sightline_demo.options import Mode, Options
+from sightline_demo.options import QUICK_WARM_UP_S, WARM_UP_S, Mode, Options
 from sightline_demo.supervisor import Supervisor
 
 if TYPE_CHECKING:
@@ -32,6 +32,8 @@ if TYPE_CHECKING:
 
 
 @click.command()
+@click.option("--quick/--no-quick",
+              help="Shorten the warm-up, and end when requests succeed again, before the alert resolves.")  # fmt: skip
 @click.option("--for", "at_least", default="0", metavar="DURATION", type=DurationOption(),
               help="Minimum duration of the traffic, such as 10m.")  # fmt: skip
 @click.option("--no-fault", is_flag=True, help="Skip the fault, the alert and the recovery.")
@@ -47,7 +49,8 @@ if TYPE_CHECKING:
 )
 @click.option("--free-ports", is_flag=True, help="Use free ports instead of the default ones.")
 @click.option("--dir", "folder", type=click.Path(path_type=Path), help="Working directory. Default: .run/<time>.")
-@click.option("--warm-up", default="60s", show_default=True, metavar="DURATION", type=DurationOption(),
+@click.option("--warm-up", metavar="DURATION", type=DurationOption(),
+              show_default=f"{WARM_UP_S:g}s; with --quick, {QUICK_WARM_UP_S:g}s",
               help="Duration of the traffic before the first check.")  # fmt: skip
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def main(
@@ -59,8 +62,9 @@ def main(
     rate: float,
     free_ports: bool,
     folder: Path | None,
-    warm_up: float,
+    warm_up: float | None,
     as_json: bool,
+    quick: bool = False,
 ) -> int:
     """Run the shop, break it, and show the alert and the recovery.
 
@@ -73,6 +77,8 @@ def main(
     parts = ("browser", "datadog", "ddtrace", "demo", "load", "local", "otel", "service")
     require_extra("demo", *(module for part in parts for module in EXTRAS[part]), what="`sightline demo`")
     where = create_run_folder(folder, time.strftime("%Y%m%d-%H%M%S"))
+    if warm_up is None:
+        warm_up = QUICK_WARM_UP_S if quick else WARM_UP_S
     options = Options(
         telemetry=cast("Mode", telemetry),
         fault=not no_fault,
@@ -83,6 +89,7 @@ def main(
         rate=rate,
         folder=where,
         warm_up_s=warm_up,
+        quick=quick,
     )
     interrupt = Interrupt()
     interrupt.install()

@@ -10,6 +10,8 @@ if TYPE_CHECKING:
 
 Mode = Literal["otel", "ddtrace", "mixed"]
 SERVICES = ("catalog", "payments", "cart", "orders", "fulfilment", "storefront")
+WARM_UP_S = 60.0
+QUICK_WARM_UP_S = 10.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +28,7 @@ class Options:
         rate: visits per second.
         folder: the directory of data and logs.
         warm_up_s: duration of the traffic before the first check.
+        quick: end the fault when its cause is found, and do not wait for the alert to resolve.
     """
 
     telemetry: Mode
@@ -36,7 +39,8 @@ class Options:
     seed: int
     rate: float
     folder: Path
-    warm_up_s: float = 60.0
+    warm_up_s: float = WARM_UP_S
+    quick: bool = False
 
     def mode_of(self, service: str) -> str:
         """Return the tracer of a service."""

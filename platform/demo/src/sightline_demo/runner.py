@@ -32,7 +32,7 @@ def run_steps(context: RunContext) -> list[Outcome]:
         (4, s4_journey.TITLE, s4_journey.run),
     ]
     if context.options.fault:
-        steps.append((5, s5_fault.TITLE, s5_fault.run))
+        steps.append((5, s5_fault.get_title(context), s5_fault.run))
     outcomes: list[Outcome] = []
     for number, title, run in steps:
         context.console.step(f"{number}. {title}")

@@ -49,7 +49,8 @@ def _times(every: dict[str, Any]) -> list[str]:
         ("recovered after", "recovered_after_s"),
     ]
     found = [f"{word} {every[key]:.1f} s" for word, key in words if isinstance(every.get(key), int | float)]
-    return [", ".join(found), ""] if found else []
+    lines = [line for line in (", ".join(found), every.get("recovery_forecast")) if line]
+    return [*lines, ""] if lines else []
 
 
 def _bought(bought: dict[str, Any] | None) -> list[str]:
@@ -70,7 +71,7 @@ def _memory(memory: dict[str, Any] | None) -> list[str]:
         f"memory: {memory['how']}",
         f"  {'':<12}{'n':>4}{'PSS MB':>10}",
         *rows,
-        f"{total}  of {memory['limit_mb']:.0f}",
+        total,
         "",
     ]
 

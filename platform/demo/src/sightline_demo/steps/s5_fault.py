@@ -3,24 +3,33 @@
 from __future__ import annotations
 
 import contextlib
+import time
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_demo import chain, faults
+from sightline_demo import chain, faults, shopping
 from sightline_demo.outcome import Check, Outcome
-from sightline_demo.steps import s4_journey
+from sightline_demo.steps import s3_shop, s4_journey
 from sightline_demo.watch import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
 
 TITLE = "payments fail; an alert fires and leads to the cause; it recovers"
+QUICK_TITLE = "payments fail; an alert fires and leads to the cause; requests succeed again"
 PAGE_WITHIN_S = 180.0
 OUTAGE_S = 75.0
-"""The minimum duration of the fault."""
+"""The minimum duration of the fault, without `--quick`."""
 RECOVER_WITHIN_S = 600.0
+RESOLVE_AFTER_S = 360.0
+"""The alert's short window of five minutes, and one for late data and the next evaluation."""
 CHAIN_WITHIN_S = 30.0
 LIMIT_S = PAGE_WITHIN_S + OUTAGE_S + CHAIN_WITHIN_S + RECOVER_WITHIN_S
+
+
+def get_title(context: RunContext) -> str:
+    """Return the title of the step, which names only what this run checks."""
+    return QUICK_TITLE if context.options.quick else TITLE
 
 
 def run(context: RunContext) -> Outcome:
@@ -36,7 +45,7 @@ def run(context: RunContext) -> Outcome:
         paged_after = context.clock() - began
         found = _follow(context, paged) if paged else None
         of_journeys = s4_journey.check_outage(context) if paged else []
-        if paged:
+        if paged and not context.options.quick:
             _wait_for_minimum_outage(context, paged, began)
     except BaseException:
         # The payments service may be the cause; an error here must not hide the original one.
@@ -45,12 +54,10 @@ def run(context: RunContext) -> Outcome:
         raise
     faults.set_payments(context, failing=False)
     if paged is None:
-        return Outcome(5, TITLE, (Check("the alert fires within 3 min", held=False, found=_describe_highest(context)),))
-    context.note(f"payments work again; the alert recovers once the errors leave the {paged.short_window} window")
-    fixed = context.clock()
-    recovered = _wait_for_recovery(context, paged, fixed)
-    recovered_after = context.clock() - fixed
-    _print_remaining_alerts(context)
+        missing = Check("the alert fires within 3 min", held=False, found=_describe_highest(context))
+        return Outcome(5, get_title(context), (missing,))
+    check_recovery = _check_requests_succeed if context.options.quick else _check_alert_recovers
+    recovery, recovery_facts = check_recovery(context, paged)
     checks = [
         Check("the alert fires within 3 min", paged_after <= PAGE_WITHIN_S, f"after {paged_after:.0f} s"),
         Check(
@@ -70,24 +77,50 @@ def run(context: RunContext) -> Outcome:
                 else f"{len(found.lines)} lines",
             )
         )
-    checks.append(
-        Check(
-            "the alert recovers",
-            recovered,
-            f"after {recovered_after:.0f} s" if recovered else f"still alerting: {paged.monitor}",
-        )
-    )
     return Outcome(
         5,
-        TITLE,
-        tuple(checks),
+        get_title(context),
+        (*checks, recovery),
         facts={
             "paged_after_s": round(paged_after, 1),
-            "recovered_after_s": round(recovered_after, 1) if recovered else None,
+            **recovery_facts,
             "chain": found.as_json() if found else None,
             "links": _links(context, found),
         },
     )
+
+
+def _check_alert_recovers(context: RunContext, paged: BurnRateMonitor) -> tuple[Check, dict[str, object]]:
+    context.note(f"payments work again; the alert recovers once the errors leave the {paged.short_window} window")
+    fixed = context.clock()
+    recovered = _wait_for_recovery(context, paged, fixed)
+    seconds = context.clock() - fixed
+    _print_remaining_alerts(context)
+    found = f"after {seconds:.0f} s" if recovered else f"still alerting: {paged.monitor}"
+    facts: dict[str, object] = {"recovered_after_s": round(seconds, 1) if recovered else None}
+    return Check("the alert recovers", recovered, found), facts
+
+
+def _check_requests_succeed(context: RunContext, paged: BurnRateMonitor) -> tuple[Check, dict[str, object]]:
+    """Wait for a new order, which needs a payment, and predict when the alert resolves."""
+    context.note("the fault is removed; waiting for the next order")
+    fixed = context.clock()
+    resolves_at = time.strftime("%H:%M", time.localtime(context.wall() + RESOLVE_AFTER_S))
+    orders_before = shopping.totals(context)["orders"]
+
+    def has_new_order() -> bool:
+        context.supervisor.require_alive()
+        return bool(shopping.totals(context)["orders"] > orders_before)
+
+    timeout = max(s3_shop.TIMEOUT_S, s3_shop.ENOUGH_VISITS / context.options.rate)
+    ordered = context.interrupt.wait_until(has_new_order, timeout=timeout, every=2.0)
+    found = f"{'an' if ordered else 'no'} order after {context.clock() - fixed:.0f} s"
+    forecast = (
+        f"if the shop keeps running, the alert will resolve by about {resolves_at},"
+        f" when the errors have left its {paged.short_window} window (--no-quick waits for that)"
+    )
+    facts: dict[str, object] = {"recovered_after_s": None, "recovery_forecast": forecast if ordered else None}
+    return Check("requests succeed again", ordered, found), facts
 
 
 def _wait_for_page(context: RunContext, began: float) -> BurnRateMonitor | None:

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
 
 TITLE = "summary"
 LIMITS_MB = {"otel": 700.0, "ddtrace": 900.0, "mixed": 900.0}
+"""The targets that `benchmarks/demo.py` checks."""
 
 
 def measure_memory(context: RunContext, own_pid: int) -> list[memory.Row]:
@@ -27,21 +28,16 @@ def measure_memory(context: RunContext, own_pid: int) -> list[memory.Row]:
 
 
 def run(context: RunContext, earlier: Sequence[Outcome], rows: Sequence[memory.Row]) -> Outcome:
-    """Check the memory limit and collect the values of the summary."""
-    total = memory.total_mb(rows)
-    limit = LIMITS_MB[context.options.telemetry]
-    checks = [Check("all steps passed", all(item.held for item in earlier))]
-    if rows:
-        checks.append(Check(f"all processes need at most {limit:.0f} MB of memory", total <= limit, f"{total:.0f} MB"))
+    """Collect the values of the summary. Memory is reported, and never fails the step."""
     return Outcome(
         6,
         TITLE,
-        tuple(checks),
+        (Check("all steps passed", all(item.held for item in earlier)),),
         facts={
             "memory": {
                 "how": memory.HOW,
-                "total_mb": round(total, 1),
-                "limit_mb": limit,
+                "total_mb": round(memory.total_mb(rows), 1),
+                "limit_mb": LIMITS_MB[context.options.telemetry],
                 "rows": [{"name": row.name, "processes": row.processes, "pss_mb": row.pss_mb} for row in rows],
             }
         },
