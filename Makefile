@@ -9,54 +9,66 @@ ARGS ?=
 BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
 # What `make tools` built is found before an older one of the machine.
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
+# Without cached bytecode, every process that a test starts compiles its imports again.
+unexport PYTHONDONTWRITEBYTECODE
+# A file's tests stay in one worker, so that its fixtures are built once.
+PARALLEL := -n 2 --dist loadfile
 
-.PHONY: help demo test test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images release compose-test clean
+.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images release compose-test clean
 
-help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' Makefile
+help: # lists the targets whose comment has two signs
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' Makefile
 
-demo: install browser ## run the shop on this machine, break it, and show the alert and the recovery (ARGS="--no-fault", "--telemetry otel", …)
-	@$(BROWSER) $(CLEAN) .venv/bin/sightline demo $(ARGS)
+demo: install browser ## run the shop, break it, and show the alert and its cause (ARGS="--no-quick", "--telemetry otel", …)
+	@$(BROWSER) $(CLEAN) .venv/bin/sightline demo --quick $(ARGS)
 
-test: install browser ## the quick suite
-	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "not slow and not e2e" -n 2 -q -rs $(ARGS)
+test: install ## the quick tests of every area (ARGS=tests/slo)
+	@$(CLEAN) $(PY) -m pytest -m "not slow" $(PARALLEL) -q -rsfE $(ARGS)
 
-test-slow: install browser ## what takes longer: real processes end to end
+test-all: install browser ## all tests, with real servers: hours (AREA=vault runs one area)
+	@$(CLEAN) .make/test-all $(AREA)
+
+pytest: install browser # one step of .ci/run or test-all; pytest exits with 5 if no test has the MARKERS
+	@$(BROWSER) $(if $(OFFLINE),.make/offline) $(CLEAN) $(PY) -m pytest -m "$(MARKERS)" -q -rsfE --durations=10 $(ARGS) \
+		$(if $(MAY_BE_EMPTY),|| [ $$? -eq 5 ])
+
+test-slow: install browser # what takes longer: real processes end to end
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "slow and not long and not e2e and not real_servers" -n 2 -q -rs --durations=10 $(ARGS)
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "e2e and not real_servers" -q -rs --durations=10 $(ARGS)
 
-test-long: install browser ## the long forms of slow tests (minutes each)
+test-long: install browser # the long forms of slow tests (minutes each)
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "long" -n 2 -q -rs --durations=10 $(ARGS)
 
-test-platform: install ## against real servers (Vault, kube-apiserver, helm, …), where `make tools` has built them
+test-platform: install # against real servers (Vault, kube-apiserver, helm, …), where `make tools` has built them
 	@$(CLEAN) $(PY) -m pytest -m "real_servers and not long" --ignore tests/signing -q -rs --durations=10 $(ARGS)
 
-test-platform-next: install ## the tests of Vault against the newer Vault of `make tools`
+test-platform-next: install # the tests of Vault against the newer Vault of `make tools`
 	@test -x .tools/bin/vault-next || { echo "no vault-next: run make tools, with micromamba on the PATH" >&2; exit 2; }
 	@SIGHTLINE_VAULT="$(CURDIR)/.tools/bin/vault-next" $(CLEAN) $(PY) -m pytest -m real_servers -q -rs $(or $(ARGS),tests/vault)
 
-test-signing: install ## all tests of signing: a private Sigstore, Vault, KMS and Kyverno, with no network but loopback
+test-signing: install # all tests of signing: a private Sigstore, Vault, KMS and Kyverno, with no network but loopback
 	@.make/tools
 	@.make/offline $(CLEAN) $(PY) -m pytest -q -rs --durations=10 $(or $(ARGS),tests/signing)
 
-test-signing-short: install ## those of them with real servers that take seconds, where `make tools` has built the servers
+test-signing-short: install # those of them with real servers that take seconds, where `make tools` has built the servers
 	@.make/offline $(CLEAN) $(PY) -m pytest -m "real_servers and not long" -q -rs --durations=10 $(or $(ARGS),tests/signing)
 
-test-release: install ## build the release twice, then sign, verify and install it (root, Docker, minutes)
+test-release: install # build the release twice, then sign, verify and install it (root, Docker, minutes)
 	@$(CLEAN) $(PY) -m pytest tests/signing/release -m long -q -rs $(ARGS)
 
-test-kubernetes: install ## install Vault in a Kubernetes with real kubelets (root, minutes; see CONTRIBUTING.md)
+test-kubernetes: install # install Vault in a Kubernetes with real kubelets (root, minutes; see CONTRIBUTING.md)
 	@$(CLEAN) $(PY) -m pytest tests/vault/kubernetes/test_installation.py -q -rs --durations=10 $(ARGS)
 
-test-containers: install ## PostgreSQL, Redis, Datadog's test agent and a collector in containers, where a Docker engine is
+test-containers: install # PostgreSQL, Redis, Datadog's test agent and a collector in containers, where a Docker engine is
 	@$(CLEAN) .make/test-containers $(ARGS)
 
-test-promtool: install tools ## the rules of each kind of SLI, and every exported test of the shop's SLOs, by promtool (minutes)
+test-promtool: install # the rules of each kind of SLI, and every exported test of the shop's SLOs, by promtool (minutes)
+	@.make/tools prometheus
 	@$(CLEAN) $(PY) -m pytest tests/slo/promtool -q -rs
 	@$(CLEAN) .venv/bin/sightline slo test slo/specs/shop --promtool $(ARGS)
 
-test-isolated: install browser ## the tests of each extra in an environment that holds no other
-	@$(CLEAN) $(PY) .make/isolated $(ARGS)
+test-isolated: install browser # the tests of each extra in an environment that holds no other
+	@$(BROWSER) $(CLEAN) $(PY) .make/isolated $(ARGS)
 
 lint: install ## ruff, mypy, import-linter, deptry
 	@.venv/bin/ruff format --check --quiet $(SOURCES) || { echo "run: make format" >&2; exit 1; }
@@ -65,42 +77,42 @@ lint: install ## ruff, mypy, import-linter, deptry
 	@.venv/bin/deptry --no-ansi $(PACKAGES)
 	@$(MAKE) --no-print-directory types
 
-types: install ## mypy, strict, on the source
+types: install # mypy, strict, on the source
 	@.venv/bin/mypy --no-error-summary $(PACKAGES)
 
-format: install ## let ruff write
+format: install ## format the code, and apply the fixes of ruff
 	@.venv/bin/ruff format --quiet $(SOURCES)
 	@.venv/bin/ruff check --fix --quiet $(SOURCES)
 
-install: .venv/.installed ## the virtual environment; the console's bundle, where its source was changed
+install: .venv/.installed # the virtual environment; the console's bundle, where its source was changed
 	@$(PY) .make/console
 
 .venv/.installed: requirements.lock pyproject.toml .make/python
 	@.make/python
 	@touch $@
 
-browser: install ## find or install a Chromium
+browser: install # find or install a Chromium
 	@mkdir -p .tools && .make/browser > .tools/chromium
 
-tools: ## build the real servers and checkers that tests run against, where Go is (minutes, once; ARGS="vault helm")
+tools: ## install the servers and checkers that tests use (ARGS="vault helm", or ARGS=--ci for those of .ci/run)
 	@.make/tools $(ARGS)
 
-lock: install ## resolve the dependencies anew
+lock: install # resolve the dependencies anew
 	@.make/lock --upgrade
 
-update: install ## write the golden files anew
-	@SIGHTLINE_UPDATE_GOLDEN=1 $(CLEAN) $(PY) -m pytest -q -m "not slow and not e2e" $(ARGS)
+update: install # write the golden files anew
+	@SIGHTLINE_UPDATE_GOLDEN=1 $(CLEAN) $(PY) -m pytest -q -m "not (e2e or real_servers or browser or extended)" $(ARGS)
 
 bench: install ## the benchmarks, one table each
 	@for each in benchmarks/[a-z]*.py; do echo "== $$each"; $(CLEAN) $(PY) $$each || exit 1; done
 
-images: ## build the container images (ARGS="vault-helper --registry registry.example.com/team --push", or --help)
+images: # build the container images (ARGS="vault-helper --registry registry.example.com/team --push", or --help)
 	@.make/images $(ARGS)
 
-release: install ## build the release of this commit in dist/ (ARGS="build", "sbom", "sign", or --help)
+release: install # build the release of this commit in dist/ (ARGS="build", "sbom", "sign", or --help)
 	@$(CLEAN) $(PY) .make/release $(ARGS)
 
-compose-test: install ## build the images and serve an order, where a Docker engine is
+compose-test: install # build the images and serve an order, where a Docker engine is
 	@$(CLEAN) .make/compose-test
 
 clean: ## remove what make built

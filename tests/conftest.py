@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+import gc
 import ipaddress
 import os
 import socket
 import sys
-import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
@@ -22,15 +22,24 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Browser
 
-pytest_plugins = ["tests.support.fixtures", "tests.support.servers.fixtures"]
+pytest_plugins = [
+    "tests.support.fixtures",
+    "tests.support.servers.fixtures",
+    "tests.support.tiers",
+    "tests.support.totals",
+]
 VENDOR_PREFIXES = ("DD_", "DATADOG_", "OTEL_")
 
 
-def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Skip what takes long once the time of a run is over: CI throws a run away that does not end in time."""
-    until = float(os.environ.get("SIGHTLINE_SLOW_TESTS_UNTIL") or "inf")
-    if time.time() > until and any(item.get_closest_marker(each) for each in ("slow", "e2e", "real_servers")):
-        pytest.skip("no time left in this run (SIGHTLINE_SLOW_TESTS_UNTIL)")
+@pytest.hookimpl(wrapper=True)
+def pytest_collection():
+    """Hide modules and collected tests from the garbage collector, which would scan them for a second each time."""
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()
 
 
 @pytest.fixture(autouse=True, scope="session")

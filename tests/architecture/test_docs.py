@@ -70,7 +70,7 @@ def test_codes_and_examples_are_one_set() -> None:
 
 def test_no_code_is_declared_twice() -> None:
     """Two findings of one code could not be told apart."""
-    texts = "".join(path.read_text() for path in ROOT.glob("*/**/src/**/*.py"))
+    texts = "".join(path.read_text() for glob in ("*/src/**/*.py", "*/*/src/**/*.py") for path in ROOT.glob(glob))
     declared = re.findall(r"(?:\bCode|^@rule|^@control)\(\s*\"([A-Z]+[0-9]+)\"", texts, re.MULTILINE)
     assert sorted(declared) == sorted(find())
 
@@ -98,4 +98,6 @@ def test_workflows_pin_actions_and_ask_for_nothing() -> None:
     for path in sorted((ROOT / ".github/workflows").glob("*.yml")):
         text = path.read_text()
         assert yaml.safe_load(text)["permissions"] == {}
-        assert not re.findall(r"uses: (?!\S+@[0-9a-f]{40} #)", text), path.name
+        assert not re.findall(r"uses: (?!\./|\S+@[0-9a-f]{40} #)", text), path.name
+    for path in ROOT.glob(".github/actions/*/action.yml"):
+        assert not re.findall(r"uses: (?!\S+@[0-9a-f]{40} #)", path.read_text()), path

@@ -42,7 +42,7 @@ class Checkout:
     def environment(self, go: str = "") -> dict[str, str]:
         """Return the variables of a run: a PATH of the machine's own tools, ours and perhaps Go's."""
         path = os.pathsep.join(filter(None, [go, str(self.path), "/usr/bin", "/bin"]))
-        return {**os.environ, "PATH": path, "XDG_CACHE_HOME": str(self.cache)}
+        return {**os.environ, "PATH": path, "XDG_CACHE_HOME": str(self.cache), "SIGHTLINE_TEST_STRICT": ""}
 
     def run(self, *names: str, go: str = "", **variables: str) -> subprocess.CompletedProcess[str]:
         """Run the script."""
@@ -117,7 +117,7 @@ def test_takes_the_path_s_where_the_version_fits(checkout: Checkout) -> None:
 
 
 def test_an_older_go_is_told_and_no_failure(checkout: Checkout) -> None:
-    """CI goes on: the tests that want the program skip."""
+    """Outside of CI, the tests that need the program skip."""
     checkout.program("go", "echo go1.20.14")
     done = checkout.run()
     assert done.returncode == 0
@@ -158,15 +158,18 @@ def test_a_killed_build_leaves_nothing_that_looks_whole(checkout: Checkout, numb
     assert (checkout.bin / "first").read_text() == "#!/bin/sh\n"
 
 
-def test_building_stops_when_its_time_is_over(checkout: Checkout) -> None:
-    """What was not built is named, is no failure, and comes with the next run."""
-    checkout.program("go", 'case $1 in env) echo go1.99.0 ;; build) echo half > "$5"; sleep 60 ;; *) echo go ;; esac')
-    done = checkout.run(SIGHTLINE_TOOLS_WITHIN="1")
-    assert done.returncode == 0
-    assert re.findall(r"no (\w+)  ?yet", done.stderr) == ["first", "second"]
-    assert done.stderr.count("its tests will skip") == 2
+def test_a_strict_run_fails_and_names_every_missing_program(checkout: Checkout) -> None:
+    done = checkout.run(SIGHTLINE_TEST_STRICT="1")
+    assert done.returncode == 2
+    assert re.findall(r"error: no (\w+)", done.stderr) == ["first", "second"]
     assert not list(checkout.bin.iterdir())
-    assert not list(checkout.cache.glob("sightline/tools/*first*/*"))
+
+
+def test_ci_takes_a_package_instead_of_a_build(checkout: Checkout) -> None:
+    (checkout.root / "platform/tools/conda-forge-ci.txt").write_text("first suite 2.0.1 first\n")
+    checkout.program("micromamba", 'mkdir -p "$4/bin"; echo "$8" > "$4/bin/first"; chmod +x "$4/bin/first"')
+    assert checkout.run("--ci", SIGHTLINE_TEST_STRICT="1").returncode == 0
+    assert {path.name: path.read_text() for path in checkout.bin.iterdir()} == {"first": "suite==2.0.1\n"}
 
 
 def test_the_smallest_module_is_built_first(checkout: Checkout) -> None:

@@ -149,7 +149,7 @@ def test_a_file_that_cannot_be_replaced_is_written_in_place(tmp_path: Path, monk
     assert sorted(each.name for each in tmp_path.iterdir()) == ["mounted", "new"]
 
 
-@pytest.mark.skipif(os.getuid() != 0, reason="only root can give a file to somebody else")
+@pytest.mark.skipif(os.getuid() != 0, reason="optional: only root can give a file to somebody else")
 def test_a_file_keeps_its_owner(tmp_path: Path) -> None:
     """Except private content, which belongs to the user who writes it."""
     path = tmp_path / "file"

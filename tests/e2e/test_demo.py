@@ -91,12 +91,13 @@ def foreign(root: int) -> set[str]:
 
 @pytest.mark.timeout(1500)
 @pytest.mark.browser
-def test_all_steps_pass_and_nothing_leaves_the_machine(tmp_path: Path) -> None:
+@pytest.mark.parametrize("length", ["--quick", pytest.param("--no-quick", marks=pytest.mark.extended)])
+def test_all_steps_pass_and_nothing_leaves_the_machine(length: str, tmp_path: Path) -> None:
     """The page fires within three minutes and recovers; the planted accounts receive nothing."""
     folder = tmp_path / "run"
     beyond: set[str] = set()
     with traps() as trapped:
-        process = demo(folder, "--json", **trapped.environment)
+        process = demo(folder, "--json", length, **trapped.environment)
         try:
             deadline = time.monotonic() + RUN_WITHIN_S
             while process.poll() is None and time.monotonic() < deadline:
@@ -111,7 +112,7 @@ def test_all_steps_pass_and_nothing_leaves_the_machine(tmp_path: Path) -> None:
     assert process.returncode == 0
     facts = {name: value for step in result["steps"] for name, value in step["facts"].items()}
     assert facts["paged_after_s"] <= 180
-    assert facts["recovered_after_s"] is not None
+    assert facts["recovery_forecast" if length == "--quick" else "recovered_after_s"] is not None
     assert {"browse", "search", "checkout", "declined-card", "account"} < {run["journey"] for run in facts["journeys"]}
     assert "passed: the journey that pays fails, and no other" in narrated(folder)
     assert {"storefront", "orders", "payments"} <= set(facts["chain"]["services"])

@@ -13,11 +13,12 @@ import pytest
 from tests.installed.test_extras import EXTRA
 
 
-@pytest.mark.timeout(300)
-@pytest.mark.skipif(EXTRA != "demo", reason="the checkout's own demo is in tests/e2e")
+@pytest.mark.isolated
+@pytest.mark.timeout(600)
+@pytest.mark.skipif(EXTRA != "demo", reason="optional: the checkout's own demo is in tests/e2e")
 def test_the_story_is_told_from_a_wheel(tmp_path: Path) -> None:
-    """All but the fault, which takes minutes: the shop, its SLOs, its customers and a browser are part of the wheel."""
-    command = [str(Path(sys.executable).parent / "sightline"), "demo", "--no-fault", "--free-ports", "--warm-up", "15s"]
+    """The shop, its SLOs, its customers and a browser are part of the wheel."""
+    command = [str(Path(sys.executable).parent / "sightline"), "demo", "--quick", "--free-ports", "--telemetry=otel"]
     done = subprocess.run(
         [*command, "--json"],
         cwd=tmp_path,
@@ -28,4 +29,5 @@ def test_the_story_is_told_from_a_wheel(tmp_path: Path) -> None:
         check=False,
     )
     assert done.returncode == 0, done.stderr
-    assert [step["step"] for step in json.loads(done.stdout)["data"]["steps"]] == [1, 2, 3, 4, 6]
+    steps = json.loads(done.stdout)["data"]["steps"]
+    assert [step["step"] for step in steps if not step["skipped"]] == [1, 2, 3, 4, 5, 6]

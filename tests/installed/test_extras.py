@@ -17,6 +17,7 @@ import pytest
 from sightline_core.installation import EXTRAS
 from sightline_core.shop import shop_path
 
+pytestmark = pytest.mark.isolated
 EXTRA = os.environ.get("SIGHTLINE_EXTRA", "all")
 BRINGS = {
     "base": {""},
@@ -72,7 +73,13 @@ def sightline(*arguments: str, cwd: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, cwd=cwd, env=environment, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.parametrize(("extra", "arguments", "code"), JOBS, ids=["-".join(job[1][:2]) for job in JOBS])
+def mark_job(job):
+    """CI runs each command with its extra and without any; the other combinations are in `make test-all`."""
+    marks = () if EXTRA in {"base", job[0]} else pytest.mark.extended
+    return pytest.param(*job, marks=marks, id="-".join((EXTRA, *job[1][:2])))
+
+
+@pytest.mark.parametrize(("extra", "arguments", "code"), [mark_job(job) for job in JOBS])
 def test_a_command_works_or_names_its_extra(extra: str, arguments: tuple[str, ...], code: int, tmp_path: Path) -> None:
     """Nobody has to guess from a module's name what to install."""
     done = sightline(*arguments, cwd=tmp_path)
@@ -81,7 +88,7 @@ def test_a_command_works_or_names_its_extra(extra: str, arguments: tuple[str, ..
     assert extra in INSTALLED or f"sightline-toolkit[{extra}]" in done.stderr
 
 
-@pytest.mark.skipif(EXTRA != "compliance", reason="only where the extra `compliance` is alone; see make test-isolated")
+@pytest.mark.skipif(EXTRA != "compliance", reason="optional: only where the extra `compliance` is alone")
 def test_a_report_is_written_with_the_catalogues_and_templates_of_the_wheel(tmp_path: Path) -> None:
     """From nothing to HTML and OSCAL."""
     for arguments in (("init", "--system", "shop"), ("run",), ("report",)):
@@ -90,7 +97,7 @@ def test_a_report_is_written_with_the_catalogues_and_templates_of_the_wheel(tmp_
     assert "A.8.13" in (tmp_path / "compliance-report/report.html").read_text()
 
 
-@pytest.mark.skipif("local" not in INSTALLED, reason="the extra `local` is not in this environment")
+@pytest.mark.skipif("local" not in INSTALLED, reason="optional: the extra `local` is not in this environment")
 def test_the_console_comes_with_the_backend(tmp_path: Path) -> None:
     """Served from what was installed, with nothing to build."""
     ports = [f"--{name}-port=0" for name in ("api", "agent", "otlp", "dogstatsd")]
@@ -101,3 +108,12 @@ def test_the_console_comes_with_the_backend(tmp_path: Path) -> None:
         with urllib.request.urlopen(f"{address}/console.js", timeout=10) as answer:  # noqa: S310 - our own address
             assert len(answer.read()) > 10_000
         backend.terminate()
+
+
+@pytest.mark.skipif(EXTRA not in {"service", "otel", "ddtrace"}, reason="optional: only for the extras of services")
+@pytest.mark.parametrize("mode", [EXTRA if EXTRA in {"otel", "ddtrace"} else "none"])
+def test_a_service_and_its_tracer_import(mode: str, tmp_path: Path) -> None:
+    """These extras have no command of their own."""
+    code = f"import sightline_orders.app, sightline_telemetry.providers.{mode}"
+    done = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr

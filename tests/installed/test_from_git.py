@@ -70,6 +70,15 @@ def test_a_command_of_the_readme_installs_what_compiles(command: str, machine: M
     assert '"kind": "slo"' in done.stdout
 
 
+@pytest.mark.long
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("extra", ["demo", "all"])
+def test_the_pip_of_this_python_resolves_the_large_extras(extra: str, machine: Machine) -> None:
+    """Python 3.11 comes with pip 23.2, which reports a conflict in the ranges of OpenTelemetry's packages."""
+    done = machine.run(f"pip install --dry-run '{machine.clone}[{extra}]'")
+    assert done.returncode == 0, done.stderr
+
+
 def test_the_action_installs_what_its_workflow_calls(machine: Machine) -> None:
     """`.github/actions/setup` in a repository that holds only specs."""
     action = yaml.safe_load((ROOT / ".github/actions/setup/action.yml").read_text())

@@ -16,5 +16,5 @@ def conformance(*parts: str) -> Path:
     base = Path(os.environ.get(VARIABLE) or ROOT.parent / "shared" / "data")
     path = base.joinpath(*parts)
     if not path.exists():
-        pytest.skip(f"no conformance data at {path}: set {VARIABLE} to run this against recordings")
+        pytest.skip(f"optional: no conformance data at {path}: set {VARIABLE} to run this against recordings")
     return path

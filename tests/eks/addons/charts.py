@@ -61,7 +61,9 @@ class Rendering:
 def find_charts():
     """Return the folder of the charts, or skip the test."""
     if not os.environ.get("SIGHTLINE_CHARTS"):
-        pytest.skip("set SIGHTLINE_CHARTS to a folder with the unpacked charts, named as in the table of versions")
+        pytest.skip(
+            "optional: set SIGHTLINE_CHARTS to a folder with the unpacked charts, named as in the table of versions"
+        )
     return Path(os.environ["SIGHTLINE_CHARTS"]).resolve()
 
 

@@ -134,7 +134,7 @@ def test_the_table_has_the_add_ons_resources_as_they_are_defined():
     """With their scopes, for each API group that SIGHTLINE_CRDS has."""
     specs = [each["spec"] for each in read_definitions().values()]
     if not specs:
-        pytest.skip("SIGHTLINE_CRDS names no folder with CustomResourceDefinitions")
+        pytest.skip("optional: SIGHTLINE_CRDS names no folder with CustomResourceDefinitions")
     defined = {(join(each["group"], each["names"]["plural"]), each["scope"] == "Cluster") for each in specs}
     groups = {each["group"] for each in specs}
     assert {(name, name in CLUSTER_SCOPED) for name in KNOWN if split(name)[0] in groups} <= defined

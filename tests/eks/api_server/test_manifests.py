@@ -30,7 +30,7 @@ def test_every_custom_resource_met_its_definition(cluster):
     """Without its definition, an object is not among those of the test above."""
     if cluster.undefined:
         kinds = ", ".join(sorted(f"{kind}.{group}" for group, kind in cluster.undefined))
-        pytest.skip(f"SIGHTLINE_CRDS names no folder with the CustomResourceDefinitions of {kinds}")
+        pytest.skip(f"optional: SIGHTLINE_CRDS names no folder with the CustomResourceDefinitions of {kinds}")
     assert cluster.client.send("GET", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions").body["items"]
 
 

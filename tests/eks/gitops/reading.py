@@ -73,4 +73,6 @@ def find_upstream_charts(*names):
 
 
 def require_upstream_charts(*names):
-    return find_upstream_charts(*names) or pytest.skip(f"SIGHTLINE_CHARTS names no folder with {', '.join(names)}")
+    return find_upstream_charts(*names) or pytest.skip(
+        f"optional: SIGHTLINE_CHARTS names no folder with {', '.join(names)}"
+    )

@@ -92,7 +92,9 @@ def test_the_admission_controller_s_own_pods(profile: Profile, verdict: str) -> 
     """Every pod by which that project tests itself (its newest version) gets the same verdict here."""
     folders = sorted(Path(UPSTREAM, profile).glob("v1.*"), key=lambda each: int(each.name[3:])) if UPSTREAM else []
     if not folders:
-        pytest.skip("no test data of k8s.io/pod-security-admission: name its folder in SIGHTLINE_POD_SECURITY_CASES")
+        pytest.skip(
+            "optional: no test data of k8s.io/pod-security-admission: name its folder in SIGHTLINE_POD_SECURITY_CASES"
+        )
     pods = sorted((folders[-1] / verdict).glob("*.yaml"))
     assert len(pods) > 10
     wrong = [each.name for each in pods if bool(found(each.read_text(), profile)) != (verdict == "fail")]

@@ -48,5 +48,5 @@ def test_the_page_is_what_the_recordings_say(held: Held) -> None:
     conversations, outcomes = held
     written = (ROOT / "docs" / "conformance.md").read_text(encoding="utf-8")
     if fingerprint(conversations) not in written:
-        pytest.skip("docs/conformance.md was written from other recordings")
+        pytest.skip("optional: docs/conformance.md was written from other recordings")
     assert written == page(conversations, outcomes)

@@ -38,5 +38,5 @@ def need_charts():
     """Return the folder SIGHTLINE_CHARTS, or skip. Fulcio's chart needs its dependency in `fulcio/charts`."""
     folder, names = Path(os.environ.get("SIGHTLINE_CHARTS", "")), [each.chart for each in PUBLISHED]
     if not all((folder / name / "templates").is_dir() for name in names):
-        pytest.skip(f"SIGHTLINE_CHARTS names no folder with {', '.join(names)} of sigstore/helm-charts")
+        pytest.skip(f"optional: SIGHTLINE_CHARTS names no folder with {', '.join(names)} of sigstore/helm-charts")
     return folder.resolve()

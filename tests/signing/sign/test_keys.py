@@ -81,7 +81,7 @@ def test_skopeo_accepts_the_legacy_signature(user, registry):
         return subprocess.run([*command, f"docker://{name}", "dir:copy"], capture_output=True, text=True, check=False)
 
     if "sigstore disabled" in (first := copy(f"{repository}:1.0")).stderr:
-        pytest.skip("this skopeo is built without Sigstore, as in Debian 12: set SIGHTLINE_SKOPEO to another")
+        pytest.skip("optional: this skopeo is built without Sigstore, as in Debian 12: set SIGHTLINE_SKOPEO to another")
     assert (first.returncode, copy(image).returncode) == (0, 0), first.stderr
     assert "is not accepted" in copy(f"{repository}:other").stderr
 

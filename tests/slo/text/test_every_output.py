@@ -1,7 +1,6 @@
 """Any text in any field: it is refused, or every output is what its readers accept."""
 
 import json
-import shutil
 import subprocess
 
 import pytest
@@ -13,6 +12,8 @@ from sightline_slo.backends.output import output
 from sightline_slo.backends.terraform import escape_interpolation
 from sightline_slo.compile import Options, compile_specs
 from sightline_slo.testing import promtool
+from tests.support.servers.fixtures import require
+from tests.support.servers.program import need
 
 TEXTS = [
     "{{x}}",
@@ -92,9 +93,8 @@ def test_prometheus(tmp_path):
 @pytest.mark.slow
 def test_terraform_shows_every_text_as_it_is(tmp_path):
     """`${` and `%{` would be filled in."""
-    terraform = shutil.which("terraform")
-    if terraform is None:
-        pytest.skip("no terraform on PATH")
+    require("tofu")
+    terraform = need("tofu")
     texts = [*TEXTS, "${x}", "$${x}", "$$${x}", "%%{x}", "$%{x}", "~${x~}"]
     outputs = {f"o{index}": {"value": escape_interpolation(each)} for index, each in enumerate(texts)}
     (tmp_path / "main.tf.json").write_text(json.dumps({"output": outputs}))

@@ -1,6 +1,6 @@
 """Real servers as fixtures, for every suite: a test that asks for one imports nothing, and skips where there is none.
 
-Mark such a test `real_servers`: `make test-platform` runs it, the quick suite does not. Each server of these fixtures
+Mark such a test `real_servers`: `.ci/run` runs it, the quick suite does not. Each server of these fixtures
 lives for the session; a test that breaks one starts its own by `tests.support.servers`. Logs are in pytest's
 temporary folder (the last three runs are kept), and a failure shows the end of each.
 """
@@ -123,14 +123,6 @@ def sigstore(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRe
     clusters = [request.getfixturevalue("issuing_cluster")] if asked and not missing("etcd", "kube-apiserver") else []
     with servers.sigstore(tmp_path_factory.mktemp("sigstore"), clusters=clusters) as made:
         yield made
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Whatever needs real servers or takes minutes is slow, too: the quick suite leaves it out everywhere."""
-    for item in items:
-        if item.get_closest_marker("real_servers") or item.get_closest_marker("long"):
-            item.add_marker(pytest.mark.slow)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -34,7 +34,7 @@ def user(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[User]:
     archives = [IMAGES / "sightline-vault-helper.tar", IMAGES / f"vault-{request.param}.tar"]
     absent = [f"no {archive} (see CONTRIBUTING.md)" for archive in archives if not archive.is_file()]
     if reasons := "; ".join(filter(None, [explain_missing(), *absent])):
-        pytest.skip(reasons)
+        pytest.skip(f"optional: {reasons}")
     cluster = Cluster(tmp_path / "cluster")
     cluster.up()
     try:

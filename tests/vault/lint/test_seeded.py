@@ -127,7 +127,7 @@ def test_the_vendor_s_chart_fails_twelve_points(helm: Command, capsys: pytest.Ca
     )
     charts = [each for each in found if yaml.safe_load((each / "Chart.yaml").read_text())["name"] == "vault"]
     if not charts:
-        pytest.skip("SIGHTLINE_CHARTS names no folder with the vendor's chart (with its templates)")
+        pytest.skip("optional: SIGHTLINE_CHARTS names no folder with the vendor's chart (with its templates)")
     switches = ("server.ha.enabled=true", "server.ha.raft.enabled=true", "global.tlsDisable=false")
     options = [word for each in (*switches, "server.networkPolicy.enabled=true") for word in ("--set", each)]
     done = helm.run("template", "vault", str(charts[0]), "--namespace", "vault", *options)

@@ -60,7 +60,7 @@ def test_servers_are_replaced_by_a_newer_version_without_a_lost_write(tmp_path: 
     from tests.support.servers.program import need
 
     if Path(need("vault")).samefile(need("vault-next")):
-        pytest.skip("vault is vault-next, so there is nothing to upgrade")
+        pytest.skip("optional: vault is vault-next, so there is nothing to upgrade")
     seal = KmsSeal(moto.url, moto.create_key())
     with vault_cluster.vault_cluster(tmp_path, seal, render=by_model(hub())) as cluster:
         cluster.ask("PUT", "sys/mounts/secret", {"type": "kv"}).expect()

@@ -1,0 +1,50 @@
+name: test-all
+on:
+  schedule:
+    - cron: "17 2 * * 1,4" # twice a week, because GitHub drops a cache that is unused for seven days
+  workflow_dispatch:
+permissions: {}
+jobs:
+  tools:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+        with:
+          cache: all
+      - run: make install tools SIGHTLINE_TEST_STRICT=1
+  test:
+    needs: tools
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        area:
+          - architecture aws console core dashboards datadog kube local released slo support
+          - cart catalog fulfilment orders payments service storefront telemetry containers
+          - compliance secops
+          - demo e2e installed
+          - eks
+          - signing
+          - synthetics
+          - vault
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+        with:
+          cache: all
+      - run: sudo apt-get update && sudo apt-get install --yes debootstrap debian-archive-keyring docker-registry skopeo
+      # The tests of images start an engine of their own, which needs root.
+      - run: sudo --preserve-env env "PATH=$PATH" make test-all "AREA=$AREA" SIGHTLINE_TEST_STRICT=1
+        env:
+          AREA: ${{ matrix.area }}

@@ -1,0 +1,44 @@
+"""Sorts tests into tiers by their markers (see CONTRIBUTING.md), and refuses skips in a strict run."""
+
+import os
+
+import pytest
+
+STRICT = bool(os.environ.get("SIGHTLINE_TEST_STRICT"))
+OPTIONAL = "optional: "
+"""Starts the reason of a skip that a strict run accepts: the test needs something that CI cannot install."""
+FIXTURE_MARKERS = {"chromium": "browser", "sigstore": "extended", "_all_tools": "extended"}
+SLOW_MARKERS = {"browser", "e2e", "extended", "isolated", "real_servers"}
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items):
+    """Add the markers that follow from a test's fixtures and other markers, before `-m` selects."""
+    for item in items:
+        declared = {marker.name for marker in item.iter_markers()}
+        names = declared | {marker for fixture, marker in FIXTURE_MARKERS.items() if fixture in item.fixturenames}
+        if "long" in names:
+            names.add("extended")
+        if names & SLOW_MARKERS:
+            names.add("slow")
+        for name in names - declared:
+            item.add_marker(name)
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport():
+    return _refuse_skip((yield))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report():
+    return _refuse_skip((yield))
+
+
+def _refuse_skip(report):
+    if STRICT and report.skipped and not hasattr(report, "wasxfail"):
+        reason = report.longrepr[2].removeprefix("Skipped: ")
+        if not reason.startswith(OPTIONAL):
+            report.outcome = "failed"
+            report.longrepr = f"{reason}\nThis is a failure, not a skip, because SIGHTLINE_TEST_STRICT is set."
+    return report
