@@ -123,3 +123,9 @@ def test_a_change_by_hand_in_a_real_vault_is_drift(tmp_path, moto):
         assert set(list_problems("vault-drift", tmp_path, environ)) == known
         client.write("sys/policies/acl/backdoor", {"policy": 'path "*" { capabilities = ["read"] }'})
         assert set(list_problems("vault-drift", tmp_path, environ)) == {*known, "policy backdoor is not in the spec"}
+        client.write("identity/group", {"name": "everybody", "policies": ["admin"]})
+        assert "identity-group everybody is not in the spec" in list_problems("vault-drift", tmp_path, environ)
+        client.write("sys/policies/acl/backdoor", {"policy": 'path "identity/*" { capabilities = ["deny"] }'})
+        token = client.write("auth/token/create", {"policies": ["admin", "backdoor"]})["auth"]["client_token"]
+        problems = list_problems("vault-drift", tmp_path, environ | {"VAULT_TOKEN": token})
+        assert any(problem.startswith("identity groups not checked") for problem in problems)

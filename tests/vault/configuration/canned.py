@@ -7,11 +7,12 @@ from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from sightline_vault.client.errors import VaultError
 from sightline_vault.configuration.objects import CachedReader
 from sightline_vault.model import VaultClusterSpec, read_spec_file
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Collection, Mapping
 
 HUB = Path(__file__).resolve().parents[3] / "platform" / "vault" / "clusters" / "hub.yaml"
 
@@ -25,9 +26,15 @@ def hub() -> VaultClusterSpec:
 
 
 class Canned:
-    """Answers reads from a mapping of paths; lists from another."""
+    """Answers reads from a mapping of paths; lists from another, unless they are `denied`."""
 
-    def __init__(self, get: Mapping[str, Any] | None = None, lists: Mapping[str, list[str]] | None = None) -> None:
+    def __init__(
+        self,
+        get: Mapping[str, Any] | None = None,
+        lists: Mapping[str, list[str]] | None = None,
+        denied: Collection[str] = (),
+    ) -> None:
+        self.denied = denied
         self.get: dict[str, Any] = copy.deepcopy(dict(get or {}))
         self.lists = dict(lists or {})
 
@@ -36,6 +43,8 @@ class Canned:
         return {"data": self.get[path]} if path in self.get else None
 
     def list(self, path: str) -> tuple[str, ...]:
+        if path in self.denied:
+            raise VaultError("LIST", path, 403, ("permission denied",))
         return tuple(self.lists.get(path, ()))
 
     def reading(self) -> CachedReader:

@@ -31,7 +31,7 @@ def findings(folder: Path, vault: dict[str, Any]) -> list[Diagnostic]:
     assert spec is not None, found
     reviewers = {name: Secret(text) for name, text in vault.get("reviewers", {}).items()}
     request = PlanRequest(str(file), file.read_text(), spec, reviewers=reviewers, now=NOW, **vault.get("options", {}))
-    made = request.build_plan(Canned(vault.get("get")))
+    made = request.find_drift(Canned(vault.get("get"), vault.get("lists"), vault.get("denied", ())))
     problems = list(made.problems)
     saved = folder / "plan.json"
     if saved.exists():
@@ -51,7 +51,7 @@ def test_the_bad_example_gives_this_code_alone_and_the_answer_of_the_page(
     hold_answer(code, render(found, {str(folder / "cluster.yaml"): (folder / "cluster.yaml").read_text()}))
 
 
-@pytest.mark.parametrize("code", ["VLT200", "VLT201", "VLT202", "VLT204", "VLT205"])
+@pytest.mark.parametrize("code", ["VLT200", "VLT201", "VLT202", "VLT204", "VLT205", "VLT206", "VLT207", "VLT208"])
 def test_the_good_example_has_no_findings(code: str, tmp_path: Path) -> None:
     """With the file at fault replaced by what the page recommends."""
     for each in (EXAMPLES / code).iterdir():

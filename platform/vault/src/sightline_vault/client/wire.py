@@ -7,7 +7,7 @@ import re
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, BinaryIO
-from urllib.parse import urlencode
+from urllib.parse import quote, urlencode
 
 from sightline_core.http_client import HttpClient, Tls
 
@@ -109,6 +109,8 @@ def _target(address: str, request: Request) -> tuple[str, str]:
         method, query["list"] = "GET", "true"
     # Vault's own client does the same with repeated slashes.
     path = re.sub("/{2,}", "/", request.path)
+    # Unescaped, a request for the policy `a#b` or `a?b` would read or delete the policy `a`.
+    path = quote(path, safe="/+*:@")
     return method, f"{address}/v1/{path}" + (f"?{urlencode(query)}" if query else "")
 
 

@@ -43,6 +43,8 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     from sightline_core.located import load_all
     from sightline_vault.client.options import open_client
     from sightline_vault.commands._options import read_model
+    from sightline_vault.configuration.conflicts import find_mount_conflicts
+    from sightline_vault.configuration.objects import DesiredState
     from sightline_vault.model import Naming
     from sightline_vault.seal import record
     from sightline_vault.seal.initialisation import Initialisation
@@ -52,7 +54,7 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     model, text, findings = read_model(spec, console)
     documents, _ = load_all(text, str(spec))
     keys, found = read_keys(model.operators, documents[0], now, example=example)
-    findings = [*findings, *found]
+    findings = [*findings, *found, *find_mount_conflicts(DesiredState(model, source=documents[0]))]
     console.findings(findings, {str(spec): text})
     if has_errors(findings):
         return ExitCode.NO

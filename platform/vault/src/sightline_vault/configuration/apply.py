@@ -52,5 +52,10 @@ def _send(step: Step, client: VaultClient) -> None:
         return
     # The response to the first attempt was lost, and Vault refuses the retry because the change exists.
     repeated = answer.attempts > 1 and step.done and any(step.done in each for each in answer.errors)
-    if not repeated:
-        raise VaultError(step.method, step.path, answer.status, answer.errors, answer.address)
+    if repeated:
+        return
+    errors = answer.errors
+    if step.undo:
+        restored = client.ask(step.undo.method, step.undo.path, step.undo.body).ok
+        errors += ("the previous one was restored" if restored else "the previous one could not be restored",)
+    raise VaultError(step.method, step.path, answer.status, errors, answer.address)

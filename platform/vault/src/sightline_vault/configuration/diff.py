@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import json
+import sys
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.outputs.log import visible
 from sightline_core.plan.diff import ABSENT, HIDDEN, Differ, FieldChange
+from sightline_core.plan.shorten import shorten_pair
 from sightline_vault.client.secret import Secret
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
 _DIFFER = Differ(whole_lists=True)
+_WIDTH = 100
+_LONGEST = 1000
 
 
 class VaultField(FieldChange):
@@ -20,10 +25,11 @@ class VaultField(FieldChange):
     __slots__ = ()
 
     def __str__(self) -> str:
-        return f"{self.path}: {show(self.before)} → {show(self.after)}"
+        before, after = shorten_pair(show(self.before, sys.maxsize), show(self.after, sys.maxsize), _WIDTH)
+        return visible(f"{self.path}: {show(before, _LONGEST)} → {show(after, _LONGEST)}")
 
 
-def show(value: Any, width: int = 100) -> str:
+def show(value: Any, width: int = _WIDTH) -> str:
     """Return a value as one line of text, truncated to `width`."""
     if value is ABSENT:
         return repr(value)

@@ -6,6 +6,10 @@ from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
+from sightline_core.plan import changes
+from sightline_core.plan.diff import ABSENT
+from sightline_kube.shapes import dig
+
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
@@ -13,6 +17,9 @@ if TYPE_CHECKING:
     from sightline_core.located import Located, Path
     from sightline_vault.client.secret import Secret
     from sightline_vault.model.cluster import VaultClusterSpec
+
+COMPUTED = "(known after apply)"
+"""The new value of a field that is written as it is, but that Vault may adjust."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,17 +34,30 @@ class DesiredState:
         """Return the position of a field in the spec, if known."""
         return self.source.span_of(path) if self.source else None
 
+    def names(self, path: Path) -> bool:
+        """Return whether the user wrote a field; False for a default, or without `source`."""
+        return self.source is not None and dig(self.source.value, path) is not None
+
 
 @dataclass(frozen=True, slots=True)
 class DesiredObject:
     """An object in the spec, in the same form as `Provider.actual` returns it: durations in seconds, lists sorted.
 
-    `path` is its position in the spec.
+    `path` is its position in the spec. `caveat` says what an update may lose that the plan cannot list.
     """
 
     key: str
     body: Mapping[str, Any]
     path: Path
+    caveat: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Change(changes.Change):
+    """A change of one object. `body` is the desired state, `before` the current one."""
+
+    body: Mapping[str, Any] | None = None
+    before: Mapping[str, Any] | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,6 +66,7 @@ class Step:
 
     `done` is the error message of Vault if the change exists already, which is ignored in a retry. With `once`, the
     request is not retried if it may have been processed: the run fails, and the next one reads the state again.
+    `undo` is sent if Vault refuses the request, and restores what earlier steps removed.
     """
 
     method: str
@@ -53,6 +74,7 @@ class Step:
     body: Mapping[str, Any] = field(default_factory=dict)
     done: str = ""
     once: bool = False
+    undo: Step | None = None
 
 
 class ReadClient(Protocol):
@@ -101,6 +123,8 @@ class Provider(ABC):
     """Whether a deletion loses data that cannot be restored."""
     FIXED: ClassVar[frozenset[str]] = frozenset()
     """Fields that Vault cannot change in an existing object."""
+    RESETS: ClassVar[bool] = False
+    """Whether Vault resets the fields that a write omits. Their current values are then written again."""
 
     @abstractmethod
     def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
@@ -110,9 +134,22 @@ class Provider(ABC):
     def actual(self, reading: CachedReader, state: DesiredState) -> Mapping[str, Mapping[str, Any]]:
         """Return the existing objects by key, without Vault's built-in ones."""
 
+    def compared(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the desired values that decide whether an existing object is updated."""
+        del before
+        return body
+
+    def side_effects(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the new values of other fields that an update changes; `ABSENT` for those that it removes."""
+        del body, before
+        return {}
+
     def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
         """Yield the requests that create or change an object. The run may end after any of them."""
-        del before
+        if self.RESETS and before:
+            effects = {name: value for name, value in self.side_effects(body, before).items() if value != COMPUTED}
+            kept = {name: value for name, value in {**before, **effects}.items() if value not in (None, ABSENT)}
+            body = {**kept, **body}
         yield Step(self.METHOD, self.path_of(key), self.encode(body))
 
     def delete(self, key: str) -> Iterator[Step]:

@@ -2,25 +2,28 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs import shell
-from sightline_core.plan import changes
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.suggest import KnownNames, suggestion
+from sightline_vault.configuration.conflicts import find_mount_conflicts, find_quota_rivals, refuse_quota
 from sightline_vault.configuration.diff import differences
+from sightline_vault.configuration.objects import Change
+from sightline_vault.configuration.ownership import find_foreign
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.providers.auth import REVIEWED, REVIEWER, AuthConfigs
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping
 
-    from sightline_core.diagnostics import Span
     from sightline_core.plan.diff import FieldChange
     from sightline_vault.configuration.objects import CachedReader, DesiredObject, DesiredState, Provider
+
+__all__ = ["FIXED", "NOT_TO_DESTROY", "REVIEWER_LOST", "REVIEWER_MISSING", "Change", "plan"]
 
 FIXED = Code(
     "VLT200",
@@ -55,14 +58,6 @@ REVIEWER_MISSING = Code(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Change(changes.Change):
-    """A change of one object. `body` is the desired state, `before` the current one."""
-
-    body: Mapping[str, Any] | None = None
-    before: Mapping[str, Any] | None = None
-
-
 def plan(
     state: DesiredState, reading: CachedReader, *, prune: bool = False, destroy: Collection[str] = ()
 ) -> Plan[Change]:
@@ -81,26 +76,38 @@ def plan(
     made: list[Change] = []
     unmanaged: list[Change] = []
     problems: list[Diagnostic] = []
-    for kind, provider in PROVIDERS.items():
+    for provider in PROVIDERS.values():
         wanted = list(provider.wanted(state))
         actual = provider.actual(reading, state)
         for desired in wanted:
-            made.append(_compare(kind, desired, actual.get(desired.key)))
-            problems += _find_problems(provider, desired, made[-1], state.span_of(desired.path))
+            made.append(_compare(provider, desired, actual.get(desired.key)))
+            problems += _find_problems(provider, desired, made[-1], state)
         others = sorted({*actual} - {desired.key for desired in wanted})
         unmanaged += [_plan_unmanaged(provider, key, actual[key], prune=prune, destroy=destroy) for key in others]
     # Objects are deleted before those that they depend on.
     unmanaged.reverse()
+    problems += find_foreign(state, made, reading)
+    problems += find_mount_conflicts(state, reading)
     problems += _find_unknown(unmanaged, destroy)
+    for quota, rival in list(find_quota_rivals(made, unmanaged)):
+        if rival.action is Action.DELETE:
+            # A renamed quota: its path must be free first.
+            unmanaged.remove(rival)
+            made.insert(made.index(quota), rival)
+        else:
+            problems.append(refuse_quota(state, quota, rival))
     return Plan((*made, *unmanaged), problems=tuple(problems))
 
 
-def _compare(kind: str, wanted: DesiredObject, actual: Mapping[str, Any] | None) -> Change:
-    change = Change(Action.KEEP, kind, wanted.key, wanted.body, actual)
+def _compare(provider: Provider, wanted: DesiredObject, actual: Mapping[str, Any] | None) -> Change:
+    change = Change(Action.KEEP, provider.KIND, wanted.key, wanted.body, actual)
     if actual is None:
         return replace(change, action=Action.CREATE)
-    fields = differences(wanted.body, actual)
-    return replace(change, action=Action.UPDATE if fields else Action.KEEP, fields=fields)
+    compared = provider.compared(wanted.body, actual)
+    if not differences(compared, actual):
+        return change
+    fields = differences({**compared, **provider.side_effects(wanted.body, actual)}, actual)
+    return replace(change, action=Action.UPDATE, fields=fields, reason=wanted.caveat)
 
 
 def _plan_unmanaged(
@@ -115,9 +122,10 @@ def _plan_unmanaged(
 
 
 def _find_problems(
-    provider: Provider, wanted: DesiredObject, change: Change, span: Span | None
+    provider: Provider, wanted: DesiredObject, change: Change, state: DesiredState
 ) -> Iterator[Diagnostic]:
-    cluster = wanted.key.rpartition("/")[2]
+    span = state.span_of(wanted.path)
+    cluster = state.spec.clusters[int(wanted.path[1])].name if isinstance(provider, AuthConfigs) else ""
     if isinstance(provider, AuthConfigs) and _lacks_reviewer(wanted, change):
         text = f"no token reviewer for {cluster}: all logins will be denied"
         way_out = f"set its token by `{shell.command('sightline', 'vault', 'apply', '--reviewer', f'{cluster}=FILE')}`"

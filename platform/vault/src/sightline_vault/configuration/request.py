@@ -10,6 +10,7 @@ import click
 
 from sightline_core.located import load_all
 from sightline_vault.client.health import ALWAYS_200
+from sightline_vault.configuration.grants import find_grants
 from sightline_vault.configuration.objects import CachedReader, DesiredState, ReadClient
 from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.reviewers import find_unfit_reviewers
@@ -52,6 +53,11 @@ class PlanRequest:
         state = DesiredState(self.spec, self.reviewers, documents[0])
         planned = plan(state, CachedReader(client), prune=self.prune, destroy=self.destroy)
         return replace(planned, problems=(*planned.problems, *find_unfit_reviewers(state, self.now)))
+
+    def find_drift(self, client: ReadClient) -> Plan[Change]:
+        """Return the plan, and the access that is granted outside of the spec. The result must not be applied."""
+        planned, grants = self.build_plan(client), find_grants(self.spec, CachedReader(client))
+        return replace(planned, changes=planned.changes + grants.changes, problems=planned.problems + grants.problems)
 
     def record_inputs(self, client: ReadClient) -> PlanInputs:
         """Return the inputs to save with a plan, which must be the same when it is applied."""

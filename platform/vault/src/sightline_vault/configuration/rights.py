@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import TermIndex
+from sightline_vault.configuration.grants import find_grants
 from sightline_vault.configuration.objects import CachedReader
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.model.paths import matches
@@ -50,6 +51,7 @@ def rights(state: DesiredState, *, write: bool) -> dict[str, list[str]]:
     """
     recorder = _Recorder(state)
     reading, found = CachedReader(recorder), recorder.asked
+    find_grants(state.spec, reading)
     for provider in PROVIDERS.values():
         provider.actual(reading, state)
         if not write:

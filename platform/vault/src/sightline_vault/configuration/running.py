@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.counts import count_of
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
@@ -18,6 +19,7 @@ from sightline_core.plan.saved import save
 from sightline_core.progress import progress_line
 from sightline_vault.client.options import open_client
 from sightline_vault.configuration.apply import apply
+from sightline_vault.configuration.grants import NOT_CHECKED
 from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.policy_text import to_text
 from sightline_vault.configuration.printer import DRIFTED, PLANNED, as_data
@@ -53,8 +55,11 @@ def run_plan(request: PlanRequest, flags: Flags, console: Console, out: Path | N
 
 def run_drift(request: PlanRequest, flags: Flags, console: Console, *, as_json: bool) -> int:
     """Print the differences between Vault and the spec. Return 0 if there are none, 1 for drift."""
-    planned = request.build_plan(_connect(request, flags, console))
-    _print_plan(planned, request, console, as_json=as_json, labels=DRIFTED)
+    planned = request.find_drift(_connect(request, flags, console))
+    skipped = [problem.message for problem in planned.problems if problem.code == NOT_CHECKED]
+    _print_plan(planned, request, console, as_json=as_json, labels=DRIFTED, not_checked=skipped)
+    if skipped and not as_json:
+        console.out(f"incomplete: {count_of(len(skipped), 'kind')} of objects not checked")
     return ExitCode.OK if planned.empty and not planned.of(Action.UNMANAGED) else ExitCode.NO
 
 
@@ -74,11 +79,14 @@ def run_apply(
     outdated = find_stale(read_text(saved), request.record_inputs(client), planned) if saved is not None else []
     if planned.blocked or outdated:
         _print_plan(planned, request, console, as_json=as_json, problems=outdated)
+        console.note("nothing was applied")
         return ExitCode.NO
     if not as_json:
         _print_plan(planned, request, console, as_json=False)
     where = client.connection.addresses
-    if not (yes or planned.empty or all(map(is_loopback, where))):
+    # A loopback address may be a forwarded port of a production cluster.
+    to_confirm = planned.of(Action.DELETE) if all(map(is_loopback, where)) else planned.pending
+    if to_confirm and not yes:
         confirm(
             planned,
             ", ".join(where),

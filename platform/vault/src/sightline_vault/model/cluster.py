@@ -13,6 +13,8 @@ from typing import Any, Literal
 from sightline_core.spec import spec_class
 
 VERSION = "sightline/vault-cluster/v1"
+OMIT_EMPTY = "omit_empty"
+"""Marks a field that is only rendered if it is set, so that files and helper images of earlier releases stay valid."""
 
 
 @spec_class
@@ -127,7 +129,7 @@ class Client:
 
 @spec_class
 class Cluster:
-    """A Kubernetes cluster whose pods log in to Vault, at the auth method `kubernetes/NAME`.
+    """A Kubernetes cluster whose pods log in to Vault, at the auth method `auth_path` or `kubernetes/NAME`.
 
     `api_cidrs` are the networks of its API server, which reviews tokens; `pod_cidrs` are those of its pods. `local` is
     true for the cluster that Vault runs on.
@@ -141,6 +143,12 @@ class Cluster:
     pod_cidrs: tuple[str, ...] = ()
     local: bool = False
     ca: str = ""
+    auth_path: str = field(default="", metadata={OMIT_EMPTY: True})
+
+    @property
+    def auth_mount(self) -> str:
+        """The path of its auth method, without `auth/`."""
+        return self.auth_path or f"kubernetes/{self.name}"
 
 
 @spec_class

@@ -6,7 +6,7 @@ What the spec declares under the same name is never changed.
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
 from sightline_vault.model.cluster import Mount, Policy, Role
@@ -15,12 +15,13 @@ from sightline_vault.model.naming import ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE
 from sightline_vault.model.paths import granting
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping
 
     from sightline_core.located import Path
     from sightline_vault.model.cluster import VaultClusterSpec
 
 CANARY_MOUNT = Mount("sightline", "kv", "canary of the restore drill", options={"version": "2"})
+CANARY = f"{CANARY_MOUNT.path}/data/canary"
 _METRICS = {"sys/metrics": ("read",)}
 _EVERYTHING = {
     # Who may write policies can get any permission, so a narrower policy for `apply` would protect nothing.
@@ -34,15 +35,28 @@ def with_defaults(spec: VaultClusterSpec) -> VaultClusterSpec:
     """Return the spec with the canary, and with the roles and policies `snapshot`, `metrics` and `admin`."""
     if not any(cluster.local for cluster in spec.clusters):
         return spec
-    names = Naming(spec)
     if _find_role(spec, SNAPSHOT_ROLE) is None:
         spec = _with_canary(spec)
-        spec = _with_login(spec, Policy(SNAPSHOT_ROLE, _list_snapshot_paths(spec)), names.snapshot_account, "10m")
-    if not names.agent_scrapes and _find_role(spec, METRICS_ROLE) is None:
-        spec = _with_login(spec, Policy(METRICS_ROLE, _METRICS), names.service_account, "1h")
-    if spec.administrators and _find_role(spec, ADMIN_ROLE) is None:
-        spec = _with_login(spec, Policy(ADMIN_ROLE, _EVERYTHING), names.admin_account, spec.administrators.ttl)
+    for policy, role in derive_logins(spec):
+        if _find_role(spec, role.name) is None:
+            declared = any(other.name.lower() == policy.name for other in spec.policies)
+            policies = spec.policies if declared else (*spec.policies, policy)
+            spec = replace(spec, roles=(*spec.roles, role), policies=policies)
     return spec
+
+
+def derive_logins(spec: VaultClusterSpec) -> list[tuple[Policy, Role]]:
+    """Return the default policies and roles of a spec, even if it declares its own."""
+    names = Naming(spec)
+    logins = [(Policy(SNAPSHOT_ROLE, snapshot_paths(spec.snapshots.canary)), names.snapshot_account, "10m")]
+    if not names.agent_scrapes:
+        logins.append((Policy(METRICS_ROLE, _METRICS), names.service_account, "1h"))
+    if spec.administrators:
+        logins.append((Policy(ADMIN_ROLE, _EVERYTHING), names.admin_account, spec.administrators.ttl))
+    return [
+        (policy, Role(policy.name, spec.local.name, (account,), (spec.namespace,), (policy.name,), ttl, ttl))
+        for policy, account, ttl in logins
+    ]
 
 
 def _with_canary(spec: VaultClusterSpec) -> VaultClusterSpec:
@@ -54,19 +68,20 @@ def _with_canary(spec: VaultClusterSpec) -> VaultClusterSpec:
     )
     if spec.snapshots.canary or not usable:
         return spec
-    snapshots = replace(spec.snapshots, canary=f"{CANARY_MOUNT.path}/data/canary")
+    snapshots = replace(spec.snapshots, canary=CANARY)
     return replace(spec, snapshots=snapshots, mounts=spec.mounts if declared else (*spec.mounts, CANARY_MOUNT))
 
 
-def _with_login(spec: VaultClusterSpec, policy: Policy, account: str, ttl: str) -> VaultClusterSpec:
-    role = Role(policy.name, spec.local.name, (account,), (spec.namespace,), (policy.name,), ttl, ttl)
-    declared = any(each.name.lower() == policy.name for each in spec.policies)
-    return replace(spec, roles=(*spec.roles, role), policies=spec.policies if declared else (*spec.policies, policy))
+def holds_other_secret(response: Mapping[str, Any] | None) -> bool:
+    """Return whether the `data` of a read from KV version 2 has a secret that is not a canary."""
+    secret = (response or {}).get("data") or {}
+    return bool(secret) and set(secret) != {"nonce", "written_at"}
 
 
-def _list_snapshot_paths(spec: VaultClusterSpec) -> dict[str, tuple[str, ...]]:
-    canary = {spec.snapshots.canary: ("create", "update")} if spec.snapshots.canary else {}
-    return {"sys/storage/raft/snapshot": ("read",), "sys/storage/raft/autopilot/state": ("read",), **canary}
+def snapshot_paths(canary: str) -> dict[str, tuple[str, ...]]:
+    """Return the capabilities by path that the snapshot job needs; `canary` may be empty."""
+    writes = {canary: ("create", "update")} if canary else {}
+    return {"sys/storage/raft/snapshot": ("read",), "sys/storage/raft/autopilot/state": ("read",), **writes}
 
 
 def _find_role(spec: VaultClusterSpec, name: str) -> int | None:
@@ -82,16 +97,12 @@ def find_gaps(spec: VaultClusterSpec) -> Iterator[Problem]:
 
 
 def _find_login_gaps(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, str]]:
-    names = Naming(spec)
     if not spec.snapshots.canary:
         way_out = "set `canary: MOUNT/data/NAME` in a KV version 2 mount, and allow the role `snapshot` to write it"
         yield ("snapshots",), "no canary: every restore drill will fail", way_out
-    logins = {SNAPSHOT_ROLE: (names.snapshot_account, _list_snapshot_paths(spec))}
-    if not names.agent_scrapes:
-        logins[METRICS_ROLE] = (names.service_account, {**_METRICS})
-    if spec.administrators:
-        logins[ADMIN_ROLE] = (names.admin_account, {})
-    for name, (account, paths) in logins.items():
+    for default_policy, default_role in derive_logins(spec):
+        name, account = default_role.name, default_role.service_accounts[0]
+        paths = {} if name == ADMIN_ROLE else default_policy.paths
         index = _find_role(spec, name)
         if index is None:
             continue

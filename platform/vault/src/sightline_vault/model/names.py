@@ -69,6 +69,11 @@ _HOST = _Form(
     "a DNS name such as vault.example.com, in lower case",
 )
 _SEGMENT = _Form("Vault", re.compile(r"\w[\w.-]*", re.ASCII), "letters, digits, - _ and .")
+_AUTH_PATH = _Form(
+    "Vault",
+    re.compile(r"(?!token(/|$))(\w[\w.-]*(/\w[\w.-]*)*)?", re.ASCII),
+    "a path such as kubernetes or eks/prod, but not token",
+)
 
 
 def find_unsupported_names(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -111,7 +116,9 @@ def _names(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, _Form]]:
         yield from ((("load_balancer", "names", index), name, _HOST) for index, name in enumerate(balancer.names))
         yield from ((("load_balancer", "annotations", key), key, _LABEL_KEY) for key in balancer.annotations)
         yield ("load_balancer", "class_name"), balancer.class_name, _LABEL_KEY
-    yield from ((("clusters", index, "name"), each.name, _SEGMENT) for index, each in enumerate(spec.clusters))
+    for index, cluster in enumerate(spec.clusters):
+        yield ("clusters", index, "name"), cluster.name, _SEGMENT
+        yield ("clusters", index, "auth_path"), cluster.auth_path, _AUTH_PATH
     yield ("seal", "key"), spec.seal.key, _KEY
     if spec.seal.retired_key:
         yield ("seal", "retired_key"), spec.seal.retired_key, _KEY

@@ -221,7 +221,8 @@ class Naming:
 
     def auth_path(self, cluster: str) -> str:
         """Return the path of the auth method for a Kubernetes cluster."""
-        return f"kubernetes/{cluster}"
+        declared = (entry.auth_mount for entry in self.spec.clusters if entry.name == cluster)
+        return next(declared, f"kubernetes/{cluster}")
 
     @property
     def seal_key(self) -> str:

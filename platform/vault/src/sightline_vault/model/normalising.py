@@ -10,7 +10,7 @@ from sightline_vault.model.cluster import Helper, Snapshots, Software
 from sightline_vault.model.names import Problem
 
 if TYPE_CHECKING:
-    from sightline_vault.model.cluster import VaultClusterSpec
+    from sightline_vault.model.cluster import Cluster, VaultClusterSpec
 
 _Image = TypeVar("_Image", Software, Helper)
 
@@ -36,12 +36,18 @@ def normalise(spec: VaultClusterSpec) -> tuple[VaultClusterSpec, list[Problem]]:
         ),
         snapshots=_split_bucket(spec.snapshots, refused),
         network=replace(network, kms_cidrs=_to_cidrs(network.kms_cidrs), s3_cidrs=_to_cidrs(network.s3_cidrs)),
-        clusters=tuple(replace(cluster, api_cidrs=_to_cidrs(cluster.api_cidrs)) for cluster in spec.clusters),
+        clusters=tuple(map(_normalise_cluster, spec.clusters)),
         mounts=tuple(replace(mount, path=mount.path.strip("/")) for mount in spec.mounts),
         transit=tuple(replace(key, mount=key.mount.strip("/")) for key in spec.transit),
         pki_roles=tuple(replace(role, mount=role.mount.strip("/")) for role in spec.pki_roles),
     )
     return normalised, refused
+
+
+def _normalise_cluster(cluster: Cluster) -> Cluster:
+    # `vault auth list` prints `kubernetes/`, and the agent injector takes `auth/kubernetes`.
+    path = cluster.auth_path.strip("/").removeprefix("auth/") or cluster.auth_path
+    return replace(cluster, api_cidrs=_to_cidrs(cluster.api_cidrs), auth_path=path)
 
 
 def _read_alias(key: str, field: str, region: str, refused: list[Problem]) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_vault.model.names import Problem
+from sightline_vault.model.paths import find_overlaps
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
 def find_object_problems(spec: VaultClusterSpec) -> Iterator[Problem]:
     """Yield the errors in the clusters, mounts, policies, roles and keys."""
     yield from _find_duplicates(spec)
+    yield from _find_shared_auth_paths(spec)
     yield from _references(spec)
     yield from _permissions(spec)
 
@@ -33,6 +35,17 @@ def _duplicates(kind: str, names: list[str]) -> Iterator[Problem]:
     for index, name in enumerate(names):
         if firsts.setdefault(name, index) != index:
             yield Problem((kind, index), f"duplicate {name} under {kind}", "remove or rename one of them")
+
+
+def _find_shared_auth_paths(spec: VaultClusterSpec) -> Iterator[Problem]:
+    # Default paths only overlap for duplicate names, which are reported as such.
+    defaults = [cluster.auth_mount for cluster in spec.clusters if not cluster.auth_path]
+    chosen = [(index, cluster.auth_path) for index, cluster in enumerate(spec.clusters) if cluster.auth_path]
+    for position, other in find_overlaps([path for _, path in chosen], defaults):
+        index, path = chosen[position]
+        text = f"the auth path {path} overlaps {other}, which another cluster uses"
+        way_out = "give each cluster its own `auth_path`, neither below nor above another one"
+        yield Problem(("clusters", index, "auth_path"), text, way_out)
 
 
 def _references(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -63,7 +76,7 @@ def _permissions(spec: VaultClusterSpec) -> Iterator[Problem]:
                 text = f"the role {role.name} allows any of `{name}`"
                 yield Problem(("roles", index, name), text, "list the ones that are required")
     for index, policy in enumerate(spec.policies):
-        if policy.name in {"root", "default"}:
+        if policy.name == "root":
             yield Problem(("policies", index, "name"), f"{policy.name} is reserved by Vault", "choose another name")
         for path, capabilities in policy.paths.items():
             unknown = [each for each in capabilities if each not in _CAPABILITIES]

@@ -1,4 +1,4 @@
-"""Finds the policies that allow a path, by Vault's rules: `*` at the end matches any rest, `+` matches one segment.
+"""Compares paths by Vault's rules. In a policy, `*` at the end matches any rest, and `+` matches one segment.
 
 <https://developer.hashicorp.com/vault/docs/concepts/policies#policy-syntax>
 """
@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator, Sequence
 
     from sightline_vault.model.cluster import Policy
 
@@ -24,6 +24,20 @@ def matches(pattern: str, path: str) -> bool:
         return False
     segment = got[len(firsts)]
     return last in {"+", segment} if whole else segment.startswith(last) or last == "+"
+
+
+def find_overlaps(mounts: Sequence[str], taken: Sequence[str] = ()) -> Iterator[tuple[int, str]]:
+    """Yield the index of each mount that is at, below or above a taken or earlier one, and that one."""
+    seen: set[str] = set()
+    below: dict[str, str] = {}
+    for index, mount in enumerate((*taken, *mounts), -len(taken)):
+        segments = mount.split("/")
+        prefixes = ["/".join(segments[: end + 1]) for end in range(len(segments))]
+        other = next((prefix for prefix in prefixes if prefix in seen), below.get(mount))
+        if other is not None and index >= 0:
+            yield index, other
+        seen.add(mount)
+        below |= dict.fromkeys(prefixes, mount)
 
 
 def granting(policies: Iterable[Policy], path: str, want: str) -> tuple[str, ...]:

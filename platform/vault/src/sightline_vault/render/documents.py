@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from sightline_core.yaml_text import dump
-from sightline_vault.model.cluster import VERSION, VaultClusterSpec
+from sightline_vault.model.cluster import OMIT_EMPTY, VERSION, VaultClusterSpec
 
 WIDTH = 110
 
@@ -20,7 +20,8 @@ def yaml_text(*documents: Any) -> str:
 def plain(value: Any) -> Any:
     """Convert dataclasses, mappings and sequences to dicts and lists."""
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return {each.name: plain(getattr(value, each.name)) for each in dataclasses.fields(value)}
+        fields = ((field, getattr(value, field.name)) for field in dataclasses.fields(value))
+        return {field.name: plain(item) for field, item in fields if item or OMIT_EMPTY not in field.metadata}
     if isinstance(value, Mapping):
         return {str(key): plain(each) for key, each in value.items()}
     if isinstance(value, Sequence) and not isinstance(value, str):

@@ -10,11 +10,13 @@ from sightline_core.http_client import NoAnswerError
 from sightline_vault.client.client import expected
 from sightline_vault.client.errors import VaultError
 from sightline_vault.client.health import health, read_leader
+from sightline_vault.model.defaults import CANARY, CANARY_MOUNT, holds_other_secret
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_vault.client import VaultClient
+    from sightline_vault.model.cluster import VaultClusterSpec
 
 SNAPSHOT = "sys/storage/raft/snapshot"
 FORCED = "sys/storage/raft/snapshot-force"
@@ -86,6 +88,21 @@ class VaultSource:
             yield from pieces
         except NoAnswerError as error:
             raise InterruptedStreamError(f"{address} closed the connection: {error.why}") from error
+
+    def find_canary_conflict(self, spec: VaultClusterSpec) -> str:
+        """Return what of somebody else the default canary would be written to; empty if the token sees nothing."""
+        if spec.snapshots.canary != CANARY:
+            return ""
+        if CANARY_MOUNT in spec.mounts:
+            # Unlike `sys/mounts`, this only needs some permission inside the mount.
+            mount = self._client.ask("GET", f"sys/internal/ui/mounts/{CANARY}")
+            if mount.ok and mount.data.get("description") != CANARY_MOUNT.description:
+                return f"the mount {CANARY_MOUNT.path}"
+        # The job's own token may not read it, and trying would count as a denied request.
+        allowed = self._client.ask("POST", "sys/capabilities-self", {"paths": [CANARY]}).data.get(CANARY, ())
+        if {"read", "root"} & set(allowed) and holds_other_secret(self._client.ask("GET", CANARY).data):
+            return f"the secret {CANARY}"
+        return ""
 
     def write_canary(self, path: str, value: Mapping[str, str]) -> bool:
         """Write a secret, and return whether it succeeded."""

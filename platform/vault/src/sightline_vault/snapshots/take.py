@@ -36,7 +36,10 @@ EVERY_SECOND = RetryPolicy(attempts=30, first_s=1.0, longest_s=1.0, random=no_ji
 
 @dataclass(slots=True)
 class Job:
-    """The parameters: `by` is the author in the manifest, `canary` the path of the secret to write before."""
+    """The parameters: `by` is the author in the manifest, `canary` the path of the secret to write before.
+
+    `find_conflict` returns what of somebody else the canary would overwrite. It is then not written.
+    """
 
     source: VaultSource
     kms: Kms
@@ -46,6 +49,7 @@ class Job:
     retry: RetryPolicy = EVERY_SECOND
     sleep: Callable[[float], None] = time.sleep
     tell: Callable[[str], None] = lambda _text: None
+    find_conflict: Callable[[], str] = lambda: ""
 
 
 @dataclass(slots=True)
@@ -123,6 +127,12 @@ def _take_once(job: Job, leader: ServerStatus, file: BinaryIO) -> Manifest:
 def _write_canary(job: Job) -> Canary | None:
     """Write a secret that proves the age of the snapshot; return None if that is off or fails."""
     if not job.canary:
+        return None
+    if conflict := job.find_conflict():
+        job.tell(
+            f"warning: no canary, as Sightline did not create {conflict}: drills of this snapshot will fail; "
+            "set `snapshots.canary` to an unused path"
+        )
         return None
     value = {"nonce": secrets.token_hex(16), "written_at": job.now().isoformat()}
     if not job.source.write_canary(job.canary, value):

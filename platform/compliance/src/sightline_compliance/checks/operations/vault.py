@@ -161,7 +161,10 @@ def check_hardening(project: Project) -> Result:
         "iso27001:A.5.18": "Nobody has been given access to secrets that the spec does not give.",
         "samm:O-EM-3-A": "The deployed secret store is checked against its baseline.",
     },
-    fix="`sightline vault drift` shows the differences. Add them to the spec, or run `sightline vault apply`.",
+    fix=(
+        "`sightline vault drift` shows the differences. Add them to the spec, or run `sightline vault apply`. "
+        "Remove identity groups, entities and token roles by hand."
+    ),
     max_age="2d",
 )
 def check_drift(project: Project) -> Result:
@@ -171,19 +174,21 @@ def check_drift(project: Project) -> Result:
     text = project.read(require(vault.spec, "operations.vault.spec")).decode(errors="replace")
 
     from sightline_core.plan.changes import Action
+    from sightline_vault.configuration.grants import NOT_CHECKED
     from sightline_vault.configuration.request import PlanRequest
     from sightline_vault.model import read_spec
 
     spec, findings = read_spec(text, vault.spec)
     if spec is None:
         raise SightlineError("Vault's spec has errors", why=describe(next(each for each in findings if each.is_error)))
-    planned = PlanRequest(vault.spec, text, spec, now=project.now).build_plan(_connect(project))
+    planned = PlanRequest(vault.spec, text, spec, now=project.now).find_drift(_connect(project))
     states = {Action.CREATE: "is missing", Action.UNMANAGED: "is not in the spec", Action.DELETE: "is not in the spec"}
     problems = [
         f"{each.name} {states.get(each.action, 'differs from the spec')}"
         for each in planned.changes
         if each.action is not Action.KEEP
     ]
+    problems += [f"{problem.message}; {problem.help}" for problem in planned.problems if problem.code == NOT_CHECKED]
     compared = {each.name: str(each.action) for each in planned.changes}
     project.record(f"the plan against {vault.address}", json.dumps(compared, sort_keys=True).encode())
     return Result(f"{count_of(len(compared), 'object')} at {vault.address}", problems, {"objects": compared})

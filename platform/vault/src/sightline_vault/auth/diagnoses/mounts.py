@@ -19,7 +19,10 @@ if TYPE_CHECKING:
     "VLT251",
     "unknown auth method",
     "Vault has no auth method at the path of the login. It answers `permission denied`.",
-    fix=("Log in at `kubernetes/CLUSTER`, with the pod's cluster. `sightline vault plan` shows missing auth methods."),
+    fix=(
+        "Log in at the `auth_path` of the pod's cluster, by default `kubernetes/CLUSTER`. "
+        "`sightline vault plan` shows missing auth methods."
+    ),
 )
 def check_mount_missing(evidence: Evidence) -> Iterator[Reason]:
     """Check that the auth method exists."""

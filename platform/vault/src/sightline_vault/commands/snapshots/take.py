@@ -71,7 +71,16 @@ def command(
         require_initialised(connect(flags, Naming(model).apis))
         client = open_client(flags, default=Naming(model).apis)
         by = _name_author(flags["login"])
-        job = Job(VaultSource(client), access.open_kms(), by, utc_now, canary=wanted.canary, tell=console.note)
+        source = VaultSource(client)
+        job = Job(
+            source,
+            access.open_kms(),
+            by,
+            utc_now,
+            canary=wanted.canary,
+            tell=console.note,
+            find_conflict=lambda: source.find_canary_conflict(model),
+        )
         console.step("taking a snapshot from the leader")
         taken = take(job, out or folder)
         with taken.file:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import VAULT, parse_seconds
+from sightline_core.plan.diff import ABSENT
 from sightline_vault.configuration.objects import DesiredObject, Provider
 from sightline_vault.configuration.providers.mounts import CLEAR, MountProvider, parse_mounts
-from sightline_vault.model.naming import Naming
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -16,6 +16,10 @@ if TYPE_CHECKING:
 
 REVIEWER = "token_reviewer_jwt"
 REVIEWED = "token_reviewer_jwt_set"
+DESCRIPTION = "pods of "
+"""The description of an auth method, before the name of its cluster. It shows that Sightline wrote it."""
+RESTRICTIONS = ("token_bound_cidrs", "token_explicit_max_ttl", "token_no_default_policy", "token_num_uses")
+"""Fields that narrow a role. The spec does not have them, and an update keeps them."""
 
 _CONFIG_FIELDS = (
     "kubernetes_host",
@@ -26,15 +30,11 @@ _CONFIG_FIELDS = (
     "pem_keys",
     "use_annotations_as_alias_metadata",
 )
-_ROLE_LISTS = ("bound_service_account_names", "bound_service_account_namespaces", "token_policies", "token_bound_cidrs")
+_ROLE_LISTS = ("bound_service_account_names", "bound_service_account_namespaces", "token_policies")
 _NARROW_ROLE: dict[str, Any] = {
     "bound_service_account_namespace_selector": "",
     # Not the name, as another account could get the same name later.
     "alias_name_source": "serviceaccount_uid",
-    "token_bound_cidrs": [],
-    "token_explicit_max_ttl": 0,
-    "token_no_default_policy": False,
-    "token_num_uses": 0,
     "token_period": 0,
     "token_type": "default",
 }
@@ -49,8 +49,8 @@ class AuthMethods(MountProvider):
     def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
         """Yield one auth method for each cluster."""
         for index, cluster in enumerate(state.spec.clusters):
-            body = {"type": "kubernetes", "description": f"pods of {cluster.name}", **CLEAR}
-            yield DesiredObject(Naming(state.spec).auth_path(cluster.name), body, ("clusters", index))
+            body = {"type": "kubernetes", "description": f"{DESCRIPTION}{cluster.name}", **CLEAR}
+            yield DesiredObject(cluster.auth_mount, body, ("clusters", index))
 
     def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return all auth methods except for tokens."""
@@ -70,6 +70,7 @@ class AuthConfigs(Provider):
     KIND = "auth-config"
     PATH = "auth/{key}/config"
     DELETABLE = False
+    RESETS = True
 
     def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
         """Yield the configuration for each cluster. Vault checks the issuer, too, not only the API server."""
@@ -85,7 +86,7 @@ class AuthConfigs(Provider):
             }
             if cluster.name in state.reviewers:
                 body[REVIEWER] = state.reviewers[cluster.name]
-            yield DesiredObject(Naming(state.spec).auth_path(cluster.name), body, ("clusters", index))
+            yield DesiredObject(cluster.auth_mount, body, ("clusters", index))
 
     def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the configuration of the existing auth methods that are in the spec."""
@@ -93,15 +94,15 @@ class AuthConfigs(Provider):
         for mount in _find_enabled(reading, state):
             config = reading.data(self.path_of(mount))
             if config:
-                body = {name: config.get(name) for name in _CONFIG_FIELDS}
+                body = dict.fromkeys(_CONFIG_FIELDS) | config
                 body["kubernetes_ca_cert"] = str(config.get("kubernetes_ca_cert") or "").strip()
                 body["pem_keys"] = list(config.get("pem_keys") or [])
                 found[mount] = {**body, REVIEWED: bool(config.get(REVIEWED))}
         return found
 
     def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Return all fields, as Vault resets missing ones, with the reviewer's token revealed."""
-        return {name: value.reveal() if name == REVIEWER else value for name, value in body.items()}
+        """Return the writable fields, with the reviewer's token revealed."""
+        return {name: value.reveal() if name == REVIEWER else value for name, value in body.items() if name != REVIEWED}
 
 
 class Roles(Provider):
@@ -112,21 +113,22 @@ class Roles(Provider):
 
     KIND = "role"
     PATH = "auth/{mount}/role/{name}"
+    RESETS = True
 
     def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
         """Yield the roles in the spec, with the current field names (`token_ttl`, not `ttl`)."""
-        audiences = {each.name: each.audience for each in state.spec.clusters}
+        clusters = {cluster.name: cluster for cluster in state.spec.clusters}
         for index, role in enumerate(state.spec.roles):
             body = {
                 "bound_service_account_names": sorted(role.service_accounts),
                 "bound_service_account_namespaces": sorted(role.namespaces),
-                "audience": role.audience or audiences[role.cluster],
+                "audience": role.audience or clusters[role.cluster].audience,
                 "token_policies": sorted(each.lower() for each in role.policies),
                 "token_ttl": parse_seconds(role.ttl, VAULT),
                 "token_max_ttl": parse_seconds(role.max_ttl, VAULT),
                 **_NARROW_ROLE,
             }
-            mount = Naming(state.spec).auth_path(role.cluster)
+            mount = clusters[role.cluster].auth_mount
             yield DesiredObject(f"{mount}/{role.name.lower()}", body, ("roles", index))
 
     def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
@@ -139,11 +141,15 @@ class Roles(Provider):
                 found[f"{mount}/{name}"] = {"audience": "", **role, **lists}
         return found
 
+    def side_effects(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the deprecated names of the fields, such as `ttl`, which Vault drops if `token_ttl` is written."""
+        return {name: ABSENT for name in before if f"token_{name}" in body}
+
 
 def _find_enabled(reading: CachedReader, state: DesiredState) -> Iterator[str]:
     """Yield the paths of the existing Kubernetes auth methods that are in the spec."""
     there = reading.data("sys/auth") or {}
     for cluster in state.spec.clusters:
-        path = Naming(state.spec).auth_path(cluster.name)
+        path = cluster.auth_mount
         if (there.get(f"{path}/") or {}).get("type") == "kubernetes":
             yield path

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import VAULT, parse_seconds
-from sightline_vault.configuration.objects import DesiredObject, Provider, Step, changed
+from sightline_vault.configuration.objects import COMPUTED, DesiredObject, Provider, Step, changed
 from sightline_vault.configuration.providers.mounts import PKI_ROOT, mounted
 
 if TYPE_CHECKING:
@@ -57,6 +57,8 @@ class PkiRoles(Provider):
 
     KIND = "pki-role"
     PATH = "{mount}/roles/{name}"
+    # PATCH would keep the other fields, too, but needs a capability that existing tokens for `apply` lack.
+    RESETS = True
 
     def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
         """Yield the roles in the spec."""
@@ -81,6 +83,15 @@ class PkiRoles(Provider):
                 lists = ("allowed_domains", "allowed_uri_sans", "allowed_other_sans")
                 found[f"{mount}/{name}"] = role | {each: sorted(role.get(each) or []) for each in lists}
         return found
+
+    def side_effects(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the fields that Vault would refuse or change because they do not fit the new ones."""
+        effects = {}
+        if 0 < body["max_ttl"] < before.get("ttl", 0):
+            effects["ttl"] = body["max_ttl"]
+        if body["key_type"] != before.get("key_type"):
+            effects["signature_bits"] = COMPUTED
+        return effects
 
 
 class TransitKeys(Provider):

@@ -5,12 +5,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import GO, VAULT, parse_seconds, seconds_or_text
+from sightline_vault.client.secret import Secret
 from sightline_vault.configuration.objects import DesiredObject, Provider, Step, changed
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_vault.configuration.objects import CachedReader, DesiredState
+    from sightline_vault.model.cluster import Mount
 
 CLEAR: dict[str, Any] = {
     "audit_non_hmac_request_keys": [],
@@ -23,6 +25,9 @@ PKI_ROOT = "root"
 
 _TIMES = ("default_lease_ttl", "max_lease_ttl")
 _BUILTIN = {"system", "identity", "cubbyhole", "ns_cubbyhole", "ns_identity", "ns_system", "agent_registry"}
+_MERGING = {"database", "kv", "pki", "transit"}
+"""Engines that keep the fields that a write to their `config` endpoints omits. Others may reset them."""
+_WRITE_ONLY = "fields that Vault does not return, such as passwords, may be lost unless the spec has them"
 
 
 class MountProvider(Provider):
@@ -75,6 +80,10 @@ class Mounts(MountProvider):
                 each["options"].setdefault("version", "1")
         return found
 
+    def compared(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Add the options that the spec does not have, as Vault keeps them."""
+        return {**body, "options": {**before["options"], **body["options"]}}
+
 
 class MountConfigs(Provider):
     """The `config` endpoints of a mount: `urls` in the spec is `MOUNT/config/urls`, `config` is `MOUNT/config`.
@@ -84,6 +93,7 @@ class MountConfigs(Provider):
 
     KIND = "mount-config"
     PATH = "{key}"
+    RESETS = True
     DELETABLE = False
 
     def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
@@ -92,15 +102,22 @@ class MountConfigs(Provider):
             yield each
 
     def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
-        """Return the current values of these endpoints."""
+        """Return the current values of the fields in the spec, and of those that a write may reset."""
         there = set(mounted(reading, state, ""))
         found = {}
-        for mount, each in _find_endpoints(state):
-            if mount in there:
-                data = reading.data(each.key)
-                if data:
-                    found[each.key] = {**each.body, **{key: _normalise(value) for key, value in data.items()}}
+        for mount, endpoint in _find_endpoints(state):
+            if mount.path.strip("/") in there and (data := reading.data(endpoint.key)):
+                named = {name: _normalise(value) for name, value in data.items() if name in endpoint.body}
+                found[endpoint.key] = named if mount.type in _MERGING else data | named
         return found
+
+    def compared(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the fields that Vault returns."""
+        return {name: value for name, value in body.items() if name in before}
+
+    def side_effects(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the other fields of the spec as secrets: they are written, too, and may differ."""
+        return {name: Secret(str(value)) for name, value in body.items() if name not in before}
 
 
 def mounted(reading: CachedReader, state: DesiredState, kind: str) -> Iterator[str]:
@@ -132,14 +149,15 @@ def parse_mounts(data: Mapping[str, Any] | None, builtin: set[str]) -> dict[str,
     return found
 
 
-def _find_endpoints(state: DesiredState) -> Iterator[tuple[str, DesiredObject]]:
+def _find_endpoints(state: DesiredState) -> Iterator[tuple[Mount, DesiredObject]]:
     for index, mount in enumerate(state.spec.mounts):
         path = mount.path.strip("/")
         for name, body in mount.config.items():
             if (mount.type, name) != ("pki", PKI_ROOT):
                 plain = {key: _normalise(value) for key, value in body.items()}
                 place = f"{path}/config" if name == "config" else f"{path}/config/{name}"
-                yield path, DesiredObject(place, plain, ("mounts", index, "config", name))
+                caveat = "" if mount.type in _MERGING else _WRITE_ONLY
+                yield mount, DesiredObject(place, plain, ("mounts", index, "config", name), caveat)
 
 
 def _normalise(value: Any) -> Any:

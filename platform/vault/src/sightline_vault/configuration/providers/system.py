@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import GO, seconds_or_text
@@ -40,15 +40,17 @@ class AuditDevices(Provider):
         del state
         devices = reading.data("sys/audit") or {}
         return {
-            key.rstrip("/"): {"type": device["type"], "options": dict(device.get("options") or {})}
-            for key, device in devices.items()
+            key.rstrip("/"): {**device, "options": dict(device.get("options") or {})} for key, device in devices.items()
         }
 
     def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
-        """Enable the device; an existing one is disabled first."""
+        """Enable the device; an existing one is disabled first, and enabled again if Vault refuses the new one."""
+        previous = {name: value for name, value in (before or {}).items() if name != "path"}
+        undo = None
         if before is not None:
+            undo = Step("PUT", self.path_of(key), previous)
             yield from self.delete(key)
-        yield Step("PUT", self.path_of(key), body, done="path already in use")
+        yield Step("PUT", self.path_of(key), {**previous, **body}, done="path already in use", undo=undo)
 
 
 class Autopilot(Provider):
@@ -98,19 +100,21 @@ class Policies(Provider):
             yield DesiredObject(policy.name.lower(), {"paths": paths}, ("policies", index))
 
     def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
-        """Return all policies but built-in ones. One with more than capabilities has its text instead of paths."""
-        found = {}
-        builtin = self._BUILTIN - {policy.name for policy in state.spec.policies}
-        for name in reading.keys("sys/policies/acl"):
-            if name not in builtin:
-                text = str((reading.data(self.path_of(name)) or {}).get("policy", ""))
-                paths = from_text(text)
-                found[name] = {"paths": {"(text)": text} if paths is None else paths}
-        return found
+        """Return all policies but built-in ones that the spec does not declare."""
+        builtin = self._BUILTIN - {policy.name.lower() for policy in state.spec.policies}
+        names = [name for name in reading.keys("sys/policies/acl") if name not in builtin]
+        return {name: parse_policy(reading.data(self.path_of(name)) or {}) for name in names}
 
     def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the whole policy as text."""
         return {"policy": to_text(body["paths"])}
+
+
+def parse_policy(data: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the `paths` of a policy in Vault. One with more than capabilities has its text instead."""
+    text = str(data.get("policy", ""))
+    paths = from_text(text)
+    return {"paths": {"(text)": text} if paths is None else paths}
 
 
 class Quotas(Provider):
@@ -118,6 +122,7 @@ class Quotas(Provider):
 
     KIND = "quota"
     PATH = "sys/quotas/rate-limit/{key}"
+    RESETS = True
 
     def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
         """Yield the quotas in the spec: requests per second, without a block interval."""
@@ -143,3 +148,16 @@ class Quotas(Provider):
             quota |= {each: seconds_or_text(str(quota.get(each) or 0), GO) for each in ("interval", "block_interval")}
             found[name] = quota
         return found
+
+    def side_effects(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return `inheritable` for a new path: Vault requires it for a global quota, and refuses it for a mount."""
+        moved = "inheritable" in before and body["path"] != before["path"]
+        return {"inheritable": not body["path"]} if moved else {}
+
+    def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
+        """Write the quota. One for a role is deleted first, as Vault ignores `role` in an update."""
+        (step,) = super().write(key, body, before)
+        if before is not None and before.get("role") != body["role"]:
+            yield from self.delete(key)
+            step = replace(step, undo=Step(self.METHOD, step.path, before))
+        yield step

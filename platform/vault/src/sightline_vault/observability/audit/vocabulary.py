@@ -12,8 +12,6 @@ from functools import lru_cache
 from importlib import resources
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.model.naming import Naming
-
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
@@ -58,10 +56,9 @@ def vocabulary(spec: VaultClusterSpec) -> Vocabulary:
 
 
 def _segments(spec: VaultClusterSpec) -> Iterator[str]:
-    naming = Naming(spec)
     paths = [each.path for each in spec.mounts]
     paths += [path for policy in spec.policies for path in policy.paths]
-    paths += [naming.auth_path(each.name) for each in spec.clusters]
+    paths += [cluster.auth_mount for cluster in spec.clusters]
     for path in paths:
         yield from filter(None, _PARTS.split(path))
     for named in (spec.policies, spec.roles, spec.transit, spec.pki_roles, spec.quotas, spec.audit):
@@ -71,11 +68,12 @@ def _segments(spec: VaultClusterSpec) -> Iterator[str]:
 def _names(spec: VaultClusterSpec) -> Iterator[str]:
     yield from ("root", "default", "token", "response-wrapping")
     yield from (each.name for each in spec.policies)
+    mounts = {cluster.name: cluster.auth_mount for cluster in spec.clusters}
     for role in spec.roles:
         yield role.name
         yield from role.service_accounts
         yield from role.namespaces
-        yield from _display_names(Naming(spec).auth_path(role.cluster), role.namespaces, role.service_accounts)
+        yield from _display_names(mounts[role.cluster], role.namespaces, role.service_accounts)
 
 
 def _display_names(mount: str, namespaces: Iterable[str], accounts: Iterable[str]) -> Iterator[str]:

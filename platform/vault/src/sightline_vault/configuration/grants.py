@@ -1,0 +1,116 @@
+"""Finds access that is granted outside of the spec: by built-in policies, groups, entities and token roles.
+
+Only `drift` reports these. They have no provider, so `apply` neither changes nor prunes them.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.plan.changes import Action, Plan
+from sightline_vault.client.errors import VaultError
+from sightline_vault.configuration.diff import differences
+from sightline_vault.configuration.objects import Change
+from sightline_vault.configuration.providers.system import parse_policy
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_vault.configuration.objects import CachedReader
+    from sightline_vault.model.cluster import VaultClusterSpec
+
+NOT_CHECKED = Code(
+    "VLT208",
+    "drift not checked",
+    "The token may not read the built-in policies, the identity groups, the entities or the token roles. Access that "
+    "they grant is not reported.",
+    fix="Give the token the policy that `sightline vault drift SPEC --rights` prints.",
+)
+_DEFAULT_RULES = {
+    "auth/token/lookup-self": ["read"],
+    "auth/token/renew-self": ["update"],
+    "auth/token/revoke-self": ["update"],
+    "cubbyhole/*": ["create", "delete", "list", "read", "update"],
+    "identity/entity/id/{{identity.entity.id}}": ["read"],
+    "identity/entity/name/{{identity.entity.name}}": ["read"],
+    "identity/oidc/provider/+/authorize": ["read", "update"],
+    "sys/capabilities-self": ["update"],
+    "sys/control-group/request": ["update"],
+    "sys/internal/ui/resultant-acl": ["read"],
+    "sys/leases/lookup": ["update"],
+    "sys/leases/renew": ["update"],
+    "sys/renew": ["update"],
+    "sys/tools/hash": ["update"],
+    "sys/tools/hash/*": ["update"],
+    "sys/wrapping/lookup": ["update"],
+    "sys/wrapping/unwrap": ["update"],
+    "sys/wrapping/wrap": ["update"],
+}
+_CEILING_RULES = {
+    "agent-registry/registration/entity_id/{{identity.entity.id}}": ["read"],
+    "policy/default": ["read"],
+    "policy/default-ceiling": ["read"],
+}
+_BUILTIN = {"default": _DEFAULT_RULES, "default-ceiling": _CEILING_RULES}
+_OPTIONAL = ("identity/", "sys/control-group/", "sys/internal/")
+"""Prefixes of rules that not every version has. An upgrade does not add them to an existing policy."""
+_GENERATED_NAME = re.compile(r"entity[_-][0-9a-f]{8}.*")
+
+
+def find_grants(spec: VaultClusterSpec, reading: CachedReader) -> Plan[Change]:
+    """Return the grants as changes that are only for printing, and a warning for each kind that is not readable.
+
+    Raises:
+        VaultError: Vault refused a request for another reason than permissions.
+        NoAnswerError: No server responds.
+    """
+    searches = {
+        "built-in policies": _find_changed_policies(spec, reading),
+        "identity groups": _find_identities("group", reading),
+        "identity entities": _find_identities("entity", reading),
+        "token roles": _find_token_roles(reading),
+    }
+    changes: list[Change] = []
+    problems = []
+    for subject, search in searches.items():
+        try:
+            changes.extend(search)
+        except VaultError as error:
+            if error.status != 403:
+                raise
+            text = f"{subject} not checked: {error.message}"
+            way_out = "give the token the policy that `sightline vault drift SPEC --rights` prints"
+            problems.append(Diagnostic(NOT_CHECKED, Severity.WARNING, text, help=way_out, url=page(NOT_CHECKED)))
+    return Plan(tuple(changes), problems=tuple(problems))
+
+
+def _find_changed_policies(spec: VaultClusterSpec, reading: CachedReader) -> Iterator[Change]:
+    declared = {policy.name.lower() for policy in spec.policies}
+    for name, rules in _BUILTIN.items():
+        if name in declared or (data := reading.data(f"sys/policies/acl/{name}")) is None:
+            continue
+        actual = parse_policy(data)
+        paths = {path: rules[path] for path in rules if path in actual["paths"] or not path.startswith(_OPTIONAL)}
+        if fields := differences({"paths": paths}, actual):
+            reason = "not as Vault creates it: restore it, or declare it under `policies`"
+            yield Change(Action.UPDATE, "policy", name, fields=fields, reason=reason)
+
+
+def _find_identities(kind: str, reading: CachedReader) -> Iterator[Change]:
+    for key in reading.keys(f"identity/{kind}/id"):
+        identity = reading.data(f"identity/{kind}/id/{key}")
+        if identity is None:
+            continue
+        name, policies = identity["name"], identity.get("policies")
+        # The first login of each client creates an entity, which grants nothing.
+        if policies or kind == "group" or not _GENERATED_NAME.fullmatch(name):
+            reason = f"policies: {', '.join(sorted(policies))}" if policies else ""
+            yield Change(Action.UNMANAGED, f"identity-{kind}", name, reason=reason)
+
+
+def _find_token_roles(reading: CachedReader) -> Iterator[Change]:
+    for name in reading.keys("auth/token/roles"):
+        yield Change(Action.UNMANAGED, "token-role", name)

@@ -1,0 +1,2 @@
+# What Vault answers to reads, by path.
+denied: [auth/token/roles]
