@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
+from sightline_signing.predicates import PROVENANCE
 from tests.signing.policies import write_policy
 from tests.support.servers import kyverno, registry, sigstore
 from tests.support.servers.fixtures import require
@@ -72,12 +73,12 @@ class Stage:
         self.sigstore.cosign("sign", *(options or self.sigstore.keyless(self.sigstore.issuer.token(email))), image)
         return image
 
-    def attest(self, image, *options, email="ci@example.test", predicate=SOURCE):
-        """Attest provenance likewise."""
+    def attest(self, image, *options, email="ci@example.test", predicate=SOURCE, kind=PROVENANCE):
+        """Attest likewise, by default provenance."""
         file = self.folder / f"{secrets.token_hex(4)}.json"
         file.write_text(json.dumps(predicate))
         options = options or self.sigstore.keyless(self.sigstore.issuer.token(email))
-        self.sigstore.cosign("attest", *options, "--type=https://slsa.dev/provenance/v1", f"--predicate={file}", image)
+        self.sigstore.cosign("attest", *options, f"--type={kind}", f"--predicate={file}", image)
         return image
 
     def create_namespace(self):

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from sightline_signing.predicates import SUMMARY
 from tests.signing.admission.injector import injector
 from tests.signing.admission.stage import SOURCE
 
@@ -210,3 +211,22 @@ def test_a_key_signs_in_the_format_that_the_version_verifies(stage):
     enforced, _ = stage.install([write_rule(stage)], signers=signers)
     assert not stage.refuse(enforced, images["ci"])
     assert "shop.signature" in stage.refuse(enforced, images["other"])
+
+
+@pytest.mark.long
+def test_every_verification_summary_must_have_passed(stage):
+    """A stranger's summary does not count."""
+    enforced, _ = stage.install([write_rule(stage, attestations=[{"type": "vsa"}])])
+    passed, failed = {"verificationResult": "PASSED"}, {"verificationResult": "FAILED"}
+
+    def push(*predicates):
+        image = stage.sign(stage.registry.push("shop/web"))
+        for predicate in predicates:
+            stage.attest(image, predicate=predicate, kind=SUMMARY)
+        return image
+
+    assert not stage.refuse(
+        enforced, stage.attest(push(passed), email="eve@example.test", predicate=failed, kind=SUMMARY)
+    )
+    for predicates in ([failed], [passed, failed], [{"verificationResult": "*"}], [{"resourceUri": "web"}]):
+        assert "the verification summary did not pass" in stage.refuse(enforced, push(*predicates))

@@ -20,14 +20,14 @@ def verify(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     world = World(Path())
 
-    def sign(by=CI, type="signature", hours_ago=1, fault="", **told):  # noqa: A002 - the field of the examples
+    def sign(by=CI, type="signature", *, hours_ago=1, fault="", predicate=None, **told):  # noqa: A002 - as in the examples
         if fault == "legacy":
             return world.sign_legacy(by)
         name, digest = told.pop("repository", REPOSITORY), told.pop("digest", DIGEST)
         at = NOW - timedelta(hours=hours_ago)
         options = {"expired": {"issued": at - timedelta(hours=1)}, "not logged": {"log": 0}}.get(fault, {})
         options |= {"stamp": told.pop("timestamp", None), **told}
-        bundle = world.sign(by, make_statement(type, name=name, digest=digest), at=at, **options)
+        bundle = world.sign(by, make_statement(type, name=name, digest=digest, predicate=predicate), at=at, **options)
         if fault == "changed":
             bundle["dsseEnvelope"]["payload"] = world.sign(by, make_statement(name=""))["dsseEnvelope"]["payload"]
         return b'{"mediaType' if fault == "truncated" else bundle

@@ -38,7 +38,7 @@ def make_statement(kind="signature", *, name=REPOSITORY, digest=DIGEST, predicat
         subject["annotations"] = ({"repository": name} if name else {}) | (annotations or {})
         return {"_type": intoto.STATEMENT, "subject": [subject], "predicateType": SIGNATURE, "predicate": {}}
     statement = {"_type": "https://in-toto.io/Statement/v0.1", "subject": [subject | {"name": name}]}
-    return statement | {"predicateType": NAMES[kind], "predicate": predicate or {}}
+    return statement | {"predicateType": NAMES.get(kind, kind), "predicate": predicate or {}}
 
 
 def make_legacy_payload(name=REPOSITORY, digest=DIGEST):

@@ -41,3 +41,11 @@ def parse_predicate_type(text: str) -> str:
 def name_predicate_type(uri: str) -> str:
     """Return the short name of a predicate type, or its URI if it has none."""
     return "signature" if uri == SIGNATURE else next((name for name, known in NAMES.items() if known == uri), uri)
+
+
+def list_result_fields(uri: str) -> tuple[str, ...]:
+    """Return the fields that can have the result of a verification summary of any version; none for other types."""
+    if not re.match(r"(?i)https?://slsa\.dev/.*verification_summary", uri):
+        return ()
+    # Before v1 the field is in snake case, but tools write both.
+    return ("verification_result", "verificationResult") if "/v0." in uri else ("verificationResult",)

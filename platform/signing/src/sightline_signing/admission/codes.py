@@ -54,6 +54,7 @@ WEAKER = Code(
     "SIG028",
     "the cluster checks less than `sightline verify`",
     "Kyverno reads neither the repository that a signature names, nor the repository that called a GitHub workflow. "
-    "So it admits a signed image that was copied to another repository with the same signers.",
+    "So it admits a signed image that was copied to another repository with the same signers. "
+    "It also ignores a failed verification summary if those of another signer passed.",
     fix="Give repositories that must not share images different signers, and no signing workflow `workflow_call`.",
 )

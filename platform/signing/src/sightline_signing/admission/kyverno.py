@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from itertools import permutations
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing.admission.images import CONTAINERS, build_extractors, list_in_cel, to_globs, to_inert_regex
 from sightline_signing.admission.support import KIND
 from sightline_signing.policy.model import KeySigner
+from sightline_signing.predicates import list_result_fields
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -91,8 +93,11 @@ def build_check(requirement: Requirement, form: Format, *, lenient: bool = False
         return {"type": "Cosign", "attestors": list_attestors()}
     # `attestors` alone accepts any bundle, even an attestation. So a signature is asked for by its predicate type.
     attestation: dict[str, Any] = {"type": requirement.type, "attestors": list_attestors()}
-    if requirement.source:
-        attestation["conditions"] = [{"all": [_require_source(requirement.source)]}]
+    conditions = [_require_source(requirement.source)] if requirement.source else []
+    if fields := list_result_fields(requirement.type):
+        conditions.append(_require_passed(fields))
+    if conditions:
+        attestation["conditions"] = [{"all": conditions}]
     # Only for `attestors` does Kyverno tell a network error from a missing signature.
     return {"type": "SigstoreBundle", "attestations": [attestation]} | (
         {"attestors": list_attestors()} if lenient else {}
@@ -142,6 +147,14 @@ def _require_source(pattern: str) -> dict[str, Any]:
     ]
     message = "the provenance names another source"
     return {"key": f"{{{{ {' | '.join(steps)} }}}}", "operator": "Equals", "value": True, "message": message}
+
+
+def _require_passed(fields: Sequence[str]) -> dict[str, Any]:
+    """Return the condition that one of the fields is set, and that all which are set are `PASSED`."""
+    # Compared in JMESPath, where a missing field gives false. As the key itself, it would be an error without a reason.
+    passed = " && ".join(f"({' || '.join(order)}) == 'PASSED'" for order in permutations(fields))
+    message = "the verification summary did not pass"
+    return {"key": f"{{{{ {passed} }}}}", "operator": "Equals", "value": True, "message": message}
 
 
 def _describe(signer: TrustedSigner) -> dict[str, Any]:

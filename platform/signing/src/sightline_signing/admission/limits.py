@@ -11,7 +11,7 @@ from sightline_signing.admission import codes
 from sightline_signing.admission.support import read_table
 from sightline_signing.policy.model import IdentitySigner, KeySigner
 from sightline_signing.policy.patterns import matches
-from sightline_signing.predicates import SIGNATURE
+from sightline_signing.predicates import SIGNATURE, list_result_fields
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -71,6 +71,9 @@ def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Dia
         yield _report(policy, codes.UNSUPPORTED, (*place, "require_repository"), why, fix)
     if requirement.max_age is not None:
         yield _report(policy, codes.TIME, (*place, "max_age"), "older evidence would be admitted")
+    if list_result_fields(requirement.type) and len(requirement.signers) > 1:
+        why = "a summary that did not pass is ignored if those of another signer passed"
+        yield _report(policy, codes.WEAKER, place, why, "name one signer in `signers` of the attestation")
     if requirement.threshold > 1:
         for one, other in combinations(requirement.signers, 2):
             if _may_overlap(one, other):

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 from sightline_signing.policy.patterns import matches
+from sightline_signing.predicates import list_result_fields
 from sightline_signing.registry.references import parse_image
 from sightline_signing.verification import codes
 from sightline_signing.verification.refusals import RefusalError, format_time, quote
@@ -65,6 +66,17 @@ def check_source(claim: Claim, pattern: str) -> None:
     for source in named:
         if len(source) > _LONGEST or ".." in source.split("/") or not matches(_trim_source(pattern), source):
             raise RefusalError(codes.OTHER_SOURCE, "names another source", f"it is {quote(source)}, not `{pattern}`")
+
+
+def check_result(claim: Claim) -> None:
+    """Check that a claim that is a verification summary has the result `PASSED`."""
+    fields = list_result_fields(claim.predicate_type)
+    predicate = claim.statement.predicate if claim.statement else {}
+    for field in [name for name in fields if predicate.get(name)] or fields:
+        result = predicate.get(field)
+        if result != "PASSED":
+            found = quote(result) if isinstance(result, str) else "missing" if result is None else "not a string"
+            raise RefusalError(codes.NOT_PASSED, "did not pass", f"`{field}` is {found}, expected `PASSED`")
 
 
 def _parse_repository(name: str) -> str:

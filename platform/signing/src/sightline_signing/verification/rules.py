@@ -1,4 +1,7 @@
-"""Judges the claims about an artifact by the rules that match it. More evidence never turns a pass into a refusal."""
+"""Judges the claims about an artifact by the rules that match it.
+
+More evidence never turns a pass into a refusal, except for a trusted verification summary that did not pass.
+"""
 
 from __future__ import annotations
 
@@ -98,6 +101,9 @@ def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
 def _judge_attestation(case: Case, rule: Rule, need: Attestation) -> Iterator[Diagnostic]:
     accepted, rejected = _sort_claims(case, rule, need)
     names = need.signers or rule.signers
+    if failed := [rejection for rejection in rejected if rejection.code == codes.NOT_PASSED]:
+        yield from (rejection.report(Severity.ERROR) for rejection in _choose(failed))
+        return
     if accepted:
         yield from _warn_of_age(case, accepted, rule, need)
         return
@@ -137,6 +143,7 @@ def _check_claim(case: Case, claim: Claim, rule: Rule, need: Attestation | None)
     conditions.check_age(claim, (need or rule).max_age, case.now)
     if need:
         conditions.check_source(claim, need.source)
+        conditions.check_result(claim)
 
 
 def _warn_of_age(case: Case, accepted: Sequence[Claim], rule: Rule, need: Attestation | None) -> Iterator[Diagnostic]:
