@@ -117,3 +117,12 @@ def test_the_plan_of_addresses_never_changes():
         "10.1.216.64/27",
         "10.1.224.64/27",
     ]
+
+
+def test_a_wrong_datadog_site_is_reported_with_a_suggestion(tmp_path):
+    """The agents would send the API key to it."""
+    specs, hub = copy_specs(tmp_path), tmp_path / "hub.yaml"
+    hub.write_text(hub.read_text().replace("datadoghq.eu", "datadog.eu"))
+    (finding,) = read_fleet(specs).findings
+    assert (finding.message, finding.help) == ("`datadog.eu` is not a Datadog site", "did you mean `datadoghq.eu`?")
+    assert finding.span.file == str(hub)

@@ -85,6 +85,8 @@ def test_files_keep_their_paths_and_secrets_stay_out(
         ("--replicas=2", "", "several runners need PostgreSQL"),
         ("--env=DD_API_KEY=planted", "", "refused to write a secret"),
         ("--target=https://me:planted@example.com", "", "URL with credentials"),
+        ("--env=DD_SITE=datadog.eu", "", "did you mean `datadoghq.eu`"),
+        ("--env=DD_HOST=api.datadog.eu", "", "did you mean `datadoghq.eu`"),
         ("--name=Web", "", "lower-case"),
         ("--location=EU West", "", "lower-case"),
         ("hom", "", "did you mean `home`"),

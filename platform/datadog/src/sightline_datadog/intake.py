@@ -13,6 +13,7 @@ from sightline_core.http_client import HttpClient, NoAnswerError, is_http_url, s
 from sightline_core.http_client.retry_policy import asked_wait
 from sightline_core.loopback import is_loopback
 from sightline_core.outputs.markdown import flat
+from sightline_datadog.sites import check_address, is_datadog
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -21,7 +22,6 @@ if TYPE_CHECKING:
     from sightline_datadog.settings import Target
 
 TIMEOUT_S = 15.0
-_SITES = (".datadoghq.com", ".datadoghq.eu", ".ddog-gov.com", ".datad0g.com")
 _BAD_BODY = frozenset({400, 413, 422})
 _UNPROCESSED = frozenset({501, 503, 507})
 
@@ -57,7 +57,7 @@ class Connection:
         self._clock = clock
         self._client = HttpClient(connect_s=5, limit=16 * 2**20, environment_proxy=not target.local)
         host = urlsplit(target.host).hostname or ""
-        self.is_datadog = host.endswith(_SITES)
+        self.is_datadog = is_datadog(target.host)
         self.logs_host = f"https://http-intake.logs.{host.partition('.')[2]}" if self.is_datadog else target.host
 
     def close(self) -> None:
@@ -98,12 +98,13 @@ class Poster:
     """For a caller without an outbox: sends JSON to one URL, with the API key in `DD_API_KEY` or `SIGHTLINE_API_KEY`.
 
     Raises:
-        SightlineError: The URL is invalid, or is remote and has no TLS or no API key.
+        SightlineError: The URL is invalid, misspells a Datadog site, or is remote and has no TLS or no API key.
     """
 
     def __init__(self, url: str, environ: Mapping[str, str]) -> None:
         if not is_http_url(url):
             raise SightlineError(f"invalid URL `{url}`", help="use one such as http://127.0.0.1:4280")
+        check_address(url)
         key = secret_variable(environ, "DD_API_KEY", "SIGHTLINE_API_KEY")
         if not is_loopback(url) and (not url.startswith("https://") or not key):
             raise SightlineError(

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import require_encryption, secret_variable
 from sightline_core.loopback import is_loopback
+from sightline_datadog.sites import check_address, check_site
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -41,7 +42,7 @@ def resolve(environ: Mapping[str, str], *, both_keys: bool = True) -> Target:
         both_keys: whether the application key is needed. Requests that only send data do not need it.
 
     Raises:
-        SightlineError: there are keys but no site, a remote target without keys, or an invalid key.
+        SightlineError: there are keys but no site, a wrong site, a remote target without keys, or an invalid key.
     """
 
     def read(name: str) -> str:
@@ -51,7 +52,9 @@ def resolve(environ: Mapping[str, str], *, both_keys: bool = True) -> Target:
     api_key, app_key = (secret_variable(environ, f"DD_{key}", f"DATADOG_{key}") for key in ("API_KEY", "APP_KEY"))
     if host:
         host = host if "://" in host else f"https://{host}"
+        check_address(host)
     elif site:
+        check_site(site, where="DD_SITE")
         host = f"https://api.{site.removeprefix('api.')}"
     elif api_key or app_key:
         raise SightlineError(

@@ -146,8 +146,14 @@ def kubernetes(
 
 
 def _read_variables(variables: Sequence[str]) -> dict[str, str]:
+    from sightline_datadog.sites import check_address, check_site
+
     environment = {name: value for name, _, value in (variable.partition("=") for variable in variables)}
-    for name in environment:
+    for name, value in environment.items():
+        if name in {"DD_SITE", "DATADOG_SITE"} and value.strip():
+            check_site(value.strip(), where=f"--env {name}")
+        if name in {"DD_HOST", "DATADOG_HOST"}:
+            check_address(value.strip())
         if _SECRET_VARIABLE.fullmatch(name):
             fix = "put it into a Secret, and use --secret or --database-secret"
             raise SightlineError("refused to write a secret into a manifest", where=f"--env {name}", help=fix)

@@ -10,6 +10,7 @@ from ipaddress import IPv4Network
 from typing import Annotated, Any, Literal
 
 from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
+from sightline_datadog.sites import SITES, suggest_site
 
 VERSION = "sightline/eks/v1"
 _LABEL = "[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?"
@@ -27,6 +28,12 @@ def _parse_date(text: str) -> dt.date:
         return dt.date.fromisoformat(text)
     except ValueError as error:
         raise ParseError(f"`{text}` is not a date") from error
+
+
+def _parse_site(text: str) -> str:
+    if text not in SITES:
+        raise ParseError(f"`{text}` is not a Datadog site", help=suggest_site(text))
+    return text
 
 
 PINNED = re.compile(r"[0-9a-f]{40}|(.*[/-])?v?[0-9]+([.-][0-9]+)+([-.][\w.]+)?")
@@ -72,7 +79,7 @@ class Hub:
     path: Annotated[Folder, Doc("The rendered folder in the repository.")] = "platform/eks/rendered"
     vault: Annotated[str, Doc("The file with your part of Vault's spec, relative to this one.")] = "vault.yaml"
     internal_domain: Annotated[Domain, Doc("The private zone for the hub's services.")] = "platform.internal"
-    datadog_site: Annotated[Domain, Doc("The site of your Datadog organisation.")] = "datadoghq.com"
+    datadog_site: Annotated[str, Parsed(_parse_site), Doc("The site of your Datadog organisation.")] = "datadoghq.com"
     team: Annotated[Label, Doc("The tag `team` of resources and monitors.")] = "platform"
     notify: Annotated[tuple[Handle, ...], Doc("The recipients of the monitors.")] = ()
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
+from sightline_datadog.sites import SITES
 from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, Want, between, expect, flag, one_of, require
 from sightline_eks.checks.manifests.settings import list_options
 from sightline_eks.checks.manifests.vault import find_vault
@@ -30,7 +31,7 @@ def check_agent(env: Rendered) -> Iterator[Finding]:
     summary = env.summary
     prefix = f"ENC[vault://{KV_MOUNT}/data/{summary.name}/"
     wanted = {
-        "global.site": summary.datadog_site,
+        "global.site": summary.datadog_site if summary.datadog_site in SITES else one_of(*SITES),
         "global.clusterName": summary.name,
         "global.tags": Want(f"a list with `env:{summary.name}`", lambda node: f"env:{summary.name}" in node.texts),
         "global.endpoint": EMPTY,
