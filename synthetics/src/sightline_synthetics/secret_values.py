@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-import base64
-import html
-import json
 import re
-from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
-from urllib.parse import quote_plus
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_synthetics.secret_search import SecretSearch, Span
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -22,7 +18,6 @@ DIRECTORY = "SIGHTLINE_SECRETS_DIR"
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]{0,127}")
 _SECRET_VARIABLE = re.compile(r"(?i)(?:^|_)(?:PASSWORD|PASSWD|PASS|SECRET|TOKEN|KEY)(?:$|_(?!FILE$|DIR$|PATH$))")
 _SHORTEST_GUESS = 6
-_UNDECODABLE = ("replace", "surrogateescape")
 
 
 class MissingSecretError(SightlineError):
@@ -59,51 +54,31 @@ def guess_secrets(environ: Mapping[str, str]) -> list[str]:
 
 
 class Redactor:
-    """Replaces secrets, also where they are encoded for a URL, a form, JSON, HTML or as Base64."""
+    """Replaces secrets, also where they are encoded for a URL, a form, JSON, HTML or as Base64, in any combination."""
 
     def __init__(self, values: Iterable[str] = ()) -> None:
         self.values: frozenset[str] = frozenset()
-        self._pattern: re.Pattern[str] | None = None
+        self._search: SecretSearch | None = None
         self.add(*values)
 
     def add(self, *values: str) -> None:
         """Redact these values from now on."""
         self.values |= {value for value in values if value}
         if self.values:
-            # The longest first, since one secret may contain another; and what is redacted already stays as it is.
-            ordered = sorted(self.values, key=len, reverse=True)
-            self._pattern = re.compile("|".join([re.escape(REDACTED), *map(_build_pattern, ordered)]))
+            self._search = SecretSearch(self.values, REDACTED)
+
+    def find(self, text: str) -> list[Span]:
+        """Return the places that `text` replaces, in order."""
+        return self._search.find(text) if self._search else []
 
     def text(self, text: str) -> str:
         """Return the text without secrets."""
-        return self._pattern.sub(REDACTED, text) if self._pattern else text
+        kept, position = [], 0
+        for start, end in self.find(text):
+            kept.append(text[position:start])
+            position = end
+        return REDACTED.join([*kept, text[position:]])
 
     def data(self, content: bytes) -> bytes:
         """Return the bytes without secrets in UTF-8."""
         return self.text(content.decode("utf-8", "surrogateescape")).encode("utf-8", "surrogateescape")
-
-
-def _build_pattern(value: str) -> str:
-    """Return a pattern in which each character may be encoded or not, since every encoder leaves others alone."""
-    pattern = "".join(map(_match_character, value))
-    raw = value.encode("utf-8", "surrogateescape")
-    if len(raw) < _SHORTEST_GUESS:
-        return pattern
-    return f"{pattern}|{re.escape(base64.b64encode(raw).decode().rstrip('='))}"
-
-
-@cache
-def _match_character(character: str) -> str:
-    if character.isascii() and character.isalnum():
-        return character
-    # A page without a charset is read as Windows-1252, and sends its forms in it.
-    utf_8, legacy = character.encode("utf-8", "surrogateescape"), character.encode("cp1252", "xmlcharrefreplace")
-    in_json, code = json.dumps(character)[1:-1], ord(character)
-    forms = {character, in_json, json.dumps(in_json)[1:-1], f"\\{character}", html.escape(character)}
-    forms |= {f"&#{code};", f"&#x{code:x};", f"\\u{code:04x}", quote_plus(legacy), quote_plus(utf_8)}
-    for raw in (utf_8, legacy):
-        in_url = "".join(f"%{byte:02X}" for byte in raw)
-        forms |= {in_url, in_url.lower()}
-    if not character.isascii():
-        forms |= {utf_8.decode("cp1252", "replace"), *(legacy.decode("utf-8", how) for how in _UNDECODABLE)}
-    return f"(?:{'|'.join(map(re.escape, sorted(forms, key=lambda form: (-len(form), form))))})"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import html
 import json
 import threading
@@ -63,6 +64,22 @@ def test_evidence_is_complete_and_has_no_secret(run, site):
 
 @pytest.mark.browser
 @pytest.mark.slow
+def test_a_secret_that_the_page_encodes_is_in_no_evidence(run, site):
+    site.faults["/search"] = answering(500)
+    result = run(
+        """
+        page.goto("/")
+        url = "'/search?next=' + encodeURIComponent(encodeURIComponent(word))"
+        page.goto(page.evaluate(f"word => {url} + '&state=' + btoa(JSON.stringify([word]))", visit.secret("SITE_WORD")))
+    """
+    )
+    everything = read_everything(result)
+    assert f"next={REDACTED}&state={REDACTED}" in result.url
+    assert [form for form in (b"c0rrect", base64.b64encode(b'["c0rrect')) if form in everything] == []
+
+
+@pytest.mark.browser
+@pytest.mark.slow
 def test_what_is_typed_into_a_password_field_is_a_secret(run, site):
     site.faults["/login"] = answering(500)
     result = run(
@@ -82,7 +99,8 @@ def test_a_secret_on_the_page_is_covered_in_the_screenshot(run, site):
     """Two secrets of the same length in a font of fixed width give the same picture; other texts do not."""
     pictures = []
     for word, secret in (("aaaaaaaa", True), ("bbbbbbbb", True), ("cccccccc", False)):
-        site.faults["/"] = answering(500, f"<pre>{word}</pre><input value={word}>")
+        encoded = base64.b64encode(f"user:{word}".encode()).decode()
+        site.faults["/"] = answering(500, f"<pre>{word}</pre><pre>{encoded}</pre><input value={word}>")
         reading = f'os.environ["WORD"] = "{word}"\nvisit.secret("WORD")\n' if secret else ""
         pictures.append(Path(run(f'{reading}page.goto("/")').screenshot).read_bytes())
     assert pictures[0] == pictures[1] != pictures[2]

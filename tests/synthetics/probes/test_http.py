@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import base64
 import gzip
 import json
 from typing import TYPE_CHECKING
+from urllib.parse import quote
 
 import pytest
 
@@ -174,3 +176,12 @@ def test_a_huge_body_is_not_read_to_its_end(run: Run) -> None:
     with serve_http({"/": (200, {"Content-Encoding": "gzip"}, gzip.compress(b"0" * 40_000_000, 1))}) as site:
         assert run("http: {url: /}", site.url).cause is Cause.PASSED
         assert "more than 16 MiB" in run("http: {url: /, expect: {contains: x}}", site.url).error
+
+
+def test_a_secret_that_comes_back_encoded_is_not_shown(run: Run) -> None:
+    state = base64.b64encode(json.dumps({"key": SECRET}).encode())
+    with serve_http({"/": lambda: (200, {}, f"next={quote(quote(SECRET))}&state={quote(state)}".encode())}) as site:
+        result = run(
+            "http: {url: /, headers: {X-Key: '${secret:KEY}'}, expect: {contains: welcome}}", site.url, KEY=SECRET
+        )
+    assert "next=[redacted]&state=[redacted]" in str(result.error)

@@ -74,5 +74,9 @@ def _take_screenshot(page: Page, redactor: Redactor) -> bytes:
         values = fields.evaluate_all("fields => fields.map(field => field.value)")
         covered += [fields.nth(index) for index, value in enumerate(values) if redactor.text(value) != value]
         text = frame.evaluate("document.documentElement?.textContent ?? ''")
-        covered += [frame.get_by_text(secret) for secret in redactor.values if secret in text]
+        # Unlike `textContent`, it keeps blocks apart, so that Base64 does not run on into the next one.
+        shown = frame.evaluate("document.body?.innerText ?? ''")
+        secrets = {secret for secret in redactor.values if secret in text}
+        secrets |= {shown[start:end] for start, end in redactor.find(shown)}
+        covered += map(frame.get_by_text, secrets)
     return page.screenshot(full_page=True, mask=covered, timeout=2 * SCREENSHOT_TIMEOUT_S * 1000)

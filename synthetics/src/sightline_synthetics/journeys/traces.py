@@ -10,6 +10,7 @@ import json
 import re
 import zipfile
 from dataclasses import dataclass
+from functools import cache
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote_plus
 
@@ -17,7 +18,7 @@ from sightline_synthetics.secret_values import REDACTED
 from sightline_telemetry import scrub
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Callable, Iterator, Mapping
     from pathlib import Path
 
     from sightline_synthetics.secret_values import Redactor
@@ -71,7 +72,8 @@ class Trace:
         files = {name: redactor.data(content) for name, content in self.files.items()}
         for name in sent & files.keys():
             files[name] = scrub.text(files[name].decode("utf-8", "surrogateescape")).encode("utf-8", "surrogateescape")
-        return Trace({name: _redact(events, "", redactor) for name, events in self.events.items()}, files)
+        redact = cache(redactor.text)  # snapshots repeat most of their texts
+        return Trace({name: _redact(events, "", redact) for name, events in self.events.items()}, files)
 
     def pack(self) -> bytes:
         """Return the ZIP file."""
@@ -132,12 +134,16 @@ def _find_in(node: Any, key: str) -> Iterator[str]:
             yield from _find_in(value, name)
 
 
-def _redact(node: Any, key: str, redactor: Redactor) -> Any:
+def _redact(node: Any, key: str, redact: Callable[[str], str]) -> Any:
     if isinstance(node, str):
-        return node if key in _STRUCTURE else redactor.text(node)
+        return node if key in _STRUCTURE else redact(node)
     if isinstance(node, list):
-        return [_redact(item, "" if isinstance(item, str) else key, redactor) for item in node]
+        return [_redact(item, "" if isinstance(item, str) else key, redact) for item in node]
     if not isinstance(node, dict):
         return node
-    kept = {name: _redact(value, name, redactor) for name, value in node.items() if name not in _SECRET_OPTIONS}
+    kept = {name: _redact(value, name, redact) for name, value in node.items() if name not in _SECRET_OPTIONS}
+    if key in {"queryString", "params"} and kept.keys() == {"name", "value"}:
+        for part, parsed in kept.items():
+            sent = str(parsed).replace(" ", "+")  # parsing a query or a form turns the `+` of Base64 into a space
+            kept[part] = parsed if redact(sent) == sent else redact(sent)
     return {**kept, "value": REDACTED} if _is_secret_pair(node, key) else kept
