@@ -15,11 +15,12 @@ from sightline_datadog.naming import LONGEST_METRIC, normalize_metric, normalize
 from sightline_local.intake import logline
 from sightline_local.intake.bodies import FullError, RefusedError, read_body, wait_for_room
 from sightline_local.intake.enriching import build_tags
+from sightline_local.intake.item_limits import check_counts, check_json
 from sightline_local.store.columns import LogColumns
 from sightline_local.store.metrics import floor_to_slice
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
+    from collections.abc import Awaitable, Callable, Iterable
 
     from starlette.requests import Request
 
@@ -118,6 +119,7 @@ class DatadogIntake:
         async def handle(request: Request) -> Response:
             try:
                 body = await read_body(request)
+                check_json(body)
                 await take(body, counter)
             except RefusedError as error:
                 headers = {"retry-after": "1"} if isinstance(error, FullError) else {}
@@ -134,6 +136,7 @@ class DatadogIntake:
         except orjson.JSONDecodeError as error:
             raise RefusedError(400, f"invalid JSON: {error}") from error
         records = found if isinstance(found, list) else [found]
+        check_counts(records=len(records))
         if not all(isinstance(record, dict) for record in records):
             raise RefusedError(400, "invalid body: expected an array of log objects")
         columns = LogColumns()
@@ -170,7 +173,7 @@ class DatadogIntake:
         distributions = _decode(_distributions, body).series
         count = 0
         for found in distributions:
-            _check(found.metric, [(moment, value) for moment, values in found.points for value in values])
+            _check(found.metric, ((moment, value) for moment, values in found.points for value in values))
             count += sum(len(values) for _, values in found.points)
         self._check_capacity(count, counter)
         for found in distributions:
@@ -215,12 +218,14 @@ class DatadogIntake:
 
 def _decode(decoder: Any, body: bytes) -> Any:
     try:
-        return decoder.decode(body)
+        payload = decoder.decode(body)
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError, OverflowError) as error:
         raise RefusedError(400, f"invalid series payload: {error}") from error
+    check_counts(records=sum(len(series.points) or 1 for series in payload.series))
+    return payload
 
 
-def _check(metric: str, points: list[tuple[float, float]]) -> None:
+def _check(metric: str, points: Iterable[tuple[float, float]]) -> None:
     if not normalize_metric(metric):
         raise RefusedError(
             400, f"`{metric[:80]}`: the name of a metric needs a letter, and at most {LONGEST_METRIC} characters"
@@ -244,6 +249,7 @@ def _expand(record: dict[str, Any]) -> dict[str, Any]:
     tags = found.pop("ddtags", None)
     message = found.get("message")
     if isinstance(message, str) and message.startswith("{"):
+        check_json(message.encode())
         try:
             inner = orjson.loads(message)
         except orjson.JSONDecodeError:
@@ -252,7 +258,7 @@ def _expand(record: dict[str, Any]) -> dict[str, Any]:
             del found["message"]
             found = {**found, **inner}
     if isinstance(tags, str):
-        for tag in tags.split(",")[:_MAX_TAGS]:
+        for tag in tags.split(",", _MAX_TAGS)[:_MAX_TAGS]:
             key, colon, value = normalize_tag(tag.strip()).partition(":")
             if colon:
                 found.setdefault(key, value)

@@ -6,6 +6,7 @@ span only (`_dd.p.tid`) and applies to all of its spans.
 
 from __future__ import annotations
 
+from itertools import chain
 from math import isfinite
 from operator import add
 from typing import TYPE_CHECKING, Any
@@ -16,6 +17,7 @@ from orjson import dumps
 from sightline_datadog.naming import LONGEST_RESOURCE, normalize_operation, normalize_service, normalize_tag
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.ids import LATEST_NS, U64, parse_hex_id, parse_status_code
+from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
 from sightline_local.intake.span_details import EVENTS, LINKS, Event, Link, read_structs, write_events, write_links
 from sightline_local.store.columns import SpanColumns
 
@@ -63,10 +65,12 @@ def decode_v04(body: bytes) -> SpanColumns:
     Raises:
         RefusedError: the payload is invalid.
     """
+    check_msgpack(body)
     try:
         chunks = _v04.decode(body)
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
         raise RefusedError(400, f"invalid v0.4 payload: {error}") from error
+    check_counts(records=sum(map(len, chunks)))
     return build_columns(chunks)
 
 
@@ -110,10 +114,12 @@ def decode_v05(body: bytes) -> SpanColumns:
     Raises:
         RefusedError: the payload is invalid.
     """
+    check_msgpack(body)
     try:
         strings, chunks = _v05.decode(body)
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
         raise RefusedError(400, f"invalid v0.5 payload: {error}") from error
+    check_counts(records=sum(map(len, chunks)), objects=len(strings))
     columns = SpanColumns()
     spans = [span for chunk in chunks for span in chunk]
     if not spans:
@@ -130,6 +136,10 @@ def decode_v05(body: bytes) -> SpanColumns:
         return [strings[meta[number]] if number in meta else None for meta in metas]
 
     try:
+        sizes = list(map(len, strings))
+        if max(sizes, default=0) * len(body) > MAX_SHARED_TEXT:  # a reference takes at least one byte
+            references = chain(services, names, resources, types, *metas, *metrics, *map(dict.values, metas))
+            check_counts(shared_text=sum(map(sizes.__getitem__, references)))
         columns.service = [strings[number] for number in services]
         columns.name = [strings[number] for number in names]
         columns.resource = [strings[number] or strings[name] for number, name in zip(resources, names, strict=True)]

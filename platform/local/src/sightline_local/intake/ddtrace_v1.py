@@ -13,6 +13,7 @@ import orjson
 
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.ddtrace import Span, build_columns
+from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
 from sightline_local.intake.span_details import EVENTS
 
 if TYPE_CHECKING:
@@ -32,10 +33,14 @@ def decode_v1(body: bytes) -> SpanColumns:
     Raises:
         RefusedError: the payload is invalid.
     """
+    check_msgpack(body)
     try:
         payload = _decoder.decode(body)
+        spans = sum(len(chunk.get(4) or ()) for chunk in payload.get(11) or ())
+        check_counts(records=spans)
         reader = _Reader(payload)
         common = {tag: reader.text(payload[field]) for field, tag in _PAYLOAD_TAGS.items() if payload.get(field)}
+        check_counts(shared_text=spans * sum(map(len, common.values())))
         chunks = [reader.chunk(chunk, common) for chunk in payload.get(11) or ()]
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
         raise RefusedError(400, f"invalid v1.0 payload: {error}") from error
@@ -51,6 +56,7 @@ class _Reader:
         self._strings: dict[str, None] = {"": None}
         self._collect(payload)
         self._table = list(self._strings)
+        self._shared_text = 0
 
     def _collect(self, value: Any) -> None:
         if isinstance(value, str):
@@ -68,7 +74,11 @@ class _Reader:
             return value
         if value < 0:
             raise IndexError(value)
-        return str(self._table[value])
+        text = str(self._table[value])
+        self._shared_text += len(text)
+        if self._shared_text > MAX_SHARED_TEXT:
+            check_counts(shared_text=self._shared_text)
+        return text
 
     def chunk(self, fields: Mapping[int, Any], common: Mapping[str, str]) -> list[Span]:
         """Return the spans of a chunk. As in older versions, its first span has the tags of the chunk."""

@@ -17,6 +17,7 @@ from starlette.routing import Route
 from sightline_datadog.naming import normalize_tag
 from sightline_local.intake import logline
 from sightline_local.intake.bodies import FullError, RefusedError, read_body, wait_for_room
+from sightline_local.intake.item_limits import check_json
 from sightline_local.store.columns import LogColumns
 
 if TYPE_CHECKING:
@@ -116,8 +117,10 @@ class EventIntake:
         return {"status": "ok"}
 
     async def _body(self, request: Request) -> Any:
+        body = await read_body(request)
+        check_json(body)
         try:
-            return orjson.loads(await read_body(request))
+            return orjson.loads(body)
         except orjson.JSONDecodeError as error:
             raise RefusedError(400, f"invalid JSON: {error}") from error
 

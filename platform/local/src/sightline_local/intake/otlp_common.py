@@ -14,6 +14,8 @@ from starlette.responses import Response
 
 from sightline_local.hostname import HOSTNAME
 from sightline_local.intake.bodies import FullError, RefusedError
+from sightline_local.intake.item_limits import check_counts, check_json
+from sightline_local.intake.otlp_counting import ATTRIBUTE_LISTS, check_protobuf
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -23,6 +25,7 @@ if TYPE_CHECKING:
 JSON = "application/json"
 PROTOBUF = "application/x-protobuf"
 _ID_FIELDS = frozenset({"traceId", "spanId", "parentSpanId", "trace_id", "span_id", "parent_span_id"})
+_NUMBER_LISTS = frozenset({"bucketCounts", "explicitBounds", "bucket_counts", "explicit_bounds"})
 _MAX_ATTRIBUTES = 2000
 _DEPTH = 12
 _TAGS = {
@@ -52,34 +55,51 @@ def parse(message: type[M], body: bytes, content_type: str) -> M:
     """Decode a request in protobuf or JSON.
 
     Raises:
-        RefusedError: the content type is not supported (415), or the body is invalid (400).
+        RefusedError: the content type is not supported (415), the body is invalid (400) or has too many items (413).
     """
     if content_type == PROTOBUF:
         try:
+            check_protobuf(message, body)
             return message.FromString(body)
         except DecodeError as error:
             raise RefusedError(400, f"invalid {message.__name__}: {error}") from error
     if content_type != JSON:
         raise RefusedError(415, f"unsupported content-type `{content_type[:60]}`; use {PROTOBUF} or {JSON}")
+    check_json(body)
     try:
         data = orjson.loads(body)
         if not isinstance(data, dict):
             raise RefusedError(400, f"invalid {message.__name__}: expected a JSON object")
-        return json_format.ParseDict(_encode_ids(data), message(), ignore_unknown_fields=True)
+        _prepare_json(data)
+        return json_format.ParseDict(data, message(), ignore_unknown_fields=True)
     except (json_format.ParseError, ValueError, TypeError, RecursionError) as error:
         raise RefusedError(400, f"invalid {message.__name__}: {str(error)[:300]}") from error
 
 
-def _encode_ids(value: Any) -> Any:
-    """Convert IDs from hexadecimal (OTLP) to base64, which protobuf's JSON parser expects."""
-    if isinstance(value, dict):
-        return {
-            key: _base64(inner) if key in _ID_FIELDS and isinstance(inner, str) else _encode_ids(inner)
-            for key, inner in value.items()
-        }
-    if isinstance(value, list):
-        return [_encode_ids(item) for item in value]
-    return value
+def _prepare_json(request: dict[str, Any]) -> None:
+    """Convert IDs from hexadecimal (OTLP) to base64, as protobuf's parser expects, and limit the messages in lists."""
+    records = objects = 0
+    pending = [request]
+    while pending:
+        fields = pending.pop()
+        for key, value in fields.items():
+            if isinstance(value, dict):
+                pending.append(value)
+            elif isinstance(value, list) and key not in _NUMBER_LISTS:
+                objects += len(value)
+                records += 0 if key in ATTRIBUTE_LISTS else len(value)
+                pending += [item for item in value if isinstance(item, dict)]
+            elif key in _ID_FIELDS and isinstance(value, str):
+                fields[key] = _base64(value)
+    check_counts(records=records, objects=objects)
+
+
+def check_shared_text(groups: Iterable[tuple[Message, Message, int]]) -> None:
+    """Raise a `RefusedError` if resources and scopes are too large to be copied to their numbers of records."""
+    size = 0
+    for resource, scope, records in groups:
+        size += (resource.ByteSize() + scope.ByteSize()) * max(records, 1)
+        check_counts(shared_text=size)
 
 
 def _base64(text: str) -> str:

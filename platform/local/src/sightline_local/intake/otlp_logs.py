@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import orjson
 
 from sightline_local.intake.ids import LATEST_NS
-from sightline_local.intake.otlp_common import read_attributes, read_identity, to_json
+from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity, to_json
 from sightline_local.store.columns import LogColumns
 
 if TYPE_CHECKING:
@@ -18,6 +18,11 @@ _LEVELS = ("info", "debug", "debug", "info", "warning", "error", "critical")
 
 def decode_logs(request: ExportLogsServiceRequest, now_ns: int) -> tuple[LogColumns, int]:
     """Return the records and the number of those with an invalid time. `now_ns` is the default time."""
+    check_shared_text(
+        (group.resource, scope.scope, len(scope.log_records))
+        for group in request.resource_logs
+        for scope in group.scope_logs
+    )
     columns = LogColumns()
     refused = 0
     for group in request.resource_logs:

@@ -17,7 +17,13 @@ from sightline_datadog.naming import normalize_metric
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.enriching import build_tags
 from sightline_local.intake.ids import LATEST_NS
-from sightline_local.intake.otlp_common import read_attributes, read_host, read_identity, read_resource_tags
+from sightline_local.intake.otlp_common import (
+    check_shared_text,
+    read_attributes,
+    read_host,
+    read_identity,
+    read_resource_tags,
+)
 from sightline_local.intake.otlp_points import (
     MAX_BUCKETS,
     Origin,
@@ -53,6 +59,11 @@ class MetricIntake:
 
     def take(self, request: ExportMetricsServiceRequest) -> None:
         """Store all points of the request."""
+        check_shared_text(
+            (group.resource, scope.scope, sum(1 for metric in scope.metrics for _ in read_points(metric)))
+            for group in request.resource_metrics
+            for scope in group.scope_metrics
+        )
         for group in request.resource_metrics:
             try:
                 resource = read_attributes(group.resource.attributes)

@@ -10,7 +10,7 @@ import orjson
 from sightline_datadog.naming import normalize_service
 from sightline_local.intake.ddtrace import MEASURED_KINDS
 from sightline_local.intake.ids import LATEST_NS, parse_status_code
-from sightline_local.intake.otlp_common import read_attributes, read_identity
+from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity
 from sightline_local.intake.otlp_names import name_span
 from sightline_local.store.columns import IDS_AND_TIMES, SpanColumns
 
@@ -57,6 +57,11 @@ class _Description(NamedTuple):
 
 def decode_traces(request: ExportTraceServiceRequest) -> tuple[SpanColumns, int]:
     """Return the spans and the number of those with invalid IDs or times. The request loses its IDs and times."""
+    check_shared_text(
+        (group.resource, scope.scope, len(scope.spans))
+        for group in request.resource_spans
+        for scope in group.scope_spans
+    )
     columns = SpanColumns()
     refused = sum(_append_spans(columns, group) for group in request.resource_spans)
     return columns, refused

@@ -14,6 +14,8 @@ else:
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+_MAX_FRAMES = 1000
+"""The rest of the body is copied after each frame."""
 _WINDOW_LOG = 25
 """Frames with a window of more than 32 MB are refused: the decoder would reserve it."""
 
@@ -56,7 +58,7 @@ def unpack(body: bytes, encoding: str, limit: int) -> bytes:
     if start is None:
         raise PackingError(415, f"unsupported content-encoding `{name[:40]}`; use gzip, deflate, zstd or none")
     plain = b""
-    while True:
+    for _ in range(_MAX_FRAMES):
         decoder = start(body)
         try:
             plain += decoder.decompress(body, limit + 1 - len(plain))
@@ -69,6 +71,7 @@ def unpack(body: bytes, encoding: str, limit: int) -> bytes:
         body = decoder.unused_data
         if not body:
             return plain  # else another gzip member or zstd frame follows
+    raise PackingError(400, f"the {name} body has more than {_MAX_FRAMES:,} frames; compress it in one piece")
 
 
 def _start_gzip(_: bytes) -> _Decoder:

@@ -75,16 +75,16 @@ def _store(data: bytes) -> dict[int, float]:
 def _fields(data: bytes) -> Iterator[tuple[int, int | float | bytes]]:
     at = 0
     while at < len(data):
-        tag, at = _varint(data, at)
+        tag, at = read_varint(data, at)
         match tag & 7:
             case 0:
-                number, at = _varint(data, at)
+                number, at = read_varint(data, at)
                 yield tag >> 3, number
             case 1:
                 yield tag >> 3, struct.unpack_from("<d", data, at)[0]
                 at += 8
             case 2:
-                length, at = _varint(data, at)
+                length, at = read_varint(data, at)
                 if at + length > len(data):
                     raise IndexError("unexpected end")
                 yield tag >> 3, data[at : at + length]
@@ -95,7 +95,8 @@ def _fields(data: bytes) -> Iterator[tuple[int, int | float | bytes]]:
                 raise TypeError(f"wire type {other}")
 
 
-def _varint(data: bytes, at: int) -> tuple[int, int]:
+def read_varint(data: bytes | memoryview, at: int) -> tuple[int, int]:
+    """Return the integer of protobuf at a position, and its end. Raises `IndexError` or `OverflowError`."""
     result = shift = 0
     while True:
         byte = data[at]

@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 import orjson
 
+from sightline_local.intake.item_limits import check_msgpack
+
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
@@ -85,6 +87,7 @@ def read_structs(structs: Mapping[str, bytes]) -> dict[str, Any]:
     """Return structured tags as JSON values. What is no valid msgpack is left out."""
     found = {}
     for key, packed in structs.items():
+        check_msgpack(packed)
         try:
             value = msgspec.msgpack.decode(packed)
             found[key] = orjson.loads(orjson.dumps(value, default=str, option=orjson.OPT_NON_STR_KEYS))

@@ -11,6 +11,7 @@ import msgspec
 from sightline_datadog.naming import normalize_operation
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.ids import LATEST_NS
+from sightline_local.intake.item_limits import check_counts, check_msgpack
 from sightline_local.intake.sketch import decode_sketch
 from sightline_local.store.metrics import floor_to_slice
 from sightline_local.store.operations import build_operation_tags
@@ -45,6 +46,7 @@ class _Payload(msgspec.Struct, rename="pascal"):
     version: str = ""
 
 
+_BIN_BYTES = 8
 _decoder = msgspec.msgpack.Decoder(_Payload)
 
 
@@ -79,10 +81,15 @@ def decode_stats(body: bytes) -> list[StatsGroup]:
     Raises:
         RefusedError: the payload is invalid.
     """
+    check_msgpack(body)
     try:
         payload = _decoder.decode(body)
     except (msgspec.DecodeError, RecursionError, UnicodeDecodeError) as error:
         raise RefusedError(400, f"invalid v0.6 statistics payload: {error}") from error
+    groups = [group for bucket in payload.stats or () for group in bucket.stats or ()]
+    sketch_bytes = sum(len(group.ok_summary) + len(group.error_summary) for group in groups)
+    shared_text = len(groups) * len(payload.env + payload.version)
+    check_counts(records=len(groups), objects=sketch_bytes // _BIN_BYTES, shared_text=shared_text)
     found = []
     for bucket in payload.stats or ():
         if not 0 < bucket.start < LATEST_NS:
