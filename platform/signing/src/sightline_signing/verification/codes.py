@@ -142,5 +142,5 @@ NOT_PASSED = Code(
     "the verification summary did not pass",
     "A verification summary is a verdict, and only the result `PASSED` meets a rule. One with another result, or "
     "with none, outweighs those that passed, unless the rule does not accept its signer, repository or age.",
-    fix="Do not use the artifact. Ask the verifier why it did not pass; if the summary is wrong, remove it.",
+    fix="Do not use the artifact. Ask the verifier why it did not pass; only the verifier should withdraw a summary.",
 )
