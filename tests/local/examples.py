@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any
 
@@ -16,7 +17,7 @@ from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportM
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
 from sightline_local.intake.bodies import RefusedError
-from sightline_local.intake.otlp_common import _encode_ids
+from sightline_local.intake.otlp_common import _prepare_json
 from tests.support.security_incidents import EXPECTED, SIGNED, delivery
 
 from . import written
@@ -295,7 +296,7 @@ class Body:
 
 def protobuf(message: Any) -> Encode:
     """Return how JSON data is written as that message."""
-    return lambda data: json_format.ParseDict(_encode_ids(data), message()).SerializeToString()
+    return lambda data: json_format.ParseDict(_prepare_json(deepcopy(data)), message()).SerializeToString()
 
 
 _TRACER = "application/msgpack"

@@ -54,7 +54,11 @@ REQUESTS = [
     ("otlp /v1/logs", "objects", lambda: dumps({"resourceLogs": [{"resource": {"attributes": [""] * OBJECTS}}]})),
     ("agent /v0.4/traces", "records", lambda: pack([[SPAN] * RECORDS])),
     ("agent /v0.4/traces", "objects", lambda: pack([[SPAN | {"span_events": [{}] * OBJECTS}]])),
-    ("agent /v0.4/traces", "values", lambda: pack([[SPAN | {"meta_struct": {"a": pack([{}] * VALUES)}}]])),
+    (
+        "agent /v0.4/traces",
+        "objects",
+        lambda: pack([[SPAN | {"meta_struct": dict.fromkeys("abcde", pack([{}] * RECORDS))}]]),
+    ),
     ("agent /v0.5/traces", "records", lambda: pack([[""], [[V05_SPAN] * RECORDS]])),
     ("agent /v0.5/traces", "values", lambda: pack([[""] * VALUES, []])),
     ("agent /v0.5/traces", "bytes", lambda: pack([[LONG], [[V05_SPAN] * 200]])),
@@ -157,7 +161,8 @@ def test_json_and_msgpack_are_counted_exactly_whatever_their_scalars_hold(monkey
     for check, encode, more in ((item_limits.check_json, dumps, []), (item_limits.check_msgpack, pack, binary)):
         for size in range(1, 20):
             body = encode([{"a": rng.choices(scalars + more, k=size)} for _ in range(size)])
-            assert_counts(check, body, MAX_OBJECTS=1 + 2 * size, MAX_VALUES=size * (2 + size))
+            keys = size if encode is dumps else 0
+            assert_counts(check, body, MAX_OBJECTS=1 + 2 * size, MAX_VALUES=size * (2 + size) + keys)
 
 
 def test_the_frames_of_a_compressed_body_are_limited():

@@ -11,7 +11,7 @@ MAX_RECORDS = 200_000
 MAX_OBJECTS = 1_000_000
 """Maps and lists; in protobuf, messages in lists."""
 MAX_VALUES = 3_000_000
-"""Entries of maps and lists."""
+"""Entries of maps and lists; in JSON, also keys."""
 MAX_SHARED_TEXT = 64 * 1024 * 1024
 """Text that is sent once and stored with many records, counted for each of them."""
 _JSON_CHUNK = 256 * 1024
@@ -56,14 +56,19 @@ def check_json(body: bytes) -> None:
 
 def _count_punctuation(text: bytes) -> tuple[int, int]:
     objects = text.count(b"{") + text.count(b"[")
-    return objects, objects + text.count(b",")
+    return objects, objects + text.count(b",") + text.count(b":")
 
 
 def check_msgpack(body: bytes) -> None:
-    """Raise a `RefusedError` if msgpack has too many objects or values, by the headers of its maps and lists."""
+    """Raise a `RefusedError` if msgpack has too many objects or values, without decoding it."""
+    if len(body) > MAX_VALUES or len(body) - len(body.translate(None, bytes(_CONTAINERS))) > MAX_OBJECTS:
+        objects, values = count_msgpack(body)
+        check_counts(objects=objects, values=values)
+
+
+def count_msgpack(body: bytes) -> tuple[int, int]:
+    """Return the numbers of objects and values, by the headers of maps and lists. Counting ends above a limit."""
     size = len(body)
-    if size <= MAX_VALUES and size - len(body.translate(None, bytes(_CONTAINERS))) <= MAX_OBJECTS:
-        return
     at = objects = values = steps = 0
     # More steps than keys and values mean trailing data, which the decoder refuses.
     while at < size and steps <= 2 * values and objects <= MAX_OBJECTS and values <= MAX_VALUES:
@@ -81,4 +86,4 @@ def check_msgpack(body: bytes) -> None:
             values += length
         else:
             at += length + (first in _EXTENSIONS)
-    check_counts(objects=objects, values=values)
+    return objects, values

@@ -70,14 +70,13 @@ def parse(message: type[M], body: bytes, content_type: str) -> M:
         data = orjson.loads(body)
         if not isinstance(data, dict):
             raise RefusedError(400, f"invalid {message.__name__}: expected a JSON object")
-        _prepare_json(data)
-        return json_format.ParseDict(data, message(), ignore_unknown_fields=True)
+        return json_format.ParseDict(_prepare_json(data), message(), ignore_unknown_fields=True)
     except (json_format.ParseError, ValueError, TypeError, RecursionError) as error:
         raise RefusedError(400, f"invalid {message.__name__}: {str(error)[:300]}") from error
 
 
-def _prepare_json(request: dict[str, Any]) -> None:
-    """Convert IDs from hexadecimal (OTLP) to base64, as protobuf's parser expects, and limit the messages in lists."""
+def _prepare_json(request: dict[str, Any]) -> dict[str, Any]:
+    """Convert IDs in place from hexadecimal (OTLP) to base64 (protobuf), and limit the messages in lists."""
     records = objects = 0
     pending = [request]
     while pending:
@@ -92,6 +91,7 @@ def _prepare_json(request: dict[str, Any]) -> None:
             elif key in _ID_FIELDS and isinstance(value, str):
                 fields[key] = _base64(value)
     check_counts(records=records, objects=objects)
+    return request
 
 
 def check_shared_text(groups: Iterable[tuple[Message, Message, int]]) -> None:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 import orjson
 
-from sightline_local.intake.item_limits import check_msgpack
+from sightline_local.intake.item_limits import MAX_OBJECTS, check_counts, count_msgpack
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -85,9 +85,11 @@ def write_events(events: Sequence[Event]) -> str:
 
 def read_structs(structs: Mapping[str, bytes]) -> dict[str, Any]:
     """Return structured tags as JSON values. What is no valid msgpack is left out."""
+    if sum(map(len, structs.values())) > MAX_OBJECTS:
+        # Each value is decoded twice, so it takes as much memory as an object.
+        check_counts(objects=sum(count_msgpack(packed)[1] for packed in structs.values()))
     found = {}
     for key, packed in structs.items():
-        check_msgpack(packed)
         try:
             value = msgspec.msgpack.decode(packed)
             found[key] = orjson.loads(orjson.dumps(value, default=str, option=orjson.OPT_NON_STR_KEYS))
