@@ -1,10 +1,12 @@
 """Keys do not go to a mistyped site. Nothing here sends a request."""
 
+from contextlib import closing
+
 import pytest
 from datadog_api_client import Configuration
 
 from sightline_core.errors import SightlineError
-from sightline_datadog.intake import Poster
+from sightline_datadog.intake import Connection, Poster
 from sightline_datadog.settings import resolve
 from sightline_datadog.sites import SITES, suggest_site
 
@@ -55,3 +57,9 @@ def test_an_address_may_be_a_proxy_but_no_misspelt_site(configure):
     for host in ("api.datadog.eu", "http-intake.logs.datadog.com", "api.datadoghq.io", "api.ddoggov.com"):
         with pytest.raises(SightlineError, match="is not a Datadog site"):
             configure(f"https://{host}")
+
+
+@pytest.mark.parametrize("host", ["datadoghq.eu", "api.datadoghq.eu", "us3.datadoghq.com", "api.us3.datadoghq.com"])
+def test_logs_go_to_the_site_of_the_address(host):
+    with closing(Connection(resolve({"DD_HOST": host, **KEYS}), lambda: 0)) as connection:
+        assert connection.logs_host == f"https://http-intake.logs.{host.removeprefix('api.')}"

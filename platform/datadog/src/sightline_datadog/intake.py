@@ -13,7 +13,7 @@ from sightline_core.http_client import HttpClient, NoAnswerError, is_http_url, s
 from sightline_core.http_client.retry_policy import asked_wait
 from sightline_core.loopback import is_loopback
 from sightline_core.outputs.markdown import flat
-from sightline_datadog.sites import check_address, is_datadog
+from sightline_datadog.sites import SITES, check_address, is_datadog
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -56,9 +56,10 @@ class Connection:
         self.host = target.host
         self._clock = clock
         self._client = HttpClient(connect_s=5, limit=16 * 2**20, environment_proxy=not target.local)
-        host = urlsplit(target.host).hostname or ""
+        host = (urlsplit(target.host).hostname or "").rstrip(".")
+        site = host if host in SITES or host.count(".") == 1 else host.partition(".")[2]
         self.is_datadog = is_datadog(target.host)
-        self.logs_host = f"https://http-intake.logs.{host.partition('.')[2]}" if self.is_datadog else target.host
+        self.logs_host = f"https://http-intake.logs.{site}" if self.is_datadog else target.host
 
     def close(self) -> None:
         """Close the connections."""
