@@ -95,6 +95,13 @@ class DowntimesV2:
         old = await self._load(request)
         now = self._backend.now_s()
         checked = _checked({**_attributes(old), **given}, now)
+        if (
+            active(old, now)
+            and not rules_of(old)
+            and not rules_of(checked)
+            and not fields.mapping(given, "schedule").get("start")
+        ):
+            checked["start"], checked["schedule"]["start"] = old["start"], _attributes(old)["schedule"]["start"]
         moved = checked["start"] != old["start"] and fields.mapping(given, "schedule").get("start") is not None
         if moved and not rules_of(old) and active(old, now):
             raise Refusal(400, "Start times of downtimes in progress cannot be changed")

@@ -25,6 +25,8 @@ if TYPE_CHECKING:
 KIND = "deployment_gate"
 RULE = "deployment_rule"
 _MISSING = {KIND: "Gate does not exist", RULE: "Rule does not exist"}
+_FIXED = ("service", "env", "identifier", "type", "gate_id", "created_at", "created_by")
+"""What an update keeps of a gate or a rule."""
 RULE_TYPES = ("monitor", "faulty_deployment_detection")
 _USER = {"id": people.USER_ID, "handle": people.HANDLE, "name": people.AUTHOR["name"]}
 identify = itemgetter("service", "env", "identifier")
@@ -146,8 +148,9 @@ class Gates:
         return {"type": kind, "id": str(uuid.uuid4()), "attributes": {**checked, **clocks}}
 
     async def _change(self, old: Mapping[str, Any], changed: Mapping[str, Any]) -> dict[str, Any]:
+        kept = {key: value for key, value in old["attributes"].items() if key in _FIXED}
         clocks = {"updated_at": iso(self._backend.now_s()), "updated_by": _USER}
-        made = {**old, "attributes": {**old["attributes"], **changed, **clocks}}
+        made = {**old, "attributes": {**kept, **changed, **clocks}}
         await run_in_threadpool(self._objects.put, str(old["type"]), str(old["id"]), made)
         return made
 

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
 KIND = "metric"
 TYPES = frozenset({"gauge", "count", "rate", "distribution"})
+_FLAGS = ("include_percentiles", "exclude_tags_mode")
 _NAME = re.compile(r"[A-Za-z][A-Za-z0-9_.]{0,199}")
 
 
@@ -52,7 +53,9 @@ class Metrics:
         attributes = _attributes(await json_body(request), name)
         fields.one_of(attributes, "metric_type", TYPES)
         now = self._backend.now_s()
-        made = {"include_percentiles": False, "tags": [], **attributes, "created_at": now, "modified_at": now}
+        percentiles = {"include_percentiles": False} if attributes["metric_type"] == "distribution" else {}
+        made = {**percentiles, "tags": [], **attributes, "created_at": now, "modified_at": now}
+        _check_percentiles(made)
         await run_in_threadpool(self._objects.put, KIND, name, made)
         return answer(_document(name, made), 201)
 
@@ -62,10 +65,11 @@ class Metrics:
         return answer(_document(name, await self._load(name)))
 
     async def update(self, request: Request) -> Response:
-        """Change the fields that are given."""
+        """Change the fields that are given. Tags without `exclude_tags_mode` are an allow list, the default."""
         name = _name(request)
         old = await self._load(name)
         made = {**old, **_attributes(await json_body(request), name), "metric_type": old["metric_type"]}
+        _check_percentiles(made)
         made["modified_at"] = self._backend.now_s()
         await run_in_threadpool(self._objects.put, KIND, name, made)
         return answer(_document(name, made))
@@ -95,12 +99,20 @@ def _attributes(body: Mapping[str, Any], name: str) -> dict[str, Any]:
     if data.get("id") != name or data.get("type") != "manage_tags":
         raise Refusal(400, "The value provided for parameter 'data' is invalid: it names another metric or type")
     given = fields.mapping(data, "attributes")
-    made: dict[str, Any] = {key: given[key] for key in ("metric_type", "include_percentiles") if key in given}
-    if not isinstance(made.get("include_percentiles", False), bool):
-        raise Refusal(400, "The value provided for parameter 'include_percentiles' is invalid: expected a boolean")
+    made: dict[str, Any] = {key: given[key] for key in ("metric_type", "aggregations", *_FLAGS) if key in given}
+    for flag in _FLAGS:
+        if not isinstance(made.get(flag, False), bool):
+            raise Refusal(400, f"The value provided for parameter '{flag}' is invalid: expected a boolean")
     if "tags" in given:
-        made["tags"] = fields.tags(given)
+        made = {"exclude_tags_mode": False, **made, "tags": fields.tags(given)}
+    if made.get("exclude_tags_mode") and not made.get("tags"):
+        raise Refusal(400, "The value provided for parameter 'exclude_tags_mode' is invalid: it requires tags")
     return made
+
+
+def _check_percentiles(configuration: Mapping[str, Any]) -> None:
+    if configuration.get("include_percentiles") and configuration["metric_type"] != "distribution":
+        raise Refusal(400, "The value provided for parameter 'include_percentiles' is invalid: not a distribution")
 
 
 def _document(name: str, attributes: Mapping[str, Any]) -> dict[str, Any]:

@@ -120,8 +120,8 @@ def _assets(body: Mapping[str, Any]) -> list[dict[str, Any]]:
 _ASSET: dict[str, Any] = {"template_variables": {}, "options": {}, "resource_key": None, "resource_type": None}
 
 
-_TEXTS = frozenset({"comparison", "period", "timeAggregator"})
-"""What the vendor's app writes beside the numbers; downloads of monitors have it."""
+_TEXTS = frozenset({"comparison", "period", "timeAggregator", "critical_query", "critical_recovery_query"})
+"""The fields of thresholds that are not numbers."""
 
 
 def _thresholds(options: Mapping[str, Any], kind: str, text: str) -> dict[str, Any]:
