@@ -11,7 +11,7 @@ from sightline_core.rules import rule
 from sightline_core.suggest import KnownNames, suggestion
 from sightline_datadog.checks import Fault
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import widgets
+from sightline_datadog.inspection import options, texts, widgets
 from sightline_datadog.query import parse_formula, parse_metric_query, tree
 
 if TYPE_CHECKING:
@@ -145,6 +145,7 @@ def _undeclared(name: str, declared: KnownNames, path: Path, at: tuple[int, int]
         yield Fault(f"unknown template variable `{name}`", help_text, path, at, severity=Severity.WARNING)
 
 
+_MONITOR_FORMULA = re.compile(r"""\s*formula\(\s*(["'])(.*?)\1\s*\)""", re.DOTALL)
 _SINGLE = ("good_events_formula", "bad_events_formula", "total_events_formula")
 
 
@@ -152,19 +153,30 @@ _SINGLE = ("good_events_formula", "bad_events_formula", "total_events_formula")
     "DDC035",
     "unknown query in a formula",
     "The formula is invalid, or uses a query that is not defined beside it.",
-    fix="Use the name of an existing query.",
+    fix="Use the name of an existing query. A monitor defines its queries in `options.variables`.",
 )
 def check_formulas(document: Document, _among: Among) -> Iterator[Fault]:
-    """Check every mapping that has both queries and formulas."""
+    """Check the formulas of monitors, SLOs and widgets."""
+    if document.kind is Kind.MONITOR:
+        yield from _check_monitor_formulas(document)
     if document.kind in {Kind.DASHBOARD, Kind.POWERPACK, Kind.SLO}:
         # Datadog accepts invalid formulas in dashboards, but not in SLOs.
         severity = Severity.ERROR if document.kind is Kind.SLO else Severity.WARNING
         yield from (replace(each, severity=severity) for each in _find_formulas(document))
 
 
+def _check_monitor_formulas(document: Document) -> Iterator[Fault]:
+    """Find undefined names in a monitor's query, and in thresholds that are queries."""
+    thresholds = texts(options(document).get("thresholds"), ("options", "thresholds"))
+    for path, text in [*texts(document.body.get("query"), ("query",)), *thresholds]:
+        if formula := _MONITOR_FORMULA.match(text):
+            names = KnownNames(name for at, name in texts(options(document).get("variables")) if at[-1] == "name")
+            yield from _find_undefined(parse_formula(formula[2])[0], names, path, formula.start(2), "options.variables")
+
+
 def _find_formulas(document: Document) -> Iterator[Fault]:
     for path, mapping in document.contents.mappings:
-        queries = mapping.get("queries")
+        queries = mapping.get("queries", [] if "formulas" in mapping else None)
         if isinstance(queries, list) and all(isinstance(query, dict) and query.get("name") for query in queries):
             yield from _check_formulas(mapping, KnownNames(str(query["name"]) for query in queries), path)
 
@@ -183,10 +195,18 @@ def _check_formula(text: str, names: KnownNames, path: Path) -> Iterator[Fault]:
     for problem in problems:
         message = f"invalid formula at character {problem.start + 1}: {problem.message}"
         yield Fault(message, problem.help or problem.label, path, (problem.start, problem.end))
+    yield from _find_undefined(expression, names, path, 0, "queries")
+
+
+def _find_undefined(expression: object, names: KnownNames, path: Path, offset: int, field: str) -> Iterator[Fault]:
+    """Yield the names of a formula that `field` does not define. It starts at `offset` in the text at `path`."""
     for variable in _variables(expression):
         if variable.name not in names:
-            message = f"unknown query `{variable.name}` in the formula"
-            yield Fault(message, suggestion(variable.name, names, f"available: {names.listing}"), path, variable.at)
+            way_out = f"available: {names.listing}" if names.listing else f"define it in `{field}`"
+            at = (variable.at[0] + offset, variable.at[1] + offset)
+            yield Fault(
+                f"unknown query `{variable.name}` in the formula", suggestion(variable.name, names, way_out), path, at
+            )
 
 
 def _variables(expression: object) -> Iterator[tree.Variable]:

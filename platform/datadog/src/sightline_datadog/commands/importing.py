@@ -1,7 +1,7 @@
 """Import existing objects as documents.
 
 WHAT is a file or directory (exported JSON, a Terraform state, kennel's generated/), a URL of the Datadog app, an ID, or
-KIND:ID. Read-only fields are left out. IDs of objects that are imported together become references.
+KIND:ID. What is left out is named. IDs of objects that are imported together become references.
 """
 
 from __future__ import annotations
@@ -49,6 +49,8 @@ def command(what: tuple[str, ...], title: str | None, kinds: tuple[str, ...], ou
     words = [each for each in what if not Path(each).exists()]
     if words or title or flags["everything"]:
         found += _read_live(words, "*" if flags["everything"] else title, chosen, console)
+    if flags["everything"] and not kinds:
+        console.note(f"only these kinds are imported: {', '.join(_KINDS)}")
     documents = compose(found, console.warn)
     files = _write(out, documents)
     console.note(f"imported {count_of(len(documents), 'document')} to {out}")
@@ -68,14 +70,15 @@ def _read_files(what: Sequence[str], console: Console) -> list[ImportedObject]:
     for given in (Path(each) for each in what if Path(each).exists()):
         for file in sorted(given.rglob("*.json")) if given.is_dir() else [given]:
             content = _read_json(file)
+            skipped: list[str] = []
             if is_state(content):
                 objects, skipped = read_terraform(content)
-                for message in skipped:
-                    console.warn(f"{file}: {message}")
             elif is_kennel(content):
                 objects = [read_kennel(content, file.resolve())]
             else:
-                objects = list(read_exported(content))
+                objects = list(read_exported(content, skipped.append))
+            for message in skipped:
+                console.warn(f"{file}: {message}")
             if not objects:
                 console.warn(f"{file}: no Datadog objects found")
             found += objects
@@ -101,7 +104,7 @@ def _read_live(
     transport = open_session(console, project="", cache=False).transport
     found = read_objects(transport, words)
     if title:
-        found += read_matching(transport, find_readable(transport, kinds, console.warn), title)
+        found += read_matching(transport, find_readable(transport, kinds, console.warn), title, console.warn)
     return found
 
 

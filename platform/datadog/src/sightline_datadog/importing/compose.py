@@ -7,10 +7,12 @@ import unicodedata
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import UniqueNames
-from sightline_datadog.documents import NATURAL, Document, Kind
+from sightline_datadog.documents import ID_FIELDS, NATURAL, Document, Kind
 from sightline_datadog.importing.known import drop_read_only
 from sightline_datadog.importing.links import insert_references
+from sightline_datadog.importing.omissions import find_omitted
 from sightline_datadog.normalise import normalise
+from sightline_datadog.normalise.plain import without
 from sightline_datadog.ownership import TEXT, read_mark, without_mark
 from sightline_datadog.schema.load import schema
 from sightline_datadog.schema.roots import root
@@ -31,35 +33,46 @@ def compose(found: Sequence[ImportedObject], warn: Callable[[str], None] = lambd
     """Return one document for each object, with its ID; duplicates, by ID, are dropped.
 
     Objects with an ownership mark keep their key. The key of others is their name in the source, or their title. `warn`
-    is called once for each kind that has read-only fields, which are not imported.
+    is told every field that is left out, by kind.
     """
     unique: dict[tuple[str, str], ImportedObject] = {}
     for number, each in enumerate(found):
         if each.kind is Kind.MONITOR and each.body.get("type") == "synthetics alert":
             warn(f"monitor `{each.body.get('name')}` not imported: its synthetics test creates it")
             continue
-        unique.setdefault((each.kind, each.id or f"#{number}"), each)
+        if unique.setdefault((each.kind, each.id or f"#{number}"), each).body != each.body:
+            warn(f"{each.kind} {each.id} was found in several versions; only the first is imported")
     keys = {kind: UniqueNames() for kind in Kind}
     # Objects with an ownership mark come first, so that no other object gets their key.
     in_order = sorted(unique.values(), key=lambda one: read_mark(one.kind, one.body) is None)
     keyed = [(imported, keys[imported.kind].claim(_key(imported))) for imported in in_order]
     addresses = {name: (each.kind, key) for each, key in keyed for name in (each.id, *each.names) if name}
-    documents, dropped = [], dict[Kind, dict[str, None]]()
+    documents, dropped = [], dict[str, dict[str, None]]()
     for each, key in keyed:
-        body, read_only = drop_read_only(each.kind, _clean(each.kind, each.body))
-        dropped.setdefault(each.kind, {}).update(dict.fromkeys(read_only))
+        cleaned = _clean(each.kind, each.body)
+        body, unknown = drop_read_only(each.kind, cleaned)
+        for why, paths in (("unknown", unknown), ("read-only, derived or default", _find_cleaned(each, cleaned))):
+            dropped.setdefault(f"{why} fields of {each.kind.plural}", {}).update(dict.fromkeys(paths))
         documents.append(Document(each.kind, key, insert_references(each.kind, body, addresses), id=each.id))
-    for kind, fields in dropped.items():
+    for what, fields in dropped.items():
         if fields:
-            warn(f"read-only fields of {kind.plural} not imported: {', '.join(fields)}")
+            warn(f"{what} not imported: {', '.join(fields)}")
     return sorted(documents, key=lambda each: (each.kind, each.key))
+
+
+def _find_cleaned(source: ImportedObject, cleaned: dict[str, Any]) -> list[str]:
+    """Return the fields that `_clean` left out, except for the ID and those that only had ownership marks."""
+    body = without(source.body, (*ID_FIELDS, "tags", TEXT.get(source.kind, "")))
+    if source.kind is Kind.SLO and isinstance(body.get("thresholds"), list):
+        body["thresholds"] = sorted(body["thresholds"], key=lambda threshold: str(threshold.get("timeframe")))
+    return find_omitted(body, cleaned)
 
 
 def _clean(kind: Kind, body: Any) -> dict[str, Any]:
     """Return a body without what the server, this tool or kennel adds."""
     kept = normalise(kind, body)
-    if kept.get("sli_specification"):
-        kept.pop("query", None)  # Datadog derives it from the specification.
+    if kind is Kind.SLO:
+        kept = _clean_slo(kept, body)
     field = TEXT.get(kind)
     if field and isinstance(kept.get(field), str):
         kept[field] = _KENNEL_MARK.sub("", without_mark(kept[field])).rstrip()
@@ -79,6 +92,14 @@ def _clean(kind: Kind, body: Any) -> dict[str, Any]:
     kept |= {name: body[name] for name in required.get("needs", ()) if name not in kept and body.get(name) is not None}
     if kind is Kind.MONITOR and kept.get("options") == {}:
         del kept["options"]
+    return kept
+
+
+def _clean_slo(normal: dict[str, Any], body: Any) -> dict[str, Any]:
+    """Drop a query that Datadog derives from the specification, and keep the primary one of several timeframes."""
+    kept = without(normal, ("query",) if normal.get("sli_specification") else ())
+    if len(kept.get("thresholds") or ()) > 1:
+        kept |= {name: body[name] for name in ("timeframe", "target_threshold", "warning_threshold") if body.get(name)}
     return kept
 
 

@@ -6,31 +6,42 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.importing.imported_object import ImportedObject
+from sightline_datadog.importing.omissions import is_set
 from sightline_datadog.sync.endpoints import ENDPOINTS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Callable, Iterator, Mapping
 
 _ENVELOPES = ("data", "dashboards", "monitors", "tests", "slos", "definition")
 _TYPES = {endpoint.type: kind for kind, endpoint in ENDPOINTS.items() if endpoint.type}
 _SLOS = frozenset({"metric", "monitor", "time_slice"})
 
 
-def read_exported(content: Any) -> Iterator[ImportedObject]:
-    """Yield the Datadog objects in the decoded content of a file."""
+def read_exported(content: Any, warn: Callable[[str], None] = lambda _text: None) -> Iterator[ImportedObject]:
+    """Yield the Datadog objects in the decoded content of a file, and tell `warn` its other parts."""
+    skipped: list[str] = []
+    yield from _read(content, "", skipped)
+    if any(skipped):
+        warn(f"not imported, because they are not supported objects: {', '.join(skipped)}")
+
+
+def _read(content: Any, path: str, skipped: list[str]) -> Iterator[ImportedObject]:
     if isinstance(content, list):
-        for each in content:
-            yield from read_exported(each)
+        for index, element in enumerate(content):
+            yield from _read(element, f"{path}[{index}]", skipped)
         return
-    if not isinstance(content, dict):
-        return
-    kind = _detect_kind(content)
-    if kind is not None:
-        yield ImportedObject(kind, _flat(kind, content))
-        return
-    for name in _ENVELOPES:
-        if isinstance(content.get(name), dict | list):
-            yield from read_exported(content[name])
+    fields = content if isinstance(content, dict) else {}
+    if kind := _detect_kind(fields):
+        yield ImportedObject(kind, _flat(kind, fields))
+        used = ["id", "type", "attributes"] if ENDPOINTS[kind].type else list(fields)
+    else:
+        used = [name for name in _ENVELOPES if isinstance(fields.get(name), dict | list)]
+        for name in used:
+            yield from _read(fields[name], f"{path}.{name}", skipped)
+    if used:
+        skipped += [f"{path}.{name}" for name, value in fields.items() if name not in used and is_set(value)]
+    elif is_set(content):
+        skipped.append(path)
 
 
 def _detect_kind(body: Mapping[str, Any]) -> Kind | None:

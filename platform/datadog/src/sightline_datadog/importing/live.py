@@ -100,15 +100,21 @@ def find_readable(transport: Transport, kinds: Sequence[Kind], warn: Callable[[s
     return found
 
 
-def read_matching(transport: Transport, kinds: Iterable[Kind], pattern: str) -> list[ImportedObject]:
-    """Read every object whose title matches a pattern, except monitors that belong to a synthetics test."""
-    entries = [
-        (kind, each)
-        for kind in kinds
-        for each in list_entries(transport, kind)
-        if "id" in each and not ENDPOINTS[kind].dead(each) and each.get("type") != "synthetics alert"
-        if fnmatchcase(without_mark(ENDPOINTS[kind].titled(each)), pattern)
-    ]
+def read_matching(
+    transport: Transport, kinds: Iterable[Kind], pattern: str, warn: Callable[[str], None] = lambda _text: None
+) -> list[ImportedObject]:
+    """Read every object whose title matches a pattern, and tell `warn` those that cannot be imported."""
+    entries = []
+    for kind in kinds:
+        for listed in list_entries(transport, kind):
+            if "id" not in listed or not fnmatchcase(without_mark(ENDPOINTS[kind].titled(listed)), pattern):
+                continue
+            if ENDPOINTS[kind].dead(listed):
+                warn(f"{kind} {listed['id']} not imported: it has ended")
+            elif listed.get("type") == "synthetics alert":
+                warn(f"monitor `{listed.get('name')}` not imported: its synthetics test creates it")
+            else:
+                entries.append((kind, listed))
 
     def read_whole(entry: tuple[Kind, Mapping[str, Any]]) -> ImportedObject:
         kind, body = entry

@@ -3,27 +3,29 @@
 from __future__ import annotations
 
 import json
+from copy import deepcopy
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.importing.compose import slug
 from sightline_datadog.importing.imported_object import ImportedObject
+from sightline_datadog.importing.terraform_blocks import blocks, first_block, list_remaining, take
 from sightline_datadog.importing.terraform_synthetics import test_body
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    Attributes = Mapping[str, Any]
+    Attributes = dict[str, Any]
 
-_OPTIONS = (
-    "notify_no_data", "no_data_timeframe", "new_group_delay", "new_host_delay", "evaluation_delay", "renotify_interval",
-    "renotify_occurrences", "renotify_statuses", "notify_audit", "timeout_h", "escalation_message", "include_tags",
-    "require_full_window", "locked", "on_missing_data", "group_retention_duration", "groupby_simple_monitor",
-    "notify_by", "notification_preset_name", "enable_logs_sample",
-)  # fmt: skip
-"""Attributes of `datadog_monitor` that have the same name in the `options` of Datadog's API."""
-_THRESHOLDS = ("critical", "critical_recovery", "warning", "warning_recovery", "ok", "unknown")
-_UNSET: tuple[Any, ...] = (None, "", 0, [], {})
+_VARIABLES = {
+    "event_query": "Event",
+    "cloud_cost_query": "Cost",
+    "data_quality_query": "DataQuality",
+    "aggregate_augmented_query": "AggregateAugmented",
+    "aggregate_filtered_query": "AggregateFiltered",
+    "data_jobs_query": "DataJobs",
+}
+"""The blocks of a monitor's `variables` in the order in which the provider sends them, and their schemas."""
 
 
 def is_state(content: Any) -> bool:
@@ -34,16 +36,20 @@ def is_state(content: Any) -> bool:
 
 
 def read_terraform(content: Mapping[str, Any]) -> tuple[list[ImportedObject], list[str]]:
-    """Return the objects of a state, and messages about resources that cannot be imported."""
+    """Return the objects of a state, and messages about the resources and attributes that are not imported."""
     found, skipped = [], []
-    for resource_type, name, attributes in _resources(content):
+    for resource_type, name, original in _resources(content):
+        attributes = deepcopy(original)
+        identity = str(attributes.pop("id", None) or "")
         convert = _CONVERTERS.get(resource_type)
         converted = convert(attributes) if convert else None
         if converted is None:
             skipped.append(f"{resource_type}.{name} not imported")
             continue
         kind, body = converted
-        found.append(ImportedObject(kind, {**body, "id": str(attributes.get("id") or "")}, slug(name)))
+        found.append(ImportedObject(kind, {**body, "id": identity}, slug(name)))
+        if remaining := dict.fromkeys(list_remaining(attributes)):
+            skipped.append(f"{resource_type}.{name}: attributes not imported: {', '.join(remaining)}")
     return found, skipped
 
 
@@ -67,43 +73,29 @@ def _module(module: Mapping[str, Any]) -> Iterator[tuple[str, str, Attributes]]:
 
 
 def _monitor(given: Attributes) -> tuple[Kind, dict[str, Any]]:
+    # Unlike elsewhere, `false` is what the provider sends for these.
     options: dict[str, Any] = {
-        name: given[name] for name in _OPTIONS if given.get(name) not in _UNSET or given.get(name) is False
+        name: False for name in ("require_full_window", "enable_logs_sample") if given.get(name) is False
     }
-    thresholds = _block(given.get("monitor_thresholds"))
-    options["thresholds"] = {
-        name: float(thresholds[name]) for name in _THRESHOLDS if thresholds.get(name) not in (None, "")
-    }
-    for name, source in (
-        ("threshold_windows", "monitor_threshold_windows"),
-        ("scheduling_options", "scheduling_options"),
-    ):
-        if block := _unblocked(_block(given.get(source))):
-            options[name] = block
-    body = {name: given.get(name) for name in ("name", "type", "query", "message")}
-    body |= {"tags": sorted(given.get("tags") or ()), "options": options}
-    if given.get("priority") not in _UNSET:
-        body["priority"] = int(given["priority"])
-    if given.get("restricted_roles"):
-        body["restricted_roles"] = list(given["restricted_roles"])
-    return Kind.MONITOR, body
+    window = first_block(first_block(given.get("scheduling_options")).get("evaluation_window"))
+    on_the_hour = window.get("hour_starts") == 0 and not window.get("day_starts") and not window.get("month_starts")
+    options |= take(given, "v1.MonitorOptions", skip=("variables",))
+    if on_the_hour:
+        options.setdefault("scheduling_options", {}).setdefault("evaluation_window", {})["hour_starts"] = 0
+    variables = [
+        take(query, f"v1.MonitorFormulaAndFunction{name}QueryDefinition")
+        for attribute, name in _VARIABLES.items()
+        for query in blocks(first_block(given.get("variables")).get(attribute))
+    ]
+    if variables:
+        options["variables"] = variables
+    return Kind.MONITOR, {**take(given, "v1.Monitor"), "options": options}
 
 
 def _slo(given: Attributes) -> tuple[Kind, dict[str, Any]] | None:
-    thresholds = [
-        {"timeframe": each["timeframe"], "target": float(each["target"])}
-        | ({"warning": float(each["warning"])} if each.get("warning") else {})
-        for each in given.get("thresholds") or ()
-    ]
-    body: dict[str, Any] = {name: given.get(name) for name in ("name", "type", "description")}
-    body |= {"tags": sorted(given.get("tags") or ()), "thresholds": thresholds}
-    if query := _block(given.get("query")):
-        body["query"] = {name: query[name] for name in ("numerator", "denominator")}
-    for name in ("monitor_ids", "groups"):
-        if given.get(name):
-            body[name] = list(given[name])
-    if specification := _block(given.get("sli_specification")):
-        slices = _block(specification.get("time_slice"))
+    body = take(given, "v1.ServiceLevelObjectiveRequest", skip=("sli_specification",))
+    if specification := first_block(given.get("sli_specification")):
+        slices = first_block(specification.get("time_slice"))
         if not slices:
             return None
         body["sli_specification"] = {"time_slice": _time_slice(slices)}
@@ -111,21 +103,21 @@ def _slo(given: Attributes) -> tuple[Kind, dict[str, Any]] | None:
 
 
 def _time_slice(given: Attributes) -> dict[str, Any]:
-    query = _block(given.get("query"))
-    formulas = [{"formula": each["formula_expression"]} for each in query.get("formula") or ()]
+    query = first_block(given.get("query"))
+    formulas = [take(formula, "v1.SLOFormula") for formula in blocks(query.get("formula"))]
     queries = [
-        {name: metric[name] for name in ("data_source", "name", "query") if metric.get(name)}
-        for each in query.get("query") or ()
-        for metric in each.get("metric_query") or ()
+        take(metric, "v1.FormulaAndFunctionMetricQueryDefinition")
+        for block in blocks(query.get("query"))
+        for metric in blocks(block.get("metric_query"))
     ]
-    kept = {name: given[name] for name in ("comparator", "threshold", "query_interval_seconds") if given.get(name)}
-    return {"query": {"formulas": formulas, "queries": queries}, **kept}
+    condition = take(given, "v1.SLOTimeSliceCondition", skip=("query",))
+    return {"query": {"formulas": formulas, "queries": queries}, **condition}
 
 
 def _json(kind: Kind, attribute: str) -> Callable[[Attributes], tuple[Kind, dict[str, Any]] | None]:
     def convert(given: Attributes) -> tuple[Kind, dict[str, Any]] | None:
         try:
-            body = json.loads(given[attribute])
+            body = json.loads(given.pop(attribute))
         except (KeyError, TypeError, ValueError):
             return None
         return (kind, body) if isinstance(body, dict) else None
@@ -145,14 +137,3 @@ _CONVERTERS: dict[str, Callable[[Attributes], tuple[Kind, dict[str, Any]] | None
     "datadog_dashboard_json": _json(Kind.DASHBOARD, "dashboard"),
     "datadog_synthetics_test": _synthetics,
 }
-
-
-def _block(value: Any) -> dict[str, Any]:
-    """Return a block that may occur once, which the state has as a list."""
-    return value[0] if isinstance(value, list) and value and isinstance(value[0], dict) else {}
-
-
-def _unblocked(block: Attributes) -> dict[str, Any]:
-    """Return a block with its inner blocks as mappings, without unset attributes."""
-    made = {name: _unblocked(_block(each)) if _block(each) else each for name, each in block.items()}
-    return {name: each for name, each in made.items() if each not in _UNSET}

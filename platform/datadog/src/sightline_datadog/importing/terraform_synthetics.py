@@ -2,75 +2,42 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+from sightline_datadog.importing.terraform_blocks import Block, blocks, first_block, take
 
-_REQUEST = (
-    "method",
-    "url",
-    "body",
-    "timeout",
-    "host",
-    "port",
-    "dns_server",
-    "no_saving_response_body",
-    "persist_cookies",
-)
-_OPTIONS = (
-    "tick_every", "follow_redirects", "min_failure_duration", "min_location_failed", "accept_self_signed",
-    "allow_insecure", "monitor_name", "monitor_priority", "http_version",
-)  # fmt: skip
-_UNSET: tuple[Any, ...] = (None, "", 0, [], {})
+_TARGETS = {
+    "targetjsonpath": "v1.SyntheticsAssertionJSONPathTargetTarget",
+    "targetjsonschema": "v1.SyntheticsAssertionJSONSchemaTargetTarget",
+    "targetxpath": "v1.SyntheticsAssertionXPathTargetTarget",
+}
 
 
-def test_body(given: Mapping[str, Any]) -> dict[str, Any] | None:
-    """Return the body of an HTTP test; None for any other test."""
+def test_body(given: Block) -> dict[str, Any] | None:
+    """Take the body of an HTTP test out of its attributes; return None for any other test."""
     if given.get("type") != "api" or given.get("subtype") not in {"http", None, ""}:
         return None
-    request = _select(_block(given.get("request_definition")), _REQUEST)
-    if given.get("request_headers"):
-        request["headers"] = dict(given["request_headers"])
-    assertions = [_assertion(each) for each in given.get("assertion") or ()]
-    options = _block(given.get("options_list"))
-    kept = _select(options, _OPTIONS)
-    if retry := _select(_block(options.get("retry")), ("count", "interval")):
-        kept["retry"] = retry
-    if monitor := _select(_block(options.get("monitor_options")), ("renotify_interval", "renotify_occurrences")):
-        kept["monitor_options"] = monitor
+    request = take(first_block(given.get("request_definition")), "v1.SyntheticsTestRequest")
+    for name in ("headers", "query"):
+        if values := given.pop(f"request_{name}", None):
+            request[name] = values
     return {
-        "type": "api",
         "subtype": "http",
-        "name": given.get("name"),
-        "message": given.get("message") or "",
-        "status": given.get("status"),
-        "tags": sorted(given.get("tags") or ()),
-        "locations": sorted(given.get("locations") or ()),
-        "config": {"request": request, "assertions": assertions},
-        "options": kept,
+        "message": "",
+        **take(given, "v1.SyntheticsAPITest"),
+        "config": {"request": request, "assertions": [_assertion(block) for block in blocks(given.get("assertion"))]},
+        "options": take(first_block(given.get("options_list")), "v1.SyntheticsTestOptions"),
     }
 
 
-def _assertion(given: Mapping[str, Any]) -> dict[str, Any]:
-    made: dict[str, Any] = _select(given, ("type", "operator", "property", "timings_scope"))
-    text = given.get("target")
-    if text not in _UNSET:
+def _assertion(given: Block) -> dict[str, Any]:
+    if given.get("type") == "javascript":
+        return take(given, "v1.SyntheticsAssertionJavascript")
+    assertion = take(given, "v1.SyntheticsAssertionTarget")
+    if str(assertion.get("target")).isdecimal():
         # Terraform's state has every target as a string, but Datadog expects numbers.
-        made["target"] = int(str(text)) if str(text).isdigit() else text
-    path = _block(given.get("targetjsonpath"))
-    if path:
-        made["target"] = {
-            "jsonPath": path.get("jsonpath"),
-            "operator": path.get("operator"),
-            "targetValue": path.get("targetvalue"),
-        }
-    return made
-
-
-def _block(value: Any) -> dict[str, Any]:
-    return value[0] if isinstance(value, list) and value and isinstance(value[0], dict) else {}
-
-
-def _select(given: Mapping[str, Any], names: tuple[str, ...]) -> dict[str, Any]:
-    return {name: given[name] for name in names if given.get(name) not in _UNSET}
+        assertion["target"] = int(assertion["target"])
+    for name, reference in _TARGETS.items():
+        if target := take(first_block(given.get(name)), reference):
+            assertion["target"] = target
+    return assertion
