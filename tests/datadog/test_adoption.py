@@ -137,7 +137,10 @@ def test_dashboards_are_read_whole_by_their_id() -> None:
     (change,) = planned(
         there, [Document(Kind.DASHBOARD, "d", {**body, "title": "new"}, id=identity)], adopt=True
     ).changes
-    assert [each.path for each in change.fields if not each.path.startswith("description")] == ["title"]
+    assert [each.path for each in change.fields if not each.path.startswith("description")] == [
+        "title",
+        "a_field_of_tomorrow",
+    ]
 
 
 def test_a_saved_plan_adopts_and_creates_under_one_name() -> None:

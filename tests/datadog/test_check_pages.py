@@ -92,9 +92,12 @@ def findings_of_a_plan(folder: Path) -> list[Diagnostic]:
 
 
 @pytest.mark.parametrize("code", examples("DDP"))
-def test_a_plan_that_must_not_be_done_says_this_and_the_answer_of_the_page(code: str) -> None:
+def test_a_plan_that_must_not_be_done_says_this_and_the_answer_of_the_page(
+    code: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """One fault of a plan gives one finding."""
-    findings = findings_of_a_plan(EXAMPLES / code)
+    monkeypatch.chdir(EXAMPLES)
+    findings = findings_of_a_plan(Path(code))
     assert [each.code for each in findings] == [code]
     hold_answer(code, render(findings, {}))
 

@@ -12,6 +12,7 @@ from sightline_core.plan.printer import PlanPrinter
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import read_mark
 from sightline_datadog.sync.apply import apply
+from sightline_datadog.sync.kinds import LOST
 from sightline_datadog.sync.plan import Plan, plan
 from sightline_datadog.sync.printer import PLANNED, as_data
 from sightline_datadog.sync.remote import read_remote
@@ -127,7 +128,10 @@ def test_a_changed_field_is_updated() -> None:
     changed = [board(), monitor(), slo(target=99.9), metric("service")]
     made = planned(remote, changed)
     (update,) = made.of(Action.UPDATE)
-    assert [str(field) for field in update.fields] == ["thresholds[0].target: 99.5 → 99.9"]
+    assert [str(field) for field in update.fields] == [
+        "thresholds[0].target: 99.5 → 99.9",
+        f"a_field_of_tomorrow: {LOST}",
+    ]
     assert push(remote, changed) == ["update slo pay"]
     assert list(remote.objects["slo"]) == ["slo-1"]
 

@@ -13,6 +13,7 @@ from sightline_core.plan.apply import Result, apply_and_report
 from sightline_core.plan.changes import Action
 from sightline_core.plan.confirm import confirm
 from sightline_core.plan.printer import print_plan
+from sightline_datadog.settings import LOCAL
 from sightline_datadog.sync import planfile
 from sightline_datadog.sync.apply import apply
 from sightline_datadog.sync.plan import Change, Plan, plan
@@ -44,7 +45,7 @@ def run_apply(path: Path, console: Console, *, yes: bool, as_json: bool) -> int:
         return _print_findings(as_data(left), left.problems, console, as_json=as_json)
     if not as_json:
         print_plan(left, console, PLANNED)
-    if not (yes or left.empty or session.target.local):
+    if not yes and needs_confirmation(left, session):
         confirm(left, session.target.host, console, PLANNED, printed=not as_json)
     return apply_plan(left, session, console, as_json=as_json)
 
@@ -63,6 +64,18 @@ def run_destroy(project: str, kinds: tuple[Kind, ...], console: Console, *, yes:
     if not yes:
         confirm(planned, session.target.host, console, PLANNED, printed=not as_json)
     return apply_plan(planned, session, console, as_json=as_json)
+
+
+def needs_confirmation(planned: Plan, session: Session) -> bool:
+    """Whether to ask before a plan is applied.
+
+    A port of this machine may be a tunnel to Datadog, so deletions are confirmed unless it is the local backend.
+    """
+    if not session.target.local:
+        return not planned.empty
+    if not planned.of(Action.DELETE) or session.target.host == LOCAL:
+        return False
+    return not session.transport.request("GET", "/api/local/v1/status").ok
 
 
 def apply_plan(

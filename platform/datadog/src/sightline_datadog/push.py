@@ -11,7 +11,7 @@ from sightline_core.outputs import shell
 from sightline_core.outputs.markdown import code
 from sightline_core.plan.confirm import confirm
 from sightline_core.plan.saved import save
-from sightline_datadog.applying import apply_plan, connect
+from sightline_datadog.applying import apply_plan, connect, needs_confirmation
 from sightline_datadog.clock import utc_now
 from sightline_datadog.options import ALL
 from sightline_datadog.planning import build_offline_plan, build_plan, find_refusal, read_snapshot, report_plan
@@ -80,10 +80,10 @@ def run_push(request: PushRequest, console: Console) -> int:
         return report.exit_code
     if not request.json:
         print_report(request.output_format, console, about, report)
-    findings = [*request.findings, *planned.skipped]
+    findings = [*request.findings, *planned.skipped, *planned.problems]
     if has_errors(findings):
         console.note("documents with errors are skipped, and removed ones are kept until the errors are fixed")
-    if not (request.yes or planned.empty or session.target.local):
+    if not request.yes and needs_confirmation(planned, session):
         confirm(
             planned,
             session.target.host,

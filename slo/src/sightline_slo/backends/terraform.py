@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
+from sightline_datadog.sync.metrics import new_configuration
 from sightline_slo.backends.datadog.documents import documents
 from sightline_slo.backends.output import Output, to_json
 from sightline_slo.model import Backend
@@ -45,7 +46,7 @@ def _resource(document: Document) -> tuple[str, dict[str, Any]]:
     body = dict(document.body)
     match document.kind:
         case Kind.METRIC:
-            return _METRIC, {**body, "metric_name": document.key}
+            return _METRIC, {**(new_configuration(document.key, body) or {}), "metric_name": document.key}
         case Kind.SLO:
             return _SLO, _objective(body)
         case Kind.SLO_CORRECTION:

@@ -20,6 +20,7 @@ from sightline_core.exit_codes import ExitCode
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from sightline_datadog.sync.remote import RemoteObject
     from sightline_slo.importing.native import Imported
 
 
@@ -88,15 +89,19 @@ def datadog(project: str | None, service: str, out: str | None) -> int:
     remote = read_remote(ClientTransport(target), [], (Kind.SLO, Kind.SLO_CORRECTION, Kind.MONITOR), console.redraw)
     console.redraw("")
     imported = source.read(remote, project, service)
-    code = _write(imported, out, console)
+    origins = [found for found in remote if project is None or found.mark is None or found.mark.project == project]
+    code = _write(imported, out, console, origins)
     if any(each.slo.get("datadog_ids") for each in imported):
         console.note("take the existing objects over with `sightline slo push --adopt`")
     return code
 
 
-def _write(imported: Sequence[Imported], out: str | None, console: Console) -> int:
+def _write(
+    imported: Sequence[Imported], out: str | None, console: Console, origins: Sequence[RemoteObject] = ()
+) -> int:
     from sightline_core.atomic import write_text
     from sightline_slo.compile import compile_specs
+    from sightline_slo.importing.datadog_losses import find_losses
     from sightline_slo.importing.native import documents
 
     texts = {f"{service}.yaml": text for service, text in documents(imported).items()}
@@ -104,6 +109,11 @@ def _write(imported: Sequence[Imported], out: str | None, console: Console) -> i
         console.warn(note)
     imported = [each for each in imported if each.slo]
     result = compile_specs(texts)
+    if origins and result.broken:
+        console.warn("the specs have errors, so more may be left out; fix them, then see `sightline slo plan --adopt`")
+    elif origins:
+        for note in find_losses(result.documents, origins):
+            console.warn(note)
     console.findings(result.findings, result.sources)
     if out is None:
         console.out("---\n".join(texts.values()), end="")

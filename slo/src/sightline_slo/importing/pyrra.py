@@ -5,6 +5,7 @@ Parts that Sightline does not support are reported in notes. See https://github.
 
 from __future__ import annotations
 
+import dataclasses
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import format_duration, parse_duration, parse_seconds
@@ -44,6 +45,11 @@ WINDOWS = (
     ("slowest", "ticket", 0.25, 4, 1),
 )
 """Name, severity, long and short window, burn rate. A window is 1/28 of the period, divided by the given number."""
+_CONVERTED = (
+    "target", "window", "indicator", "description", "alerting", "performance_over_accuracy", "disabled", "burnrates",
+    "absent", "name", "severities",
+)  # fmt: skip
+"""The fields of `spec` and `spec.alerting` that are converted, or have their own note. All others are named."""
 
 
 def is_own(document: Located) -> bool:
@@ -99,7 +105,10 @@ def read(document: Located, service: str | None, findings: list[Diagnostic]) -> 
             ticket_alert={"disable": True} if disabled else None,
         ),
     )
-    return Imported(slug(owner), slo, tuple(_notes(meta, spec)))
+    notes = _notes(meta, spec)
+    if meta.namespace and meta.namespace != owner:
+        notes.append(f"namespace `{meta.namespace}` not imported")
+    return Imported(slug(owner), slo, tuple(notes))
 
 
 def _propagated(fields: Mapping[str, str]) -> dict[str, str]:
@@ -174,11 +183,19 @@ def _notes(meta: MetadataSpec, spec: ObjectiveSpec) -> list[str]:
     notes = []
     if spec.alerting.absent and not spec.alerting.disabled:
         notes.append("alert on absent metrics not imported")
-    others = {"partial_response_strategy": spec.partial_response_strategy, "ruleOutput": spec.rule_output}
-    notes += [f"`{name}` not imported" for name, value in others.items() if value]
-    if own := [name for name in meta.labels if not name.startswith(PREFIX)]:
-        notes.append(f"labels of the PrometheusRule not imported: {', '.join(own)}")
+    notes += [f"`{name}` not imported" for name in (*_list_unused(spec), *_list_unused(spec.alerting))]
+    for part, names in (("labels", meta.labels), ("annotations", meta.annotations)):
+        if own := [name for name in names if not name.startswith(PREFIX)]:
+            notes.append(f"{part} of the PrometheusRule not imported: {', '.join(own)}")
     return [*(f"{meta.name}: {note}" for note in notes), *_severities(spec.alerting)]
+
+
+def _list_unused(part: ObjectiveSpec | AlertingSpec) -> list[str]:
+    """Return the fields that are set and not converted, as Pyrra writes them."""
+    names = [
+        field.name for field in dataclasses.fields(part) if field.name not in _CONVERTED and getattr(part, field.name)
+    ]
+    return [{"rule_output": "ruleOutput", "absent_name": "absentName"}.get(name, name) for name in names]
 
 
 def _severities(alerting: AlertingSpec) -> list[str]:

@@ -11,4 +11,6 @@ if TYPE_CHECKING:
 def normalise(body: Mapping[str, Any]) -> dict[str, Any]:
     """Keep only the fields that can be set, with sorted tags."""
     kept = {key: body[key] for key in ("metric_type", "include_percentiles") if body.get(key) is not None}
+    if body.get("exclude_tags_mode"):
+        kept["exclude_tags_mode"] = True
     return kept | {"tags": sorted(map(str, body.get("tags") or []))}

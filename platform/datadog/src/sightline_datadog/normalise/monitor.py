@@ -19,6 +19,9 @@ SERVER_FIELDS = (
 PUBLISHED = "published"
 """The `draft_status` of a monitor that notifies."""
 
+ASSET_EXTRAS = ("template_variables", "options")
+"""Fields of assets that answers have, but the specification does not."""
+
 OPTION_DEFAULTS: dict[str, Any] = {
     "silenced": {},
     "thresholds": {},  # returned for composites, which have none
@@ -90,4 +93,10 @@ def reconcile(before: dict[str, Any], after: dict[str, Any]) -> None:
         after.setdefault("draft_status", PUBLISHED)
     there, wanted = before.get("assets"), after.get("assets")
     if isinstance(there, list) and isinstance(wanted, list) and len(there) == len(wanted):
-        before["assets"] = [{key: old.get(key) for key in new} for old, new in zip(there, wanted, strict=True)]
+        before["assets"] = [_asset(old, new) for old, new in zip(there, wanted, strict=True)]
+
+
+def _asset(remote: Mapping[str, Any], wanted: Mapping[str, Any]) -> dict[str, Any]:
+    """Drop what the server adds to an asset: the ID of its monitor, its extras, and empty fields."""
+    filled = {key: value for key, value in remote.items() if value and key not in ("monitor_id", *ASSET_EXTRAS)}
+    return filled | {key: remote.get(key) for key in wanted}

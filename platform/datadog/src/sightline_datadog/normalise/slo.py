@@ -74,4 +74,5 @@ def _specification(value: Mapping[str, Any]) -> dict[str, Any]:
 
 def _threshold(value: Mapping[str, Any]) -> dict[str, Any]:
     kept = {key: float(value[key]) for key in ("target", "warning") if value.get(key) is not None}
-    return {"timeframe": value.get("timeframe"), **kept}
+    others = without(value, ("target", "warning", "target_display", "warning_display"))
+    return {"timeframe": None, **others, **kept}

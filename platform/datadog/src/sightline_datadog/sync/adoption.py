@@ -14,7 +14,7 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.references import references, resolve
-from sightline_datadog.sync.inventory import title
+from sightline_datadog.sync.inventory import changeable, title
 from sightline_datadog.sync.kinds import compare
 
 if TYPE_CHECKING:
@@ -69,6 +69,13 @@ class Adoption:
 
         `ids` are the IDs of the objects that references stand for.
         """
+        found, problem = self._match(document, ids)
+        if found is None or changeable(document.kind, resolve(document.body, ids), found):
+            return found, problem
+        message = f"{document.name} cannot take over ID {found.id}: it differs in a field that Datadog cannot update"
+        return None, _finding(document, message, "import the object to compare them, or use another name and no `id`")
+
+    def _match(self, document: Document, ids: Mapping[Address, str]) -> Found:
         name = (document.kind, title(document))
         there = self._inventory.unmanaged.get(name, ())
         if document.kind in NATURAL:
@@ -129,6 +136,18 @@ class Adoption:
         if not mine and all(len(found) == 1 for found in pairs.values()):
             return None, None  # Each object has its own document, so that this one is new.
         return None, _ambiguous(document, candidates)
+
+
+def check_gate(document: Document, gate: RemoteObject, inventory: Inventory) -> list[Diagnostic]:
+    """Refuse to change a gate that may be somebody else's. It has no mark, so it belongs to the owner of its rules."""
+
+    def has_rule(objects: Iterable[RemoteObject]) -> bool:
+        return any(rule.kind is Kind.GATE_RULE and rule.body.get("gate_id") == gate.id for rule in objects)
+
+    if any(map(has_rule, inventory.managed.values())) and not has_rule(inventory.others.values()):
+        return []
+    message = f"the gate `{gate.title}` (ID {gate.id}) would change, but it has rules of others or none of this project"
+    return [_finding(document, message, "use --adopt to change it, or write its current settings into the document")]
 
 
 def _asks_same(document: Document, found: RemoteObject, ids: Mapping[Address, str]) -> bool:

@@ -67,6 +67,7 @@ class Endpoint:
         cleared: the defaults that an update must send for missing fields, which it would otherwise not change.
         partial: whether an entry of the list lacks parts, so that the object must be read alone.
         dead: whether an entry of the list was deleted or has ended.
+        merges: whether an update is known to keep the top-level fields that it leaves out.
     """
 
     path: str
@@ -84,6 +85,7 @@ class Endpoint:
     cleared: Mapping[str, Any] = field(default_factory=dict)
     partial: Callable[[Mapping[str, Any]], bool] = lambda _body: False
     dead: Callable[[Mapping[str, Any]], bool] = lambda _body: False
+    merges: bool = False
 
     def titled(self, body: Mapping[str, Any]) -> str:
         """Return the title of a body, including a mark in it."""
@@ -172,11 +174,11 @@ ENDPOINTS = {
     Kind.SLO_CORRECTION: Endpoint(
         "/api/v1/slo/correction", "description", Paging("limit", 1000, "offset"),
         type="correction", results="data", method="PATCH", fixed=("slo_id",), named=False,
-        cleared=correction.DEFAULTS,
+        cleared=correction.DEFAULTS, locked=correction.needs_replacement, merges=True,
     ),
     Kind.MONITOR: Endpoint(
         "/api/v1/monitor", "name", Paging("page_size", 1000, "page", counts_pages=True),
-        cleared={"priority": None},
+        cleared={"priority": None}, merges=True,
     ),
     Kind.SYNTHETICS: Endpoint(
         "/api/v1/synthetics/tests", "name", Paging("page_size", 100, "page_number", counts_pages=True),
@@ -185,7 +187,7 @@ ENDPOINTS = {
     ),
     Kind.DOWNTIME: Endpoint(
         "/api/v2/downtime", "message", _pages(100), type="downtime", results="data", method="PATCH", named=False,
-        cleared=downtime.DEFAULTS, locked=downtime.is_begun,
+        cleared=downtime.DEFAULTS, locked=downtime.is_begun, merges=True,
         dead=lambda body: body.get("status") in {"canceled", "ended"},
     ),
     Kind.NOTIFICATION_RULE: Endpoint(

@@ -24,7 +24,7 @@ class Inventory:
     Args:
         managed: the objects of the project by kind and key, the oldest first.
         unmanaged: the objects without a mark by kind and title, the oldest first.
-        others: all objects that the project does not manage, by kind and ID.
+        others: all objects that the project does not manage, including copies of its own, by kind and ID.
     """
 
     managed: Mapping[Address, tuple[RemoteObject, ...]]
@@ -34,8 +34,8 @@ class Inventory:
     def find_managed(self, document: Document, body: Mapping[str, Any]) -> RemoteObject | None:
         """Return the object of a document; None if it does not exist, or must be replaced.
 
-        There can be several with the same mark, after an interrupted push or if somebody cloned one. Then this is the
-        oldest that can be updated to `body`, which is the document's with references replaced by IDs.
+        There can be several with the same mark, after an interrupted push. Then this is the oldest
+        that can be updated to `body`, which is the document's with references replaced by IDs.
         """
         candidates = self.managed.get(document.address, ())
         return next((each for each in candidates if changeable(document.kind, body, each)), None)
@@ -46,11 +46,12 @@ def take_inventory(remote: Iterable[RemoteObject], project: str) -> Inventory:
     managed: dict[Address, list[RemoteObject]] = {}
     unmanaged: dict[tuple[Kind, str], list[RemoteObject]] = {}
     others: dict[tuple[Kind, str], RemoteObject] = {}
-    # Sorted by length first, so that monitor 9 is older than monitor 10.
-    for found in sorted(remote, key=lambda each: (len(each.id), each.id)):
+    for found in sorted(remote, key=_age):
         if found.mark is not None and found.mark.project == project:
-            managed.setdefault((found.kind, found.mark.key), []).append(found)
-            continue
+            same_mark = managed.setdefault((found.kind, found.mark.key), [])
+            if not (same_mark and _is_copy(found, same_mark[0])):
+                same_mark.append(found)
+                continue
         others[found.kind, found.id] = found
         if found.mark is None and found.title and (found.kind is Kind.METRIC or ENDPOINTS[found.kind].named):
             unmanaged.setdefault((found.kind, found.title), []).append(found)
@@ -59,6 +60,18 @@ def take_inventory(remote: Iterable[RemoteObject], project: str) -> Inventory:
         {name: tuple(each) for name, each in unmanaged.items()},
         others,
     )
+
+
+def _age(found: RemoteObject) -> tuple[str, int, str]:
+    """Sort the oldest first. Numeric IDs ascend; of others created in the same second, a copy has the longer title."""
+    if found.id.isdigit():
+        return "", len(found.id), found.id
+    return str(found.body.get("created_at") or found.body.get("created") or ""), len(found.title), found.id
+
+
+def _is_copy(found: RemoteObject, original: RemoteObject) -> bool:
+    """Whether somebody cloned an object with its mark. A push only leaves duplicates of one title, or replacements."""
+    return found.title != original.title and changeable(found.kind, found.body, original)
 
 
 def title(document: Document) -> str:

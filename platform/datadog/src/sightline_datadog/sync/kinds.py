@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.plan.diff import FieldChange, canonical
+from sightline_core.plan.diff import ABSENT, FieldChange, canonical
 from sightline_datadog.documents import Kind
 from sightline_datadog.normalise import normalise
 from sightline_datadog.normalise.compare import compared, diff
 from sightline_datadog.normalise.monitor import PUBLISHED
+from sightline_datadog.normalise.plain import without
+from sightline_datadog.sync.endpoints import ENDPOINTS
+from sightline_datadog.sync.metrics import extend_configuration
 from sightline_datadog.sync.widgets import diff_dashboards, keep_widget_ids
 
 if TYPE_CHECKING:
@@ -18,14 +21,9 @@ if TYPE_CHECKING:
 
     Body = Mapping[str, Any]
 
+LOST = "lost: the update removes this field, which Sightline does not know"
+
 _DIFFS: dict[Kind, Callable[[Body, Body], Iterator[FieldChange]]] = {Kind.DASHBOARD: diff_dashboards}
-
-
-def _merge_metric(body: Body, remote: Body) -> dict[str, Any]:
-    """Add to the configuration of a metric, without removing anything, because other projects may share it."""
-    tags = sorted({*map(str, remote.get("tags") or []), *map(str, body.get("tags") or [])})
-    percentiles = bool(remote.get("include_percentiles")) or bool(body.get("include_percentiles"))
-    return {**body, "tags": tags, "include_percentiles": percentiles}
 
 
 def _merge_powerpack(body: Body, remote: Body) -> dict[str, Any]:
@@ -57,7 +55,7 @@ def _merge_synthetics(body: Body, remote: Body) -> dict[str, Any]:
 
 
 _MERGES: dict[Kind, Callable[[Body, Body], dict[str, Any]]] = {
-    Kind.METRIC: _merge_metric,
+    Kind.METRIC: extend_configuration,
     Kind.MONITOR: _merge_monitor,
     Kind.SYNTHETICS: _merge_synthetics,
     Kind.DASHBOARD: _merge_dashboard,
@@ -71,7 +69,7 @@ class Comparison:
 
     Args:
         fields: the differences.
-        unknown: remote fields that are not in Datadog's specification. They are ignored.
+        unknown: remote fields that are not in Datadog's specification. They are no reason for an update.
         read: the fingerprint of the remote object; empty if there are no differences.
     """
 
@@ -89,6 +87,20 @@ def compare(kind: Kind, remote: Body, wanted: Body) -> Comparison:
     find_changes: Callable[[Body, Body], Iterator[FieldChange]] = _DIFFS.get(kind, diff)
     # The fingerprint has no unknown fields, because Datadog may change them at any time.
     return Comparison(tuple(find_changes(pair.before, pair.after)), pair.unknown, _hash(pair.before))
+
+
+def list_effects(kind: Kind, remote: Body, wanted: Body) -> tuple[FieldChange, ...]:
+    """Return every field that an update changes, including those that `compare` finds no reason for one."""
+    unknown = compared(kind, remote, wanted).unknown
+    if kind in ENDPOINTS and ENDPOINTS[kind].merges:
+        remote = without(remote, unknown)
+    pair = compared(kind, remote, wanted, exact=True)
+    find_changes: Callable[[Body, Body], Iterator[FieldChange]] = _DIFFS.get(kind, diff)
+    names = {path.rpartition(".")[2] for path in unknown}
+    return tuple(
+        replace(field, note=LOST) if field.after in (None, ABSENT) and field.path.rpartition(".")[2] in names else field
+        for field in find_changes(pair.before, pair.after)
+    )
 
 
 def merge(kind: Kind, body: Body, remote: Body) -> Body:

@@ -8,24 +8,29 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.plan import changes as core
 from sightline_core.plan.changes import Action
+from sightline_datadog.documents import Kind
+from sightline_datadog.normalise.compare import diff
 from sightline_datadog.ownership import marked
 from sightline_datadog.references import check_references, resolve
-from sightline_datadog.sync.adoption import Adoption
+from sightline_datadog.sync.adoption import Adoption, check_gate
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.inventory import Inventory, bare_title, changeable, take_inventory, title
-from sightline_datadog.sync.kinds import compare, fingerprint, merge
+from sightline_datadog.sync.kinds import compare, fingerprint, list_effects, merge
+from sightline_datadog.sync.metrics import find_unapplied, new_configuration
 from sightline_datadog.sync.order import creation_levels, creation_order, deletion_levels, deletion_order
+from sightline_datadog.sync.updates import complete
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.documents import Document, Kind
+    from sightline_datadog.documents import Document
     from sightline_datadog.references import Address
     from sightline_datadog.sync.remote import RemoteObject
 
 NOT_IN_FILES = "in the project but not in these files"
 """Why an object is deleted. Another push to the project may have created it, so it was not necessarily removed."""
+COPY = "a copy of a managed object, left alone; remove its ownership mark in Datadog"
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +44,7 @@ class Change(core.Change):
         read: the fingerprint of the remote object. If it differs when the plan is applied, the plan is stale. Empty if
             the object does not exist or will not be changed.
         level: changes of the same level do not depend on each other.
-        unknown: remote fields that are not in Datadog's specification. They are reported and ignored.
+        unknown: remote fields that are not in Datadog's specification. Those that an update loses are in `fields`.
     """
 
     kind: Kind
@@ -117,6 +122,8 @@ def plan(
             if problem is not None:
                 problems.append(problem)
                 continue
+        if document.kind is Kind.METRIC:
+            problems += find_unapplied(document, found.body if found else None)
         if found is None:
             ids.pop(address, None)
             reason = "another object in its place" if address in inventory.managed else ""
@@ -125,6 +132,8 @@ def plan(
             ids[address] = found.id
             used.add((found.kind, found.id))
             change = _update_or_keep(document, body, found, ids)
+            if document.kind is Kind.GATE and change.action.modifies and not adopt:
+                problems += check_gate(document, found, inventory)
             changes.append(replace(change, reason=reason, level=levels[address]))
     declared = {each.address for each in desired}
     gone = [
@@ -134,6 +143,11 @@ def plan(
         if (each.kind, each.id) not in used and (address in undeclared or address in declared)
     ]
     changes += _delete(gone, declared)
+    changes += [
+        Change(Action.UNMANAGED, copy.kind, copy.mark.key, bare_title(copy), copy.id, reason=COPY)
+        for copy in inventory.others.values()
+        if copy.mark and copy.mark.project == project and copy.kind in managed_kinds
+    ]
     return Plan(tuple(changes), project, tuple(ids.items()), problems=tuple(problems))
 
 
@@ -167,7 +181,18 @@ def _find_renamed(
 
 
 def _create(document: Document, body: Mapping[str, Any], reason: str, level: int) -> Change:
-    return Change(Action.CREATE, document.kind, document.key, title(document), body=body, reason=reason, level=level)
+    change = Change(Action.CREATE, document.kind, document.key, title(document), body=body, reason=reason, level=level)
+    return keep_tags_queryable(change)
+
+
+def keep_tags_queryable(change: Change) -> Change:
+    """Return the creation of a metric's configuration in a form that hides no tag; any other change as it is."""
+    if change.kind is not Kind.METRIC or change.action is not Action.CREATE:
+        return change
+    body = new_configuration(change.key, change.body or {})
+    if body is None:
+        return replace(change, action=Action.KEEP, body=None)
+    return replace(change, body=body, fields=tuple(diff({}, body)), reason="all tags stay queryable")
 
 
 def _update_or_keep(
@@ -179,7 +204,10 @@ def _update_or_keep(
     change = Change(Action.KEEP, kind, document.key, title(document), found.id, unknown=comparison.unknown)
     if not comparison.fields:
         return change
-    return replace(change, action=Action.UPDATE, body=whole, fields=comparison.fields, read=comparison.read)
+    whole = complete(kind, whole, found.body)
+    sent = resolve(whole, ids)
+    fields, read = list_effects(kind, found.body, sent), compare(kind, found.body, sent).read
+    return replace(change, action=Action.UPDATE, body=whole, fields=fields, read=read)
 
 
 def _delete(gone: Sequence[RemoteObject], declared: set[Address]) -> list[Change]:

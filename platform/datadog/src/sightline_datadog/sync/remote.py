@@ -67,7 +67,8 @@ def read_remote(
     """
     referenced = {kind for document in desired for kind, _ in references(document.body)}
     needed = {*kinds, *referenced}
-    optional = frozenset(others) - needed
+    # The rules of a gate tell who owns it.
+    optional = frozenset({*others, *([Kind.GATE_RULE] if Kind.GATE in needed else [])}) - needed
     wanted = [kind for kind in ENDPOINTS if kind in needed | optional]
     metrics = list(dict.fromkeys(each.key for each in desired if each.kind is Kind.METRIC))
     reader = _Reader(transport, cache or no_cache(), Progress("reading", progress), project, optional)

@@ -11,7 +11,9 @@ from sightline_core.plan.changes import Action
 from sightline_datadog.documents import NATURAL, Document
 from sightline_datadog.references import references, resolve
 from sightline_datadog.sync.inventory import changeable, take_inventory
-from sightline_datadog.sync.kinds import compare, fingerprint
+from sightline_datadog.sync.kinds import compare, fingerprint, list_effects
+from sightline_datadog.sync.plan import keep_tags_queryable
+from sightline_datadog.sync.updates import complete
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -45,12 +47,22 @@ def refresh(plan: Plan, remote: Iterable[RemoteObject]) -> Plan:
     objects = {(each.kind, each.id): each for each in everything}
     current = _Current(take_inventory(everything, plan.project), objects, plan)
     ids = {address: found[0].id for address, found in current.inventory.managed.items()} | current.shared_ids(plan)
+    # Objects that the plan adopts have no mark yet.
+    ids |= {(change.kind, change.key): change.id for change in plan.of(Action.UPDATE) if change.id}
     changes, problems = [], []
-    for change in plan.changes:
+    # Plans of earlier releases create allow lists.
+    for change in map(keep_tags_queryable, plan.changes):
         done, conflict = current.compare(change, ids)
         done = done and change.action.modifies
-        changes.append(replace(change, action=Action.KEEP, id=current.id_of(change)) if done else change)
-        if conflict:
+        changes.append(
+            replace(change, action=Action.KEEP, id=current.id_of(change)) if done else current.complete(change)
+        )
+        unplanned = current.find_unplanned(changes[-1], ids)
+        # Fingerprints of earlier releases lack the mode of a deny list, so they differ although nobody changed it.
+        if unplanned and (not conflict or "exclude_tags_mode" in unplanned):
+            message = f"the plan does not show that it changes {', '.join(unplanned)} of {change.name}"
+            problems.append(Diagnostic(STALE, Severity.ERROR, message, help="plan again", url=page(STALE)))
+        elif conflict:
             problems.append(_stale(change, conflict))
     problems += current.find_lost_references(plan, ids)
     return replace(plan, changes=tuple(changes), problems=tuple(problems), ids=tuple(ids.items()))
@@ -86,6 +98,24 @@ class _Current:
         if change.action is Action.UPDATE:
             return False, "" if comparison.read == change.read else "was changed"
         return False, f"was created by somebody else (ID {found.id})"
+
+    def complete(self, change: Change) -> Change:
+        """Return an update with the fields that it must keep of the object as it is now."""
+        found = self._find(change)
+        if change.action is not Action.UPDATE or found is None:
+            return change
+        return replace(change, body=complete(change.kind, change.body or {}, found.body))
+
+    def find_unplanned(self, change: Change, ids: dict[Address, str]) -> list[str]:
+        """Return the fields that an update would change, and that neither its plan nor its fingerprint has."""
+        found = self._find(change)
+        if change.action is not Action.UPDATE or found is None:
+            return []
+        body = resolve(change.body, ids)
+        if found.body.get("exclude_tags_mode") and not body.get("exclude_tags_mode"):
+            return ["exclude_tags_mode"]
+        seen = {field.path for field in (*change.fields, *compare(change.kind, found.body, body).fields)}
+        return [field.path for field in list_effects(change.kind, found.body, body) if field.path not in seen]
 
     def _missing(self, change: Change) -> str:
         """Return why a missing object cannot be updated or created; "" if it can."""

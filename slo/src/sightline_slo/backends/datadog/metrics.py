@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import parse_metric_query, tree
+from sightline_datadog.sync.metrics import is_trace_metric
 from sightline_slo.model import Backend
 from sightline_slo.telemetry.metrics import DISTRIBUTIONS
 
@@ -36,7 +37,9 @@ def _distribution_queries(query: Query) -> list[tree.MetricQuery]:
     expression, _ = parse_metric_query(query.text)
     if expression is None:
         return []
-    return [part for part in tree.queries(expression) if part.condition is not None]
+    return [
+        part for part in tree.queries(expression) if part.condition is not None and not is_trace_metric(part.metric)
+    ]
 
 
 def _tag_keys(node: tree.Filter) -> set[str]:
