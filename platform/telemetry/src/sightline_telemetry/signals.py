@@ -20,6 +20,9 @@ class RuntimeValues:
     limit: int
 
 
+Learnt = RuntimeValues
+"""The former name of `RuntimeValues`."""
+
 Values = frozenset[str] | RuntimeValues
 
 
