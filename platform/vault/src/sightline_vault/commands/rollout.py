@@ -32,8 +32,9 @@ if TYPE_CHECKING:
     "--within", type=click.FloatRange(min=1), default=600, show_default=True, help="Timeout per server in seconds."
 )
 @click.option("--check", is_flag=True, help="Restart nothing. Exit code 1 if a server needs a restart.")
+@click.option("--adopt", is_flag=True, help="Also restart servers of another chart, or with another `env`.")
 @client_options
-def command(spec: Path, *, context: str | None, within: float, check: bool, **flags: Any) -> int:
+def command(spec: Path, *, context: str | None, within: float, check: bool, adopt: bool = False, **flags: Any) -> int:
     """Restart the servers, or print the order."""
     import time
 
@@ -42,7 +43,15 @@ def command(spec: Path, *, context: str | None, within: float, check: bool, **fl
 
     console = Console.detect()
     model = model_of(spec, console)
+    # Another terminal may switch the current context during the rollout.
+    context = context or Kubectl(model).read_context()
     pods = Kubectl(model, ("kubectl", f"--context={context}") if context else ("kubectl",))
+    target = f"StatefulSet {model.namespace}/{model.name}" + (f" in context {context}" if context else "")
+    if mismatch := pods.find_mismatch():
+        if not (adopt or check):
+            fix = "choose the cluster with --context, or use --adopt to restart these servers"
+            raise SightlineError("the servers are not those of the spec", where=target, why=mismatch, help=fix)
+        console.warn(f"{target}: {mismatch}")
     if check:
         status = pods.read_status()
         if status is None:
@@ -55,6 +64,7 @@ def command(spec: Path, *, context: str | None, within: float, check: bool, **fl
         if not outdated:
             console.note("no server needs a restart")
         return ExitCode.NO if outdated else ExitCode.OK
+    console.note(target)
     count = roll(
         pods,
         find_problem=_health_check(model, flags, console),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import subprocess
 from dataclasses import dataclass
@@ -28,6 +29,21 @@ class Kubectl:
     spec: VaultClusterSpec
     program: Sequence[str] = ("kubectl",)
 
+    def read_context(self) -> str:
+        """Return the current context of the kubeconfig; empty if there is none, as in a pod."""
+        return self._run("config", "view", "--output=jsonpath={.current-context}").strip()
+
+    def find_mismatch(self) -> str:
+        """Return why the StatefulSet is not the one of the spec; empty if it is.
+
+        Its name and selector do not tell: HashiCorp's chart has the same.
+        """
+        template = self._json("get", "statefulset", self.spec.name)["spec"]["template"]["metadata"]
+        if "sightline/configuration" not in template.get("annotations", {}):
+            return "it is not from Sightline's chart"
+        env = template["labels"].get("tags.datadoghq.com/env")
+        return "" if env == self.spec.env else f"its `env` is `{env}`, and the spec has `{self.spec.env}`"
+
     def read_status(self) -> ClusterStatus | None:
         """Return the status; None if the StatefulSet controller has not processed the last change yet.
 
@@ -41,7 +57,7 @@ class Kubectl:
         names = Naming(self.spec)
         labels = ",".join(f"{key}={value}" for key, value in names.labels.items())
         items = self._json("get", "pods", f"--selector={labels}")["items"]
-        pods = [_parse_pod(item, names.active_label) for item in items]
+        pods = [_parse_pod(item, names.active_label) for item in items if _belongs_to(item, owner)]
         return ClusterStatus(status["updateRevision"], owner["spec"]["replicas"], tuple(pods))
 
     def delete(self, pod: str) -> None:
@@ -69,6 +85,13 @@ class Kubectl:
         if done.returncode:
             raise SightlineError("kubectl failed", where=shell.command(*command), why=done.stderr.strip())
         return done.stdout
+
+
+def _belongs_to(pod: dict[str, Any], owner: dict[str, Any]) -> bool:
+    """Return whether a StatefulSet would replace a pod that has its labels. A copy for debugging has them, too."""
+    controllers = {entry["uid"] for entry in pod["metadata"].get("ownerReferences", []) if entry.get("controller")}
+    named = re.fullmatch(rf"{re.escape(owner['metadata']['name'])}-[0-9]+", pod["metadata"]["name"])
+    return named is not None and controllers <= {owner["metadata"]["uid"]}
 
 
 def _parse_pod(found: dict[str, Any], active: str) -> Pod:

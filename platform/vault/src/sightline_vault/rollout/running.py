@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_vault.rollout.steps import Done, Replace, next_step
+from sightline_vault.rollout.steps import Done, Replace, next_step, order
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -31,15 +31,20 @@ def roll(
         find_problem: returns the reason why no ready server may be restarted now, empty if there is none.
         clock: a monotonic clock.
         pause: waits for a number of seconds.
-        report: is called with each step, and with each new reason to wait.
+        report: is called with the servers to restart, with each step, and with each new reason to wait.
         within: the timeout of each restart in seconds.
 
     Raises:
         SightlineError: A server was not ready in time. The remaining ones are not restarted.
     """
     replaced, reported, began = 0, "", clock()
+    announced: set[str] = set()
     while True:
         status = cluster.read_status()
+        outdated = [pod.name for pod in order(status)] if status is not None else []
+        if not announced.issuperset(outdated):
+            report(f"to restart: {', '.join(outdated)}")
+        announced = set(outdated)
         step = next_step(status) if status is not None else None
         if isinstance(step, Done):
             return replaced
