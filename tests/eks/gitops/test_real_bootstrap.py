@@ -6,13 +6,16 @@ The charts are stand-ins, unless SIGHTLINE_CHARTS has the real ones. No pod runs
 import base64
 import json
 import os
+import re
 from contextlib import ExitStack
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 
+from sightline_eks.bootstrap.programs import Cluster
 from tests.eks.fleets import copy_specs, sample, write_test_lock
+from tests.eks.gitops import foreign
 from tests.eks.gitops.reading import find_upstream_charts, run, write_outputs, write_rendered
 from tests.eks.gitops.stand_ins import EXPIRES, play_controllers, read_secret, write_charts
 from tests.support.servers.fixtures import require
@@ -107,9 +110,21 @@ def hub_runs(world, bootstrap):
 
 
 @pytest.fixture(scope="module")
-def spoke_run(hub_runs, bootstrap):
+def adoption(world, hub_runs, bootstrap):
+    """Runs without and with --adopt on a spoke that a team already uses, and the spoke's objects around them."""
     assert hub_runs[1][0] == 0, hub_runs[1][1]
-    code, text = bootstrap("prod", "--yes")
+    foreign.fill(Cluster("prod"))
+    before = foreign.read_objects(world.prod)
+    refused = bootstrap("prod", "--yes", "--reinstall")
+    unchanged = foreign.read_objects(world.prod)
+    adopted = bootstrap("prod", "--yes", "--adopt")
+    after = foreign.read_objects(world.prod)
+    return SimpleNamespace(before=before, refused=refused, unchanged=unchanged, adopted=adopted, after=after)
+
+
+@pytest.fixture(scope="module")
+def spoke_run(adoption):
+    code, text = adoption.adopted
     assert code == 0, text
     return text
 
@@ -154,6 +169,63 @@ def test_the_hub_is_resumed_after_a_failure(world, hub_runs):
     assert TOKEN not in text
     assert world.hub.ask("GET", "/apis/argoproj.io/v1alpha1/namespaces/argocd/applications/gitops").ok
     assert (world.folder / "outputs/ca.crt").read_text() == world.hub.ca.read_text()
+
+
+def test_foreign_objects_are_named_and_nothing_is_changed(adoption):
+    code, text = adoption.refused
+    assert code == 2
+    assert set(re.findall(r"prod: (\w+ \S+)", text.partition("Sightline did not create")[2])) == foreign.IN_THE_WAY
+    assert adoption.unchanged == adoption.before
+
+
+def test_an_adoption_changes_exactly_what_its_plan_says(adoption, spoke_run):
+    plan = spoke_run.partition("[1/")[0]
+    planned = {
+        (name, path)
+        for name, lines in re.findall(r"^~ prod: (\w+ \S+).*\n((?:    .*\n)*)", plan, re.MULTILINE)
+        for path in re.findall(r"^    (\S+): ", lines, re.MULTILINE)
+    }
+    changed = {
+        (name, path)
+        for name, before in adoption.before.items()
+        for path in foreign.list_changed_fields(before, adoption.after[name])
+    }
+    assert changed == planned
+    assert {name for name, _ in changed} >= foreign.IN_THE_WAY
+    created = {re.sub(r" .*/", " ", name) for name in adoption.after.keys() - adoption.before.keys()}
+    announced = {" ".join(found) for found in re.findall(r"^\+ prod: (\w+) (?:\S+/)?(\S+)", plan, re.MULTILINE)}
+    assert created <= announced
+    assert "~ hub: Secret argocd/cluster-prod\n    data.config: " in plan
+
+
+def test_an_adoption_keeps_other_fields_and_shows_no_secret(world, adoption, spoke_run):
+    """Only another Argo CD's fields are lost, as planned: it has the same field manager."""
+    lost = {name for name in foreign.IN_THE_WAY if "team" not in adoption.after[name]["metadata"]["labels"]}
+    assert lost == {"ResourceQuota shop/platform"}
+    assert read_secret(world.prod, "argocd", "argocd-redis")["theirs"] == foreign.VALUE
+    for value in (foreign.VALUE, TOKEN, read_secret(world.prod, "argocd", "argocd-redis-tls")["tls.key"]):
+        assert value not in spoke_run
+        assert base64.b64encode(value.encode()).decode() not in spoke_run
+
+
+@pytest.mark.usefixtures("spoke_run")
+def test_what_was_created_or_adopted_needs_no_adoption_again(bootstrap):
+    _, text = bootstrap("prod", "--reinstall")
+    assert " 0 to update" in text
+    assert "cannot ask for confirmation" in text
+
+
+@pytest.mark.usefixtures("spoke_run")
+def test_a_foreign_secret_is_also_kept_in_a_bootstrapped_cluster(world, bootstrap):
+    """It is immutable, so the dry run fails, and the plan says so."""
+    secrets = "/api/v1/namespaces/argocd/secrets"
+    world.hub.ask("DELETE", f"{secrets}/repository").expect()
+    theirs = {"metadata": {"name": "repository"}, "stringData": {"password": foreign.VALUE}, "immutable": True}
+    world.hub.ask("POST", f"{secrets}?fieldManager=terraform", theirs).expect()
+    code, text = bootstrap("hub", "--yes", f"--repository-credentials={world.home / 'git.yaml'}")
+    assert code == 2
+    assert "hub: Secret argocd/repository (written by terraform)" in text.partition("Sightline did not create")[2]
+    assert "not compared, as the dry run failed" in text
 
 
 def test_a_spoke_gets_its_own_certificate_and_the_credentials_for_git(world, spoke_run):

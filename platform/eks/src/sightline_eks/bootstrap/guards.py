@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
 
-_MARK = {"name": "sightline-environment", "namespace": "kube-system"}
+MARK = {"name": "sightline-environment", "namespace": "kube-system"}
 _SHOWN = 10
 _EVERYTHING = {
     "apiVersion": "authorization.k8s.io/v1",
@@ -104,12 +104,12 @@ def verify_cluster(env: Environment, cluster: Cluster, folder: Path) -> bool:
         fix = "connect with the role of the persona `break-glass`"
         raise SightlineError(f"you are not an administrator of `{env.name}`", where=where, help=fix)
 
-    mark = cluster.get("configmap", _MARK["namespace"], _MARK["name"])
+    mark = cluster.get("configmap", MARK["namespace"], MARK["name"])
     if mark and (stack := mark.get("data", {}).get("stack")) != env.prefix:
         raise SightlineError(
             f"the cluster was bootstrapped as `{stack}`, not as `{env.prefix}`",
             where=where,
-            why=f"the ConfigMap {_MARK['namespace']}/{_MARK['name']} says so",
+            why=f"the ConfigMap {MARK['namespace']}/{MARK['name']} says so",
             help=f"check that outputs/{env.name}.json has the outputs of the stack {env.prefix}",
         )
     return mark is not None
@@ -118,7 +118,7 @@ def verify_cluster(env: Environment, cluster: Cluster, folder: Path) -> bool:
 def build_mark(env: Environment) -> Json:
     """Return the object that says which environment a cluster is."""
     data = {"environment": env.name, "stack": env.prefix}
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": _MARK, "data": data}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": MARK, "data": data}
 
 
 def is_managed(cluster: Cluster) -> bool:

@@ -52,7 +52,8 @@ def prepare(env: Environment, settings: Settings) -> tuple[Plan[Step], Inputs]:
     plan = plan_steps(env, managed=managed and not settings.reinstall)
     parts = [step.component for step in plan.changes if step.component]
     charts = {part.name: render_chart(env, part, part.release, settings.charts) for part in parts if part.release}
-    return plan, Inputs(Installer(cluster, settings.timeout_s), settings.folder, charts, repository, hub)
+    installer = Installer(cluster, settings.timeout_s)
+    return plan, Inputs(installer, settings.folder, charts, repository, hub, owns_argocd=marked or managed)
 
 
 def _reach_hub(spoke: Environment, settings: Settings) -> Hub:

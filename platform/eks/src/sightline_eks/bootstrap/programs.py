@@ -18,6 +18,7 @@ ARGOCD_MANAGER = "argocd-controller"
 """Argo CD's field manager. What is applied under this name, Argo CD later owns alone, and can remove."""
 OWN_MANAGER = "sightline-bootstrap"
 """The manager of what is not in Git."""
+LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _TIMEOUT_S = 180
 
 
@@ -57,6 +58,11 @@ def run(*command: str, stdin: str = "", timeout_s: float = _TIMEOUT_S, fix: str 
     return done.stdout
 
 
+def build_apply(manager: str) -> tuple[str, ...]:
+    """Return kubectl's arguments for a server-side apply of its standard input."""
+    return ("apply", "--server-side", "--force-conflicts", f"--field-manager={manager}", "--filename=-")
+
+
 @dataclass(frozen=True, slots=True)
 class Cluster:
     """The cluster of a kubectl context. Its methods raise `SightlineError` if kubectl fails."""
@@ -75,5 +81,11 @@ class Cluster:
 
     def apply(self, text: str, manager: str, *options: str) -> list[str]:
         """Apply objects on the server's side, and return their names as `KIND.GROUP/NAME`."""
-        fixed = ("--server-side", "--force-conflicts", f"--field-manager={manager}", "--output=name", "--filename=-")
-        return self.run("apply", *fixed, *options, stdin=text).split()
+        return self.run(*build_apply(manager), "--output=name", *options, stdin=text).split()
+
+    def keep_fields(self, kind: str, namespace: str, name: str) -> None:
+        """Make `apply` keep the fields that a plain `kubectl apply` gave an object.
+
+        kubectl deletes them if the object has the annotation `LAST_APPLIED`, and its dry run does not show that.
+        """
+        self.run("annotate", kind, name, f"--namespace={namespace}", f"{LAST_APPLIED}-")

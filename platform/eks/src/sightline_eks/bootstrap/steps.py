@@ -25,8 +25,6 @@ if TYPE_CHECKING:
     from sightline_eks.model.component import Component
     from sightline_eks.model.fleet import Environment
 
-LABELS = {Action.CREATE: "steps"}
-
 
 @dataclass(frozen=True, slots=True)
 class Hub:
@@ -46,6 +44,7 @@ class Inputs:
         charts: the objects of each chart, by component.
         repository: the credentials for Git, if they were given.
         hub: None for the hub itself.
+        owns_argocd: whether the objects that Argo CD manages in the cluster are Sightline's.
     """
 
     installer: Installer
@@ -53,6 +52,7 @@ class Inputs:
     charts: Mapping[str, str] = field(repr=False)
     repository: credentials.Data | None = field(repr=False)
     hub: Hub | None
+    owns_argocd: bool = False
 
     @property
     def cluster(self) -> Cluster:

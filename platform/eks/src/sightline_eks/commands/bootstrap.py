@@ -1,7 +1,8 @@
 """Install Argo CD into a new cluster, which then installs the rest.
 
 Bootstrap the hub first. A spoke needs a connection to the hub, too. If a run fails, run it again. Once Argo CD manages
-the cluster, a run only writes what is not in Git, such as renewed certificates.
+the cluster, a run only writes what is not in Git, such as renewed certificates. Each run first prints the objects and
+fields that it will change.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from sightline_core.plan.changes import Plan
+    from sightline_eks.bootstrap.preview import ObjectChange
     from sightline_eks.bootstrap.steps import Inputs, Step
     from sightline_eks.model.fleet import Environment
 
@@ -45,15 +47,18 @@ _FOLDER = click.Path(file_okay=False, path_type=Path)
     "--timeout", "timeout_s", type=DurationOption(1, "day"), default="10m", help="For each wait; default: 10m."
 )
 @click.option("--reinstall", is_flag=True, help="Install from the working tree even if Argo CD manages the cluster.")
+@click.option("--adopt", is_flag=True, help="Take over the objects in the plan that Sightline did not create.")
 @click.option("--dry-run", is_flag=True, help="Print the steps. Needs no cluster and no tools.")
 @click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 @json_option
-def command(name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_json: bool, **options: Any) -> int:
+def command(
+    name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_json: bool, adopt: bool = False, **options: Any
+) -> int:
     """Check the guards, ask, and perform the steps."""
-    from sightline_core.plan.confirm import confirm
     from sightline_eks.bootstrap.guards import doubt_revision, find_obstacles
     from sightline_eks.bootstrap.preparation import Settings, prepare
-    from sightline_eks.bootstrap.steps import LABELS, plan_steps
+    from sightline_eks.bootstrap.programs import Cluster
+    from sightline_eks.bootstrap.steps import plan_steps
 
     console, settings = Console.detect(), Settings(**options)
     (env,) = load_fleet(settings.folder, console, as_json=as_json).select([name])
@@ -72,8 +77,9 @@ def command(name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_js
     plan, inputs = prepare(env, settings)
     if doubt and any(step.component for step in plan.changes):
         console.warn(doubt)
-    if not yes:
-        confirm(plan, f"{env.name} (account {env.spec.account}, context {inputs.cluster.context})", console, LABELS)
+    for change in _review(env, plan, inputs, console, adopt=adopt, yes=yes).pending:
+        if change.client_side:
+            Cluster(change.context).keep_fields(*change.reference)
     for number, step in enumerate(plan.changes, 1):
         console.step(f"[{number}/{len(plan.changes)}] {step.name}")
         step.perform(inputs)
@@ -83,6 +89,30 @@ def command(name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_js
     else:
         console.notes("\n".join([f"bootstrapped {env.name}", *notes]))
     return ExitCode.OK
+
+
+def _review(
+    env: Environment, steps: Plan[Step], inputs: Inputs, console: Console, *, adopt: bool, yes: bool
+) -> Plan[ObjectChange]:
+    """Print what the steps will change, and return it if they may."""
+    from sightline_core.plan.confirm import confirm
+    from sightline_core.plan.printer import PlanPrinter
+    from sightline_eks.bootstrap.preview import LABELS, preview
+
+    plan = preview(steps, inputs)
+    refused = [f"{change.label} ({change.reason})" for change in plan.changes if change.foreign and not adopt]
+    if yes or refused:
+        console.notes(PlanPrinter(LABELS, console.paint).text(plan))
+    else:
+        target = f"{env.name} (account {env.spec.account}, context {inputs.cluster.context})"
+        confirm(plan, target, console, LABELS, rebuild=lambda: preview(steps, inputs))
+    if refused:
+        raise SightlineError(
+            "the bootstrap would change objects that Sightline did not create",
+            why="\n".join(dict.fromkeys(refused)),
+            help="nothing was changed; review the plan above, and use --adopt to take them over",
+        )
+    return plan
 
 
 def _describe(obstacle: SightlineError) -> str:
