@@ -1,4 +1,4 @@
-"""Print every command with its options, as JSON: `commands.json` is what this printed in a checkout of 862d970.
+"""Print every command with its options, as JSON, for a `commands.json`.
 
 It imports nothing but click and the tool, so it runs in a checkout of any release.
 """
@@ -46,6 +46,11 @@ def arguments(command: click.Command) -> list[int]:
     return [least, -1 if any(nargs < 0 for nargs, _ in counts) else sum(nargs for nargs, _ in counts)]
 
 
+def required(command: click.Command) -> list[list[str]]:
+    """Return the names of each option that must be given."""
+    return [param.opts for param in command.params if isinstance(param, click.Option) and param.required]
+
+
 def _values(option: Any) -> list[str] | int:
     if not option.takes_value:
         return 0
@@ -60,11 +65,20 @@ def _values(option: Any) -> list[str] | int:
 def record() -> dict[str, Any]:
     """Return arguments and options by the command's words."""
     return {
-        words: {"arguments": arguments(command), "options": options(command, context)}
+        words: {
+            "arguments": arguments(command),
+            "options": options(command, context),
+            "required": [names[0] for names in required(command)],
+        }
         for words, command, context in commands(sightline, below(sightline, "sightline"))
     }
 
 
-if __name__ == "__main__":
+def as_text() -> str:
+    """Return the record, with a line for each command."""
     lines = [f"{json.dumps(words)}: {json.dumps(found)}" for words, found in sorted(record().items())]
-    sys.stdout.write("{\n" + ",\n".join(lines) + "\n}\n")
+    return "{\n" + ",\n".join(lines) + "\n}\n"
+
+
+if __name__ == "__main__":
+    sys.stdout.write(as_text())

@@ -1,4 +1,4 @@
-"""What 862d970 offered is offered still: its commands, options and choices, and the Python names of its documents."""
+"""What a release offered is offered still: commands, options, routes, variables, codes and Python names."""
 
 from __future__ import annotations
 
@@ -12,10 +12,13 @@ import click
 import pytest
 
 from sightline_core.cli import sightline
-from tests.released.record_commands import arguments, below
+from sightline_telemetry import signals
+from tests.released.record_commands import arguments, below, required
 
 HERE = Path(__file__).parent
-COMMANDS: dict[str, dict[str, Any]] = json.loads((HERE / "commands.json").read_text())
+COMMANDS: list[tuple[str, dict[str, Any]]] = [
+    command for file in sorted(HERE.rglob("commands.json")) for command in json.loads(file.read_text()).items()
+]
 IMPORTING = "import pkgutil, sys; [pkgutil.resolve_name(name) for name in sys.argv[1:]]"
 
 
@@ -31,23 +34,25 @@ def find(words: str) -> tuple[click.Command, click.Context]:
     return command, context
 
 
-@pytest.mark.parametrize("words", COMMANDS)
-def test_a_released_command_takes_what_it_took(words: str) -> None:
+@pytest.mark.parametrize(("words", "released"), COMMANDS)
+def test_a_released_command_takes_what_it_took(words: str, released: dict[str, Any]) -> None:
     """Every option by every name, with as many values, of which each released choice is one; as many arguments."""
     command, context = find(words)
     # click caches the help option of the first call, and other tests call the command without `-h`.
     command._help_option = None
-    for name, values in COMMANDS[words]["options"].items():
+    for name, values in released["options"].items():
         choices = values if isinstance(values, list) else [None]
         for choice in choices:
             given = [choice] if choice else ["1"] * values
             _, rest, (option, *_) = command.make_parser(context).parse_args([name, *given])
             assert rest == [], f"{name} {given}"
             assert choice is None or option.type.convert(choice, option, context) is not None
-    least, most = COMMANDS[words]["arguments"]
+    least, most = released["arguments"]
     now = arguments(command)
     assert now[0] <= least
     assert now[1] == -1 or now[1] >= most > -1
+    if "required" in released:
+        assert all(set(names) & set(released["required"]) for names in required(command))
 
 
 def test_each_documented_name_is_importable(tmp_path: Path) -> None:
@@ -58,3 +63,24 @@ def test_each_documented_name_is_importable(tmp_path: Path) -> None:
         [sys.executable, "-I", "-c", IMPORTING, *names], cwd=tmp_path, capture_output=True, text=True, check=False
     )
     assert done.returncode == 0, done.stderr
+
+
+def test_learnt_is_the_former_name_of_runtime_values() -> None:
+    assert isinstance(signals.HTTP_REQUESTS.attributes["http.route"], signals.Learnt)
+    assert signals.Instrument("a", "1", "counter", "", {"city": signals.Learnt(limit=7)}).max_series == 7
+
+
+@pytest.mark.slow
+def test_python_names_take_the_arguments_that_they_took(tmp_path: Path) -> None:
+    command = [sys.executable, "-I", HERE / "record_python.py", *HERE.rglob("python.txt")]
+    assert subprocess.check_output(command, cwd=tmp_path, text=True).splitlines() == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["routes.txt", "variables.txt", "codes.txt"])
+def test_no_listed_name_is_gone(name: str) -> None:
+    from tests.released.record_names import LISTS
+
+    released = {line for file in HERE.glob(f"*/{name}") for line in file.read_text().splitlines()}
+    assert released
+    assert released - LISTS[name]() == set()

@@ -1,4 +1,4 @@
-"""What 862d970 stored opens whole today. `write_stored.py` says how each file of `stored/` was made."""
+"""What the releases stored in the formats of 862d970 opens whole today."""
 
 from __future__ import annotations
 
@@ -30,6 +30,7 @@ from sightline_vault.render.documents import spec_text
 from sightline_vault.seal import record
 from sightline_vault.snapshots import manifest
 from tests.local.kit import Clock, total
+from tests.released.comparing import list_differences
 from tests.support.service import running
 from tests.vault.configuration.test_plan import as_wanted
 
@@ -41,6 +42,12 @@ if TYPE_CHECKING:
     from sightline_service.settings import ServiceSettings
 
 STORED = Path(__file__).parent / "stored"
+
+
+def each_release(name: str) -> pytest.MarkDecorator:
+    """Run a test with each folder `stored` that has this file."""
+    folders = [file.parent for file in sorted(STORED.parent.glob(f"**/stored/{name}"))]
+    return pytest.mark.parametrize("stored", folders, ids=lambda folder: folder.parent.name)
 
 
 def unpack(name: str, folder: Path) -> Path:
@@ -72,14 +79,24 @@ def test_a_vault_cluster_is_read_whole() -> None:
     assert written == yaml.safe_load(text)
 
 
-def test_declared_flows_still_hold() -> None:
+def test_the_vault_cluster_of_5abf7925_is_read_whole() -> None:
+    """Written again, it has all that it had."""
+    text = (STORED.parent / "5abf7925/stored/cluster.yaml").read_text()
+    spec, findings = read_spec(text, "cluster.yaml")
+    assert spec is not None, findings
+    assert list(list_differences(yaml.safe_load(text), yaml.safe_load(spec_text(spec)))) == []
+
+
+@each_release("flows.json")
+def test_declared_flows_still_hold(stored: Path) -> None:
     """Those of `sightline/flows/v1` match the policies of the same cluster."""
-    assert run(["kube", "flows", str(STORED / "policies.json"), "--declared", str(STORED / "flows.json")]) == 0
+    assert run(["kube", "flows", str(stored / "policies.json"), "--declared", str(stored / "flows.json")]) == 0
 
 
-def test_a_saved_plan_of_datadog_objects_is_read_whole() -> None:
+@each_release("datadog-plan.json")
+def test_a_saved_plan_of_datadog_objects_is_read_whole(stored: Path) -> None:
     """Written again, it is the same file."""
-    text = (STORED / "datadog-plan.json").read_text()
+    text = (stored / "datadog-plan.json").read_text()
     saved = planfile.from_text(text, "plan", json.loads(text)["plan"]["target"])
     assert isinstance(saved, planfile.Saved), saved
     assert planfile.to_text(saved) == text
@@ -91,20 +108,22 @@ def test_a_snapshot_of_datadog_objects_is_read_whole() -> None:
     assert snapshot.to_text(snapshot.from_text(text, "snapshot")) == text
 
 
-def test_a_saved_plan_of_vault_is_applicable() -> None:
+@each_release("vault-plan.json")
+def test_a_saved_plan_of_vault_is_applicable(stored: Path) -> None:
     """Nothing has changed since, so nothing speaks against applying it."""
     made = PlanInputs("text", "c1", prune=False, destroy=())
-    spec, _ = read_spec((STORED / "cluster.yaml").read_text(), "cluster.yaml")
+    spec, _ = read_spec((stored / "cluster.yaml").read_text(), "cluster.yaml")
     assert (
-        find_stale((STORED / "vault-plan.json").read_text(), made, plan(DesiredState(spec), as_wanted().reading()))
+        find_stale((stored / "vault-plan.json").read_text(), made, plan(DesiredState(spec), as_wanted().reading()))
         == []
     )
 
 
-def test_a_manifest_of_a_vault_snapshot_is_verified() -> None:
+@each_release("signer.pub")
+def test_a_manifest_of_a_vault_snapshot_is_verified(stored: Path) -> None:
     """By the key that signed it, with the secret that was written before."""
-    verifier = load_verifier(STORED / "signer.pub")
-    found = manifest.read((STORED / "snapshot.manifest.json").read_bytes(), [verifier], "manifest")
+    verifier = load_verifier(stored / "signer.pub")
+    found = manifest.read((stored / "snapshot.manifest.json").read_bytes(), [verifier], "manifest")
     assert (found.cluster_id, found.index, found.canary) == ("c1", 89, manifest.Canary("secret/canary", "0" * 64))
 
 

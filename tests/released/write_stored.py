@@ -1,55 +1,63 @@
-"""Write what 862d970 stored, into a folder: `stored/` is what this wrote there.
-
-Run in a checkout of that commit, with its environment and its tests on the path; nothing here runs with today's names:
-
-    PYTHONPATH=. .venv/bin/python …/tests/released/write_stored.py …/tests/released/stored
-"""
+"""Writes data of each format with the code of a release. An earlier version of this file wrote `stored/`."""
 
 from __future__ import annotations
 
 import gzip
 import json
+import os
+import shutil
 import sqlite3
-import sys
 import tempfile
+import time
+from contextlib import chdir, closing
 from dataclasses import replace
+from datetime import UTC, datetime
 from pathlib import Path
-
-from sightline_core.signing.key_files import generate
+from unittest import mock
 
 import sightline_cart.app
 import sightline_catalog.app
 import sightline_fulfilment.app
 import sightline_payments.app
+from sightline_compliance.commands import _options
 from sightline_core.cli import run
 from sightline_datadog.sync import planfile, snapshot
 from sightline_datadog.sync.remote import read_remote
-from sightline_local.config.database import Database
-from sightline_local.config.group_states import Event, GroupStates
-from sightline_local.config.objects import Objects
-from sightline_local.store import Store
-from sightline_local.store.columns import LogColumns, SpanColumns
-from sightline_vault.configuration.saved import Made
+from sightline_local.evaluator.loop import Evaluator
+from sightline_local.store.columns import LogColumns
+from sightline_signing.key_files import generate
+from sightline_synthetics.journeys.evidence import EvidenceStore
+from sightline_synthetics.load import ledger
+from sightline_synthetics.results import Cause
+from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
+from sightline_synthetics.schedule.ledger import Ledger
+from sightline_synthetics.schedule.slots import Slot, State
+from sightline_synthetics.schedule.storage import Storage, parse_url
+from sightline_vault.configuration.saved import PlanInputs
 from sightline_vault.network.flows import declaration
+from sightline_vault.network.policies import network_policies
 from sightline_vault.render.documents import spec_text
 from sightline_vault.seal.record import Record, Share
 from sightline_vault.snapshots.manifest import Canary, sign
 from tests.cart.conftest import Carts, answer_as_catalog
+from tests.compliance import company
 from tests.datadog import mixed
 from tests.datadog.organisation import Organisation
 from tests.datadog.test_plan import ALL, HERE, planned, push
 from tests.fulfilment.conftest import Worker
-from tests.local.kit import NOW, Clock, add_log, add_span
+from tests.local import examples, kit, run_records
+from tests.local.world import filled, ids_of, routes
 from tests.orders.shop import open_shop
+from tests.released.read_stored import AT, FIRST, NOW, RUN
 from tests.slo.native.texts import FULL
 from tests.support.redis import redis_server
+from tests.support.servers.program import need
 from tests.support.service import peer, running, wait_for
+from tests.synthetics.delivery.kit import BUY, Clock, make_result, serve_intake
 from tests.vault.configuration.canned import hub
 from tests.vault.configuration.test_plan import as_wanted
 from tests.vault.configuration.test_plan import planned as planned_vault
 from tests.vault.snapshots.makes import manifest_of
-
-AT = "2026-11-25T10:00:00+00:00"
 
 
 def write_specs(out: Path) -> None:
@@ -65,6 +73,8 @@ def write_specs(out: Path) -> None:
             compiled = {str(path.relative_to(folder)): path.read_text() for path in files}
         (out / f"slo.{backend}.json").write_text(json.dumps(compiled, indent=1) + "\n")
     (out / "cluster.yaml").write_text(spec_text(hub()))
+    policies = {"apiVersion": "v1", "kind": "List", "items": network_policies(hub())}
+    (out / "policies.json").write_text(json.dumps(policies, indent=2) + "\n")
     (out / "flows.json").write_text(json.dumps(declaration(hub()), indent=1) + "\n")
 
 
@@ -78,7 +88,7 @@ def write_plans(out: Path) -> None:
     read = read_remote(there, documents, ALL, project="shop")
     taken = snapshot.take(read, target=HERE, project="shop", kinds=ALL, at=AT)
     (out / "datadog-snapshot.json").write_text(snapshot.to_text(taken))
-    made = Made("text", "c1", prune=False, destroy=())
+    made = PlanInputs("text", "c1", prune=False, destroy=())
     (out / "vault-plan.json").write_text(json.dumps(made.data(planned_vault(as_wanted())), indent=1) + "\n")
 
 
@@ -94,20 +104,35 @@ def write_vault(out: Path) -> None:
 
 
 def write_local(out: Path, folder: Path) -> None:
-    """The local backend's two files."""
-    store = Store.open(folder, clock=Clock())
-    spans, logs = SpanColumns(), LogColumns()
-    add_span(spans, resource="GET /released")
-    add_log(logs, message="released")
-    assert store.offer_spans(spans)
-    assert store.offer_logs(logs)
-    store.metrics.add(store.index.intern("released.hits", "count", ("env:demo",)), NOW, 5)
-    store.flush()
-    store.close()
-    database = Database(folder / "config.sqlite")
-    Objects(database, lambda: NOW * 1000).put("monitor", "7", {"id": 7, "name": "released"})
-    GroupStates(database).add_event(Event(NOW * 1000, "released", "text", "user"))
-    database.close()
+    """The local backend's files, with a row in each table, an object of each kind, and a run with its evidence."""
+    with kit.running(folder) as local:
+        for (app, path), (body, *_) in examples.bodies().items():
+            if "{" not in path and not path.endswith(("validate", "delete", "trigger", "uptimes", "faults")):
+                assert (
+                    local.send(app, "POST", path, body.encode(body.data), content_type=body.content_type).status < 300
+                )
+        local.api("POST", "/api/v2/metrics/shop.lasted/tags", examples.metric_configuration("shop.lasted"))
+        ids = ids_of(local)
+        local.api("POST", f"/api/v2/deployment_gates/{ids['/api/v2/deployment_gates/']}/rules", examples.gate_rule())
+        local.api("POST", "/api/v2/logs", [run_records.record("buy", time.time(), "failed", run_id=RUN)])
+        local.store.evidence.save(RUN, "try-1/console.log", b"error: no such cart\n")
+        backend, store = local.backend, local.store
+        logs = LogColumns()
+        kit.add_log(logs, at=time.time())
+        assert store.offer_logs(logs, {"/var/log/shop.jsonl": ("1:2", 120)})
+        parts = (backend.objects, backend.group_states, store.source)
+        Evaluator(*parts, lambda _: None, time.time, backend.runs, store.checks, store.events).run_once()
+        tables = [name for (name,) in store.rows("SHOW TABLES") if name != "facts"]
+        paths = sorted(
+            filled(path, ids[start])
+            for _, method, path in routes(local)
+            if method == "GET" and (start := path.partition("{")[0]) in ids and path.count("{") == 1
+            if path.startswith("/api/v") and path.endswith(("}", "/rules", "/tags")) and "v1/metrics" not in path
+        )
+    with closing(sqlite3.connect(folder / "config.sqlite")) as database:
+        kinds = [kind for (kind,) in database.execute("SELECT DISTINCT kind FROM object ORDER BY kind")]
+    (out / "backend.json").write_text(json.dumps({"tables": tables, "kinds": kinds, "paths": paths}, indent=1) + "\n")
+    shutil.copytree(folder / "evidence", out / "evidence")
     keep(out, folder / "telemetry.duckdb", folder / "config.sqlite")
 
 
@@ -124,33 +149,128 @@ def write_services(out: Path, folder: Path) -> None:
             running("cart", sightline_cart.app.create, folder, redis_url=url, peers={"catalog": catalog.url}) as cart,
         ):
             carts = Carts(cart, catalog, client)
-            assert carts.add(carts.new(), "mug", 2).status_code == 200
+            cart_id = carts.new()
+            assert carts.add(cart_id, "mug", 2).status_code == 200
+            successor = cart.client.post(f"/carts/{cart_id}/close", json={"ordered": {"mug": 1}}).json["next_cart_id"]
         with running("fulfilment", sightline_fulfilment.app.create, folder, redis_url=url) as service:
             worker = Worker(service, client)
             worker.send("o1")
             wait_for(lambda: worker.shipped("o1"))
     with open_shop(folder) as shop:
         shop.fill()
-        assert shop.buy().status_code == 201
-    for name in ("cart", "catalog", "fulfilment", "orders", "payments"):
+        order = shop.buy().json["id"]
+    paths = {
+        "cart": [f"/carts/{cart_id}", f"/carts/{successor}"],
+        "catalog": ["/products?q=mug"],
+        "fulfilment": ["/shipments/o1"],
+        "orders": [f"/orders/{order}"],
+        "payments": ["/payments/k1"],
+    }
+    (out / "services.json").write_text(json.dumps(paths, indent=1) + "\n")
+    for name in paths:
         connection = sqlite3.connect(folder / f"{name}.db")
         connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
         connection.close()
         keep(out, folder / f"{name}.db")
 
 
+def write_journeys(out: Path, folder: Path) -> None:
+    """A runner's state with slots, a heartbeat, unsent results and evidence; and the ledger of a load test."""
+    with closing(Storage(parse_url("", folder))) as storage:
+        storage.prepare()
+        for number, state in enumerate(State):
+            ran = {"started_at": NOW, "ended_at": NOW + 2, "cause": "failed", "run_id": RUN} if state == "ran" else {}
+            slot = Slot(journey=f"buy-{number}", location="eu", time=NOW, every_s=60, state=state, runner="r1", **ran)
+            Ledger(storage).enter(slot, NOW, lambda slot: slot, lease_s=30)
+        StoredHeartbeats(storage, lambda: NOW).record_beat("backup")
+    log = EvidenceStore(out / "runner/evidence", 3600).locate_run("buy", RUN, NOW) / "try-1/console.log"
+    log.parent.mkdir(parents=True)
+    log.write_text("error: no such cart\n")
+    evidence = {"try-1/console.log": f"/var/lib/{log.relative_to(out)}"}
+    with serve_intake(Clock(NOW)) as intake, intake.open(folder / "spool.db") as outbox:
+        outbox.add(BUY, make_result(Cause.FAILED, NOW - 60, error="no such cart"))
+        outbox.add(BUY, make_result(Cause.FAILED, NOW, error="no such cart", evidence=evidence))
+        outbox.add_skipped(BUY, "eu", NOW, "missed")
+    keep(out / "runner", folder / "schedule.db", folder / "spool.db")
+    with closing(ledger.Ledger(out / "ledger.jsonl", lambda: NOW)) as entries:
+        for fact in ledger.Fact:
+            entries.write(fact, 1, total=1980, currency="EUR", reason="timeout")
+
+
+def write_detector(out: Path, folder: Path) -> None:
+    """A short CloudTrail log, and the state after it with an incident, a Sigma match and feedback."""
+    actor = "arn:aws:iam::111122223333:user/ada"
+    calls = [(day, "s3", "ListBuckets") for day in range(1, 6)]
+    calls += [(6, "iam", "CreateAccessKey"), (6, "cloudtrail", "StopLogging"), (6, "cloudtrail", "DeleteTrail")]
+    common = {"eventVersion": "1.08", "awsRegion": "eu-west-1", "sourceIPAddress": "203.0.113.9"}
+    common["userIdentity"] = {"type": "IAMUser", "arn": actor, "accountId": "111122223333", "userName": "ada"}
+    with (out / "trail.jsonl").open("w") as log:
+        for number, (day, source, name) in enumerate(calls):
+            event = {"eventID": f"e{number}", "eventTime": f"2026-03-0{day}T10:0{number}:00Z", "eventName": name}
+            log.write(json.dumps(event | {"eventSource": f"{source}.amazonaws.com"} | common) + "\n")
+    # The state would have the absolute path of a file.
+    with chdir(folder), (out / "trail.jsonl").open() as log, mock.patch("sys.stdin", log):
+        assert run(["secops", "replay", "-", "--state=secops-state", "--sigma=sigma", "--budget=5"]) == 1
+        scope = [f"--actor={actor}", "--action=iam:CreateAccessKey", "--for=30d"]
+        assert run(["secops", "feedback", "add", *scope, "--author=analyst-1", "--reason=Rotation"]) == 0
+    keep(out / "secops-state", folder / "secops-state/state.db")
+    shutil.copy(folder / "secops-state/feedback.jsonl", out / "secops-state")
+
+
+def write_compliance(out: Path, folder: Path) -> None:
+    """Two signed runs, of which the second fails; and a spec with all sections, with the files in our formats."""
+    generate(folder / "compliance.key")
+    for hours, teams in ((2, {"web": "weekly"}), (1, {"web": ""})):
+        (folder / "on-call.json").write_text(json.dumps(teams))
+        moment = datetime.fromtimestamp(NOW - hours * 3600, UTC)
+        with chdir(folder), mock.patch.object(_options, "read_clock", return_value=moment):
+            assert run(["compliance", "run", "on-call"]) == (not teams["web"])
+    shutil.copytree(folder / "evidence", out / "evidence", ignore=shutil.ignore_patterns(".*"))
+    shutil.copy(folder / "compliance.key.pub", out)
+    shutil.copy(company.build(folder / "company", moment), out / "company.yaml")
+    for name in ("development/github.json", "operations/access-review.yaml"):
+        keep((out / name).parent, folder / "company" / name)
+    for file in list(out.glob("evidence/*/run.dsse.json")):
+        keep(file.parent, file)
+        file.unlink()
+
+
+def write_signed(out: Path, folder: Path) -> None:
+    """A release that cosign signed with a key, with its policy and the public key."""
+    (folder / "release").mkdir(parents=True)
+    (folder / "release/shop.txt").write_text("released\n")
+    with chdir(folder), mock.patch.dict(os.environ, COSIGN_PASSWORD="test", SIGHTLINE_COSIGN=need("cosign")):
+        for command in (
+            "signing key --create release.key",
+            "signing init --key release.pub --private release.key --files *",
+            f"sign release release --name shop --version 1.2.0 --commit {'a' * 40}",
+        ):
+            assert run(command.split()) == 0
+    shutil.copytree(folder, out, ignore=shutil.ignore_patterns("*.key"))
+
+
 def keep(out: Path, *files: Path) -> None:
-    """Keep files compressed: most of each is empty."""
+    """Keep files compressed."""
+    out.mkdir(exist_ok=True)
     for file in files:
         (out / f"{file.name}.gz").write_bytes(gzip.compress(file.read_bytes(), mtime=0))
 
 
-if __name__ == "__main__":
-    target = Path(sys.argv[1]).resolve()
-    target.mkdir(exist_ok=True)
-    write_specs(target)
-    write_plans(target)
-    write_vault(target)
+def write_all(out: Path) -> None:
+    """Replace a folder by the data of all formats, except the files that equal those of 862d970."""
+    shutil.rmtree(out, ignore_errors=True)
+    out.mkdir()
+    write_specs(out)
+    write_plans(out)
+    write_vault(out)
     with tempfile.TemporaryDirectory() as name:
-        write_local(target, Path(name) / "local")
-        write_services(target, Path(name))
+        folder = shutil.copytree(out.parent / "inputs", Path(name) / "work")
+        write_local(out, folder / "local")
+        write_services(out, folder)
+        write_journeys(out, folder)
+        write_detector(out, folder)
+        write_compliance(out / "compliance", folder / "compliance")
+        write_signed(out / "signed", folder / "signed")
+    for file in FIRST.iterdir():
+        if (out / file.name).read_bytes() == file.read_bytes():
+            (out / file.name).unlink()

@@ -1,0 +1,16 @@
+# Who may sign the images that the clusters run. Each spec says which of its namespaces are checked.
+version: sightline/signing/v1
+signers:
+  release:
+    github: {repository: your.org/sightline, workflow: release.yml, ref: refs/tags/v*}
+rules:
+  - name: sightline
+    images: [registry.example.com/platform/sightline-*]
+    signers: [release]
+    attestations:
+      - {type: provenance, source: https://github.com/your.org/sightline}
+      - {type: sbom}
+admission:
+  on_failure: deny
+  # Other makers' images in the checked namespaces: the shop's stores, and Vault with its agent. images.lock pins them.
+  exempt: [docker.io/library/postgres, docker.io/library/redis, docker.io/hashicorp/vault]

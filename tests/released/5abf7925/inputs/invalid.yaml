@@ -1,0 +1,4 @@
+version: sightline/v1
+service: cart
+slos:
+  - {name: availability, objective: 101, sli: {http: {}}}

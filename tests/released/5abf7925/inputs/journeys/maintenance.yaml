@@ -1,0 +1,3 @@
+version: sightline/v1
+windows:
+  - {name: weekly-reset, at: "03:30", days: [sunday], duration: 45m, timezone: UTC}

@@ -1,0 +1,37 @@
+"""Record the release that this Python has installed: `python -m tests.released.record COMMIT [PART...]`."""
+
+import json
+import sys
+from pathlib import Path
+
+import tests.conftest  # noqa: F401 - it refuses connections to other machines
+from tests.released import read_stored, record_commands, record_names, record_outputs, record_python, write_stored
+
+PARTS = ("stored", "contents", "outputs", "names")
+
+
+def record(folder, parts):
+    assert record_names.ROOT != Path(__file__).parents[2], "use the Python of the release's checkout"
+
+    def write(name, lines):
+        (folder / name).write_text("".join(f"{line}\n" for line in lines))
+
+    if "stored" in parts:
+        write_stored.write_all(folder / "stored")
+    if "contents" in parts:
+        (folder / "contents").mkdir(exist_ok=True)
+        for name in read_stored.READERS:
+            objects = read_stored.read(name, folder)
+            write(f"contents/{name}.jsonl", map(json.dumps, objects.items()))
+    if "outputs" in parts:
+        for file in sorted(folder.glob("outputs/*.txt")):
+            file.write_text(record_outputs.replay(file))
+    if "names" in parts:
+        (folder / "commands.json").write_text(record_commands.as_text())
+        for name, find in record_names.LISTS.items():
+            write(name, sorted(find()))
+        write("python.txt", record_python.record(record_names.ROOT))
+
+
+if __name__ == "__main__":
+    record(Path(__file__).parent / sys.argv[1], sys.argv[2:] or PARTS)

@@ -1,0 +1,48 @@
+"""Today's code finds in a release's stored data all that the release found in it.
+
+The readers import all areas, so only the tests that run them import them.
+"""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests.released.comparing import list_differences
+
+HERE = Path(__file__).parent
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize("file", sorted(HERE.glob("*/contents/*.jsonl")), ids=lambda file: file.stem)
+def test_stored_data_is_read_whole(file):
+    from tests.released.read_stored import read
+
+    recorded = dict(map(json.loads, file.read_text().splitlines()))
+    assert list(list_differences(recorded, read(file.stem, file.parents[1]))) == []
+
+
+def test_the_backend_serves_each_kind_of_stored_object():
+    from tests.local.kit import running
+    from tests.released.read_stored import unpacked
+
+    with unpacked(HERE / "5abf7925") as folder, running(folder) as backend:
+        paths = json.loads((folder / "backend.json").read_text())["paths"]
+        assert {path: backend.send("api", "GET", path).status for path in paths} == dict.fromkeys(paths, 200)
+
+
+def test_a_runner_sends_the_stored_spool_and_finds_its_evidence():
+    from sightline_synthetics.journeys.evidence import EvidenceStore
+    from tests.released.read_stored import NOW, RUN, unpacked
+    from tests.synthetics.delivery.kit import Clock, serve_intake
+
+    with unpacked(HERE / "5abf7925") as folder, serve_intake(Clock(NOW + 120)) as intake:
+        with intake.open(folder / "runner/spool.db") as outbox:
+            outbox.flush(final=True)
+        assert (intake.total("runs"), intake.total("skipped"), len(intake.logs)) == (2, 1, 2)
+        evidence = EvidenceStore(folder / "runner/evidence", keep_s=3600)
+        log = evidence.locate_run("buy", RUN, NOW) / "try-1/console.log"
+        evidence.prune(NOW)
+        assert log.read_text() == "error: no such cart\n"
+        evidence.prune(NOW + 7200)
+        assert not log.exists()
