@@ -11,7 +11,7 @@ PARTS = ("stored", "contents", "outputs", "names")
 
 
 def record(folder, parts):
-    assert record_names.ROOT != Path(__file__).parents[2], "use the Python of the release's checkout"
+    assert Path(__file__).parents[2] != record_names.ROOT, "use the Python of the release's checkout"
 
     def write(name, lines):
         (folder / name).write_text("".join(f"{line}\n" for line in lines))

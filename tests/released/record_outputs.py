@@ -32,7 +32,7 @@ _NOT_OURS = {"body"}
 def replay(file):
     """Return the transcript as it is now. It runs in a new process, without the user's variables."""
     programs = {name: os.environ[name] for name in servers.PROGRAM_VARIABLES if name in os.environ}
-    command = [sys.executable, "-B", "-m", "tests.released.record_outputs", str(file)]
+    command = [sys.executable, *["-B"] * sys.dont_write_bytecode, "-m", "tests.released.record_outputs", str(file)]
     return subprocess.check_output(command, cwd=Path(__file__).parents[2], env=programs, text=True)
 
 

@@ -26,7 +26,7 @@ def start(transcript, folder, stack):
 
 def _start_local(folder, stack):
     backend, github = stack.enter_context(kit.running(folder / "live")), stack.enter_context(GitHubServer())
-    stack.enter_context(mock.patch.object(_options, "read_clock", lambda: parse_time(AT)))
+    stack.enter_context(mock.patch.object(_options, "read_clock", return_value=parse_time(AT)))
     rows = (f"{NOW + 60 * minute},800,{800 * (600 < minute < 630)}\n" for minute in range(1440))
     (folder / "history.csv").write_text("time,total,bad\n" + "".join(rows))
     # The keys must not depend on the optional programs of a machine.
@@ -39,6 +39,8 @@ def _start_vault(folder, stack):
     stack.enter_context(mock.patch("sightline_vault.model.validation.AUDIT_FOLDER", str(folder / "live/audit")))
     file, *others = made.spec.audit
     spec = replace(made.spec, audit=(replace(file, path=str(folder / "live/audit/audit.log")), *others))
+    # Without a CA, Vault would look for that of the pod in which it runs.
+    spec = replace(spec, clusters=tuple(replace(cluster, ca=spec.clusters[-1].ca) for cluster in spec.clusters))
     (folder / "live/cluster.yaml").write_text(spec_text(spec))
     made.cluster.ask("DELETE", "sys/audit/file").expect()
     site = made.cluster.nodes[0].site
