@@ -67,18 +67,29 @@ def _list_runner():
                     yield "journeys", method, path
 
 
+def _list_named_variables(tree):
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "get":
+            yield from re.findall(r"environ\.get\('(\w+)'", ast.unparse(node))
+        elif isinstance(node, ast.JoinedStr | ast.Constant):
+            text = "".join(
+                str(part.value) if isinstance(part, ast.Constant) else "*" for part in getattr(node, "values", [node])
+            )
+            if VARIABLE.fullmatch(text):
+                yield text
+
+
 def list_variables():
-    """Return the variables that the source names (`*` is a computed part), and the options that variables set."""
-    texts, read = set(), set()
-    for tree in parse_modules(ROOT).values():
-        for node in ast.walk(tree):
-            if isinstance(node, ast.JoinedStr):
-                texts.add("".join(part.value if isinstance(part, ast.Constant) else "*" for part in node.values))
-            elif isinstance(node, ast.Constant) and isinstance(node.value, str):
-                texts.add(node.value)
-            elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "get":
-                read.update(re.findall(r"environ\.get\('(\w+)'", ast.unparse(node)))
-    return read.union(filter(VARIABLE.fullmatch, texts)) | {
+    """Return the variables that each package names (`*` is a computed part), and the options that variables set.
+
+    By package, because the one that sets a variable would hide that another no longer reads it.
+    """
+    named = {
+        f"{variable} in {module.partition('.')[0]}"
+        for module, tree in parse_modules(ROOT).items()
+        for variable in _list_named_variables(tree)
+    }
+    return named | {
         f"{variable} {words} {max(param.opts, key=len)}"
         for words, command, _ in commands(sightline, below(sightline, "sightline"))
         for param in command.params
