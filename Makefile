@@ -13,6 +13,7 @@ export PATH := $(CURDIR)/.tools/bin:$(PATH)
 unexport PYTHONDONTWRITEBYTECODE
 # A file's tests stay in one worker, so that its fixtures are built once.
 PARALLEL := -n 2 --dist loadfile
+QUICK := $(PY) -m pytest -m "not slow" --hypothesis-profile quick -q -rsfE
 
 .PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images release compose-test clean
 
@@ -23,7 +24,7 @@ demo: install browser ## run the shop, break it, and show the alert and its caus
 	@$(BROWSER) $(CLEAN) .venv/bin/sightline demo --quick $(ARGS)
 
 test: install ## the quick tests of every area (ARGS=tests/slo)
-	@$(CLEAN) $(PY) -m pytest -m "not slow" $(PARALLEL) -q -rsfE $(ARGS)
+	@$(CLEAN) $(if $(ARGS),$(QUICK) $(PARALLEL) $(ARGS),.make/test $(QUICK))
 
 test-all: install browser ## all tests, with real servers: hours (AREA=vault runs one area)
 	@$(CLEAN) .make/test-all $(AREA)

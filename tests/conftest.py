@@ -15,6 +15,8 @@ from hypothesis import settings
 
 # Two busy cores make any one example slow: a deadline would fail what is right.
 settings.register_profile("sightline", deadline=None, derandomize=True)
+# For `make test`. CI runs the property tests again with the full number of examples.
+settings.register_profile("quick", settings.get_profile("sightline"), max_examples=20)
 settings.load_profile("sightline")
 
 if TYPE_CHECKING:
@@ -40,6 +42,12 @@ def pytest_collection():
     finally:
         gc.freeze()
         gc.enable()
+
+
+def pytest_sessionfinish():
+    """Spare the five full collections with which pytest ends; one finds the resources that tests left open."""
+    gc.collect()
+    gc.freeze()
 
 
 @pytest.fixture(autouse=True, scope="session")

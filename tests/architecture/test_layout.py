@@ -63,12 +63,14 @@ class TestPackage:
 LINT = [str(Path(sys.executable).parent / "lint-imports"), "--no-cache"]
 
 
+@pytest.mark.slow
 def test_layers_are_kept() -> None:
     """import-linter's contracts hold: a lower layer never imports a higher one, siblings never each other."""
     done = subprocess.run(LINT, cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
 
 
+@pytest.mark.slow
 def test_layers_are_kept_by_type_hints(tmp_path: Path) -> None:
     """Only the contract on cycles leaves out imports for type checking."""
     config = tmp_path / "pyproject.toml"

@@ -30,7 +30,7 @@ def run_pytest(folder, *arguments, strict=""):
     (folder / "test_package.py").write_text("import pytest\npytest.importorskip('absent')\n")
     variables = {"SIGHTLINE_TEST_STRICT": strict, "SIGHTLINE_TEST_RESULTS": str(folder), "PYTHONPATH": str(ROOT)}
     plugins = ["--disable-plugin-autoload", "-pxdist", "-ptests.support.tiers", "-ptests.support.totals"]
-    command = [sys.executable, "-m", "pytest", "--continue-on-collection-errors", *plugins, *arguments]
+    command = [sys.executable, "-m", "pytest", "--durations=1", "--continue-on-collection-errors", *plugins, *arguments]
     return subprocess.run(command, cwd=folder, env=os.environ | variables, capture_output=True, check=False).returncode
 
 

@@ -101,6 +101,7 @@ def test_builds_each_program_once(checkout: Checkout, go: str) -> None:
     assert checkout.run(go=go).stderr.count("building") == 2
 
 
+@pytest.mark.slow
 def test_takes_the_path_s_where_the_version_fits(checkout: Checkout) -> None:
     """Major and minor must be the module's; the patch may differ. It is asked as programs are: --version or version."""
     checkout.requires("pair.invalid/cmd/first", "v1.21.0")

@@ -186,6 +186,7 @@ def writes(call: ast.Call) -> bool:
     return False
 
 
+@pytest.mark.slow
 def test_only_one_module_writes_what_a_user_names() -> None:
     """Whoever writes by hand writes files of its own; anything else could replace a device or a link."""
     found = set()

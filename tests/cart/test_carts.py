@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
+@pytest.mark.slow
 @settings(max_examples=20, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.tuples(st.sampled_from(sorted(PRICES)), st.integers(1, 30), st.booleans()), max_size=6))
 def test_a_cart_costs_what_lies_in_it(carts: Carts, moves: list[tuple[str, int, bool]]) -> None:
@@ -177,6 +178,7 @@ def test_a_product_must_be_one(carts: Carts) -> None:
     assert len(carts.catalog.asked) == asked
 
 
+@pytest.mark.slow
 def test_a_cart_has_room_for_so_much(carts: Carts) -> None:
     """99 of one product and 50 products; the line too much is refused, the cart stays."""
     cart_id = carts.new()

@@ -98,6 +98,7 @@ def test_a_socket_is_sent_to(kind: int, tmp_path: Path, monkeypatch: pytest.Monk
     assert Path("socket").is_socket()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["/dev/stdout", "/dev/fd/1", "/proc/self/fd/1", "link"])
 def test_dev_stdout_is_appended_to(name: str, tmp_path: Path) -> None:
     """The file keeps its content, and the output its order."""

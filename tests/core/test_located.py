@@ -28,6 +28,7 @@ LAUGHS = "\n".join(["a: &a [x,x,x,x,x,x,x,x,x]"] + [
 ])  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     ["[" * 100_000, "[" * 100_000 + "]" * 100_000, '{"a":' * 50_000 + "1" + "}" * 50_000, "- " * 100_000, "? " * 50_000,

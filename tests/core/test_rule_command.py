@@ -23,6 +23,7 @@ def test_it_prints_title_text_and_fix() -> None:
     assert "\n\nFix: Increase the objective" in printed
 
 
+@pytest.mark.slow
 def test_json_holds_each_code_with_its_page() -> None:
     """The codes are in the order of the arguments."""
     rows = json.loads(run("VLT131", "CORE002", "--json").output)["data"]
@@ -31,12 +32,14 @@ def test_json_holds_each_code_with_its_page() -> None:
     assert all(row["title"] and row["explanation"] and row["fix"] for row in rows)
 
 
+@pytest.mark.slow
 def test_all_prints_every_code() -> None:
     """With their titles."""
     printed = run("--all").output
     assert all(f"{code}: {code.summary}\n" in printed for code in find().values())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("given", "said"), [(["SLO912"], "did you mean SLO"), ([], "missing argument CODE")])
 def test_unknown_codes_are_errors(given: list[str], said: str) -> None:
     """The error suggests a similar code."""

@@ -114,6 +114,7 @@ def test_the_apply_has_every_kind_of_change() -> None:
     assert planned(undisturbed(), documents).empty
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["kill-before", "kill-after", "cut-before", "cut-after"])
 def test_an_apply_killed_at_any_request_is_completed_by_the_next(how: str) -> None:
     """The process is killed before or after each single request."""
@@ -145,6 +146,7 @@ def test_creates_answered_with_502_are_not_repeated(seed: int) -> None:
     holds_what_is_wanted(broken)
 
 
+@pytest.mark.slow
 def test_a_parallel_apply_that_was_killed_is_completed_by_the_next() -> None:
     """This uses as many parallel requests as the real command."""
     for number in numbers()[::3]:

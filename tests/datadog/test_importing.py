@@ -44,6 +44,7 @@ def same(document: Document, body: dict[str, Any]) -> bool:
     return True
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "kind"), [("dashboards", Kind.DASHBOARD), ("monitors", Kind.MONITOR)])
 def test_real_objects_are_imported_without_differences(name: str, kind: Kind) -> None:
     """Exported dashboards and monitors are imported, and planning them against the same body finds no changes."""

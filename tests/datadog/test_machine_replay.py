@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -53,6 +54,7 @@ def brute(body: dict[str, Any], sources: Sources, end: int) -> tuple[list[Transi
     return transitions, told
 
 
+@pytest.mark.slow
 @settings(max_examples=60)
 @given(VALUES, VALUES, OPTIONS)
 def test_the_quick_way_through_history_tells_what_every_look_tells(

@@ -119,6 +119,7 @@ def test_markdown_without_changes_and_without_a_plan() -> None:
     assert "**1 error**: fix them to get the plan" in comment(None, ABOUT, [PROBLEM])
 
 
+@pytest.mark.slow
 @settings(max_examples=25, deadline=None)
 @given(
     st.lists(CHANGES, max_size=15),

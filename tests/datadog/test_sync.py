@@ -295,6 +295,7 @@ def test_widget_ids_survive_an_insertion() -> None:
     assert [widget.get("id") for widget in there["widgets"]] == [None, 77]
 
 
+@pytest.mark.slow
 def test_all_pages_of_a_list_are_read() -> None:
     """More than a thousand objects are on several pages."""
     remote = Remote()

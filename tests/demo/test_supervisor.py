@@ -137,6 +137,7 @@ def test_an_interrupt_ends_a_command(supervisor: Supervisor, tmp_path: Path) -> 
     assert not child or eventually(lambda: not lives(int(child)))
 
 
+@pytest.mark.slow
 def test_a_command_that_takes_too_long_is_an_error_with_its_output(supervisor: Supervisor, tmp_path: Path) -> None:
     """A hung command does not hang the demo."""
     code = "import sys, time; print('waiting for nothing', file=sys.stderr, flush=True); time.sleep(60)"
@@ -176,6 +177,7 @@ except DemoInterruptedError:
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGKILL])
 @pytest.mark.parametrize("code", [PARENT, RUN_AWAY], ids=["group", "own-session"])
 def test_no_process_outlives_a_signalled_demo(tmp_path: Path, number: signal.Signals, code: str) -> None:

@@ -68,6 +68,7 @@ def test_every_route_that_takes_a_body_has_an_example(world: World) -> None:
     assert not without, f"no example in examples.bodies() for {without}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=[pytest.mark.slow] * (name in garbage.LARGE)) for name in garbage.HOPELESS]
 )
@@ -82,6 +83,7 @@ def test_hopeless_bodies_are_refused_with_a_reason(world: World, name: str) -> N
     is_whole(world.backend)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "step",
     [23, pytest.param(7, marks=pytest.mark.slow), pytest.param(1, marks=[pytest.mark.long, pytest.mark.timeout(900)])],
@@ -100,6 +102,7 @@ def test_bodies_with_one_thing_broken_never_break_the_backend(world: World, step
         is_whole(world.backend)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", ["1" + "0" * 400, "-1e999", "1e308", "123456789012345678901234567890"])
 def test_numbers_beyond_every_type_are_refused_or_kept(world: World, number: str) -> None:
     """Raw JSON numbers in the place of every value of every JSON body."""
@@ -134,6 +137,7 @@ def tidy(world: World, path: str, answer: urllib3.BaseHTTPResponse) -> None:
     assert world.backend.send("api", "DELETE", f"{path}/{identity}").status == 200
 
 
+@pytest.mark.slow
 def test_truncated_and_flipped_bodies_never_break_the_backend(world: World) -> None:
     """Every intake's good body cut at many places, and with single bytes changed."""
     for app, method, path, place, body in world.good():
@@ -148,6 +152,7 @@ def test_truncated_and_flipped_bodies_never_break_the_backend(world: World) -> N
     is_whole(world.backend)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("identity", IDS)
 def test_absurd_ids_are_refused_or_answered(world: World, identity: str) -> None:
     """On every route with an id: an answer below 500, with a reason when it is a refusal."""
@@ -158,6 +163,7 @@ def test_absurd_ids_are_refused_or_answered(world: World, identity: str) -> None
             assert answer.status < 400 or has_reason(answer), (path, identity, answer.data)
 
 
+@pytest.mark.slow
 def test_absurd_query_strings_are_refused_or_answered(world: World) -> None:
     """Every GET route with every known parameter at once, each of them absurd, and so short that the line is read."""
     for app, place in world.asked():
@@ -275,6 +281,7 @@ def test_no_http_at_all_is_refused(world: World) -> None:
     is_whole(world.backend)
 
 
+@pytest.mark.slow
 def test_slow_and_broken_off_bodies_are_refused(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     """A body that does not come is answered 408; one whose sender goes away leaves nothing behind but a count."""
     monkeypatch.setattr(bodies, "BODY_S", 0.3)
@@ -288,6 +295,7 @@ def test_slow_and_broken_off_bodies_are_refused(world: World, monkeypatch: pytes
     is_whole(world.backend)
 
 
+@pytest.mark.slow
 def test_ten_thousand_tags_are_refused_or_cut(world: World) -> None:
     """On a span, a series, an OTLP resource and an SLO they are refused; of a log's tags the first are kept."""
     many = {f"key{number}": "value" for number in range(10_000)}

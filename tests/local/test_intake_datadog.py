@@ -221,6 +221,7 @@ def test_deflate_without_a_header_is_unpacked(both: Running) -> None:
     assert both.count("logs", "message = 'bare'") == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["gzip", "deflate", "zstd", "zstd1"])
 def test_broken_and_huge_bodies_are_refused(both: Running, encoding: str) -> None:
     """Invalid and incomplete bodies are a 400; what would fill the memory is a 413."""

@@ -50,6 +50,7 @@ def shop(backend: Running, service: str, **settings: str) -> tuple[str, int]:
     return trace, int(span)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", ["v0.4", "v0.5"])
 def test_ddtrace_sends_unchanged(backend: Running, version: str) -> None:
     """Both encoders: every span is there under its 128-bit id, and its operation is counted from them."""
@@ -121,6 +122,7 @@ def test_info_offers_what_is_decoded(backend: Running) -> None:
     assert info["config"]["statsd_port"] == backend.port("dogstatsd")
 
 
+@pytest.mark.slow
 def test_info_has_what_ddtrace_asks_for(backend: Running) -> None:
     """Its debugger and its feature flags look for endpoints and headers; else they warn or go to Datadog itself."""
     from ddtrace.internal.openfeature._evp_transport import REQUIRED_EVP_PROXY_HEADERS

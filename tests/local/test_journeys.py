@@ -111,6 +111,7 @@ def test_a_run_is_kept_whole_and_its_result_outlives_its_record(backend):
     assert backend.send("api", "GET", f"{API}/runs/{expired['run']['run_id']}").status == 404
 
 
+@pytest.mark.slow
 def test_malformed_records_lose_no_log_and_break_no_page(backend):
     before, now = backend.count("logs"), time.time()
     records = []

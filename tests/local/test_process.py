@@ -170,6 +170,7 @@ def test_sigterm_writes_what_is_left_and_ends_with_success(tmp_path: Path) -> No
         assert len(second.get("/api/local/v1/traces/31")["spans"]) == 1
 
 
+@pytest.mark.slow
 def test_a_directory_that_cannot_be_used_is_an_error_with_a_way_out(tmp_path: Path) -> None:
     """A file stands where the directory should be."""
     (tmp_path / "file").write_text("")

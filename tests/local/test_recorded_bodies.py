@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+import pytest
+
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.settings import Target
@@ -54,6 +56,7 @@ def _named_elsewhere(document: Document) -> bool:
     return document.kind is Kind.SLO_CORRECTION and not str(body.get("slo_id") or "${").startswith("${")
 
 
+@pytest.mark.slow
 def test_every_recorded_body_is_applied_once_and_never_differs(tmp_path: Path) -> None:
     """All of them are created, and the plan after it, read anew over HTTP, is empty; no field is unknown."""
     wanted = documents()

@@ -70,6 +70,7 @@ def test_reset_empties_a_folder_that_cannot_go(tmp_path: Path) -> None:
     assert [*(tmp_path / "elsewhere").iterdir()] == []
 
 
+@pytest.mark.slow
 def test_what_was_flushed_survives_a_kill(tmp_path: Path) -> None:
     """A process killed with signal 9 leaves every committed row, and a lock that nobody holds."""
     script = f"""
@@ -109,6 +110,7 @@ def test_a_full_store_refuses_and_keeps_what_it_took(store: Store) -> None:
     assert store.has_room(1)
 
 
+@pytest.mark.slow
 def test_a_failed_write_is_tried_again_and_nothing_is_there_twice(
     store: Store, monkeypatch: pytest.MonkeyPatch
 ) -> None:

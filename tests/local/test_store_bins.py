@@ -76,6 +76,7 @@ COMPARE: dict[str, Any] = {
 }
 
 
+@pytest.mark.slow
 @settings(max_examples=25, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.one_of(GRID, st.floats(0.01, 10)), min_size=1, max_size=40), st.data())
 def test_a_condition_with_a_threshold_of_three_digits_is_exact(

@@ -48,6 +48,7 @@ def test_a_second_batch_adds_to_the_same_series(store: Store) -> None:
     assert store.rows("SELECT count(*) FROM operations") == [(1,)]
 
 
+@pytest.mark.slow
 @settings(max_examples=30, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.one_of(st.integers(0, 10**12), st.sampled_from([0, 1, 999, 1000, 1001, 300_000_000])), min_size=1))
 def test_the_bins_of_spans_are_the_bins_of_values(store: Store, durations: list[int]) -> None:

@@ -149,6 +149,7 @@ def test_two_instances_with_one_start_do_not_count_against_each_other(store: Sto
     assert total(store, "sum:hits{*}") == 10
 
 
+@pytest.mark.slow
 @QUICK
 @given(st.lists(st.lists(st.integers(0, 5), min_size=4, max_size=4), min_size=1, max_size=8), st.integers(0, 8))
 def test_a_cumulative_histogram_counts_each_value_once(growth: list[list[int]], reopened_at: int) -> None:

@@ -81,6 +81,7 @@ def test_a_payment_that_never_arrived_is_called_off(shop: Shop) -> None:
     assert shop.sums_charged() == 1
 
 
+@pytest.mark.slow
 def test_a_payment_that_takes_too_long_is_called_off(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
     """A 504 that says that nothing was charged, and nothing is."""
     monkeypatch.setattr(payment, "PAY_TIMEOUT_S", 0.2)

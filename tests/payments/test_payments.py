@@ -66,6 +66,7 @@ def test_a_failing_processor_is_a_503_that_stays(payments: Service) -> None:
     }
 
 
+@pytest.mark.slow
 def test_a_share_of_payments_fails(payments: Service) -> None:
     """With a ratio of 0.3, about that share of keys is struck, and the same ones whenever they are asked."""
     payments.fault("failing_payment", ratio=0.3)

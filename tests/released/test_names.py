@@ -55,6 +55,7 @@ def test_a_released_command_takes_what_it_took(words: str, released: dict[str, A
         assert all(set(names) & set(released["required"]) for names in required(command))
 
 
+@pytest.mark.slow
 def test_each_documented_name_is_importable(tmp_path: Path) -> None:
     """Also outside of a checkout, where there are no tests to import."""
     lines = (HERE / "python_names.txt").read_text().splitlines()

@@ -6,6 +6,8 @@ import subprocess
 import sys
 from typing import TYPE_CHECKING
 
+import pytest
+
 if TYPE_CHECKING:
     from pathlib import Path
 
@@ -42,6 +44,7 @@ with database.read() as connection:
 """
 
 
+@pytest.mark.slow
 def test_a_fork_waits_for_transactions_of_other_threads(tmp_path: Path) -> None:
     """Otherwise SQLite would believe for ever that the child has the lock already, and refuse each write."""
     command = [sys.executable, "-c", FORK, str(tmp_path / "facts.db")]

@@ -78,6 +78,7 @@ class Interrupted:
         return getattr(self._inner, name)
 
 
+@pytest.mark.slow
 @settings(max_examples=40, deadline=None)
 @given(st.dictionaries(st.integers(0, 30), st.sampled_from(["other", "order", "kill", "frozen"]), max_size=4))
 def test_workers_at_once_count_each_fact_once(events: dict[int, str]) -> None:
@@ -138,6 +139,7 @@ def test_a_lease_is_one_holders_until_it_ends(tmp_path: Path) -> None:
     database.dispose()
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not Path("/proc/self/stat").exists(), reason="this system has no /proc")
 def test_nobody_waits_for_a_process_that_is_gone(tmp_path: Path) -> None:
     """Killed while it sent; a frozen one may go on, and is waited for. Numbers of processes are used again."""

@@ -74,6 +74,7 @@ def test_only_what_is_declared_is_recorded(tmp_path: Path) -> None:
 Fact = tuple[str, int]
 
 
+@pytest.mark.slow
 @settings(max_examples=30, deadline=None)
 @given(
     st.lists(st.tuples(st.sampled_from(["EUR", "USD"]), st.integers(0, 10**9)), max_size=12),

@@ -46,6 +46,7 @@ def run(code: str, **environ: str) -> subprocess.CompletedProcess[str]:
     )
 
 
+@pytest.mark.slow
 def test_ddtrace_is_told_its_agent_before_it_is_loaded() -> None:
     """It reads the address once, while it is imported: what comes later would send every trace to port 8126."""
     pytest.importorskip("ddtrace")

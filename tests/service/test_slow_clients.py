@@ -80,6 +80,7 @@ def _port(tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
         service.wait(15)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sent", [b"", b"GET / HTTP/1.1\r\nX-Slow: ", b"POST / HTTP/1.1\r\nContent-Length: 9\r\n\r\nx"])
 def test_clients_that_stop_sending_stall_nobody_for_long(port: int, sent: bytes) -> None:
     """Twice as many as there are threads: whoever asks meanwhile is answered after twice the limit at most."""
@@ -93,6 +94,7 @@ def test_clients_that_stop_sending_stall_nobody_for_long(port: int, sent: bytes)
             each.close()
 
 
+@pytest.mark.slow
 def test_an_answer_may_take_longer_than_a_request(port: int) -> None:
     """The limit is on what clients send, not on what we do."""
     assert _get(port, "/slow") == b"done"

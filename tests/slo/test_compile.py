@@ -47,6 +47,7 @@ def test_a_list_of_kubernetes_objects_is_read() -> None:
     assert found.findings == alone.findings == ()
 
 
+@pytest.mark.slow
 def test_the_output_is_reproducible() -> None:
     """Independent of the order of sets and the spelling of the path."""
     outputs = [

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from .caller import Caller
 
 
+@pytest.mark.slow
 def test_plan_push_plan(backend: Backend, caller: Caller, capsys: pytest.CaptureFixture[str]) -> None:
     """A plan says what is to be made and exits 1; a push makes it; the next plan is empty and exits 0."""
     assert caller("plan", SHOP) == 1
@@ -112,6 +113,7 @@ def test_what_went_between_plan_and_push_is_refused_and_healed_by_the_next(
     assert caller.marks()["monitor pay-a-page-fast"] != victim
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("at", [1, 3])
 def test_ctrl_c_in_the_middle_is_healed_by_the_next_push(backend: Backend, caller: Caller, file: Path, at: int) -> None:
     """Interrupted after a write that the client has not heard of: exit 130, and afterwards nothing is there twice."""

@@ -40,6 +40,7 @@ def test_the_spec_compiles(page: str) -> None:
     assert [(slo.kind, set(slo.sli)) for slo in compiled.slos] == [("events", set(Backend))]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("page", PAGES)
 def test_the_commands_do_what_they_say(
     page: str, caller: Caller, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

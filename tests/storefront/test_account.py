@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+import pytest
+
 from sightline_storefront.account import MOST_ORDERS, ORDERS_COOKIE
 
 from .conftest import Browser
@@ -31,6 +33,7 @@ def test_an_order_is_in_the_account_of_its_browser_only(front: Front, browser: B
     assert "You have no orders yet" in Browser(front).get("/account").text
 
 
+@pytest.mark.slow
 def test_the_newest_orders_are_kept(front: Front, browser: Browser) -> None:
     for number in (1, 2, 3, 4, 5, 6, 6):
         front.checkout = (201, ORDER | {"id": f"o{number}"})

@@ -127,6 +127,7 @@ def test_a_cart_cookie_that_is_none_is_an_empty_cart(front: Front, browser: Brow
     assert all(re.fullmatch(r"/carts/[A-Za-z0-9_-]+", call.path) for call in front.behind.asked)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("quantity", ["0x1", "", "-1", "1e3", "9" * 400, "\u0661", "NaN"])
 def test_a_quantity_that_is_none_is_the_carts_to_refuse(browser: Browser, quantity: str) -> None:
     """A page with the reason, and no 5xx."""

@@ -9,6 +9,7 @@ import sys
 import uuid
 from collections import Counter
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -34,7 +35,7 @@ def pytest_testnodedown(node):
 def pytest_terminal_summary(terminalreporter):
     stats = terminalreporter.stats
     if DESELECTED:
-        stats.setdefault("deselected", sorted(DESELECTED))
+        stats.setdefault("deselected", [SimpleNamespace(nodeid=test) for test in DESELECTED])
     if FOLDER:
         run = {
             "passed": [report.nodeid for report in stats.get("passed", ())],

@@ -32,6 +32,7 @@ def _mute() -> Iterator[str]:
         yield f"http://127.0.0.1:{server.getsockname()[1]}"
 
 
+@pytest.mark.slow
 def test_a_receiver_that_hangs_does_not_hold_up_the_end(mute: str) -> None:
     """The time that a shutdown may take is the time that it takes: whoever stops a service kills it soon after."""
     started = time.monotonic()

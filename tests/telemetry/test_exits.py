@@ -117,6 +117,7 @@ def stop(code: str, folder: Path, env: dict[str, str]) -> int:
         return process.wait(30)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_sigterm_loses_nothing(tmp_path: Path, mode: str) -> None:
     """The buffers are sent first, and the parent still sees the signal."""
@@ -125,6 +126,7 @@ def test_sigterm_loses_nothing(tmp_path: Path, mode: str) -> None:
         assert (code, len(state.spans()), runs(state)) == (-signal.SIGTERM, 1, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_a_handler_of_the_program_is_kept(tmp_path: Path, mode: str) -> None:
     """It ends the work in progress, whose telemetry arrives, too."""
@@ -133,6 +135,7 @@ def test_a_handler_of_the_program_is_kept(tmp_path: Path, mode: str) -> None:
         assert (code, len(state.spans()), runs(state)) == (0, 1, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_children_of_pools_lose_and_repeat_nothing(tmp_path: Path, mode: str) -> None:
     """Each end of a forked or spawned child sends its own spans and counts, not those of its parent.
@@ -145,6 +148,7 @@ def test_children_of_pools_lose_and_repeat_nothing(tmp_path: Path, mode: str) ->
     assert len((tmp_path / "log.jsonl").read_text().splitlines()) == 9
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", MODES)
 def test_a_child_that_waits_for_a_lock_ends(tmp_path, mode):
     """Else `Pool.terminate` would wait for ever."""
@@ -153,6 +157,7 @@ def test_a_child_that_waits_for_a_lock_ends(tmp_path, mode):
         assert len(state.spans()) == 2
 
 
+@pytest.mark.slow
 def test_a_receiver_that_hangs_does_not_prevent_the_end(tmp_path: Path) -> None:
     """The process still ends by the signal."""
     with receiver() as state, socket.create_server(("127.0.0.1", 0)) as mute:

@@ -30,6 +30,7 @@ def make_environment(backend: LocalBackend) -> dict[str, str]:
     return {**without_vendor_env(os.environ), **EXPORTS, "SIGHTLINE_OTLP_URL": backend.otlp, "DD_HOST": backend.api}
 
 
+@pytest.mark.slow
 def test_the_guide_works(tmp_path: Path, local_backend: LocalBackend) -> None:
     """Flask and the worker, whose children end at once: KPIs, metrics, traces and logs arrive completely."""
     files = write_examples(PAGE, tmp_path)

@@ -7,6 +7,8 @@ import pytest
 from .runs import Run, run
 from .scenario import CANARIES
 
+pytestmark = pytest.mark.slow
+
 URL_CANARIES = ("canary-url-token-1",)
 FORBIDDEN = (*CANARIES.values(), *URL_CANARIES, "canarybearer", "5500000000000004", "canary.person%40mail.example")
 
@@ -16,6 +18,7 @@ def leaks(data: bytes) -> list[str]:
     return [secret for secret in FORBIDDEN if secret.encode() in data]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["none", "otel", "ddtrace"])
 def test_no_secret_in_any_sink(runs: dict[str, Run], mode: str) -> None:
     """Neither the lines nor any byte that was sent contains one; the lines themselves are still there."""

@@ -6,6 +6,8 @@ import pytest
 
 from .runs import DD_64, W3C_PARENT, W3C_TRACE, Run
 
+pytestmark = pytest.mark.slow
+
 MODES = ("none", "otel", "ddtrace")
 TRACED = ("otel", "ddtrace")
 

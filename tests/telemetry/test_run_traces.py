@@ -9,6 +9,8 @@ from sightline_telemetry import traffic
 from .receivers import Span
 from .runs import DD_64, KEY, W3C_PARENT, W3C_TRACE, Run
 
+pytestmark = pytest.mark.slow
+
 TRACED = ("otel", "ddtrace")
 MODES = ("none", *TRACED)
 

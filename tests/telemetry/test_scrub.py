@@ -89,6 +89,7 @@ def test_ordinary_text_stays(text: str) -> None:
     assert scrub.text(text) == text
 
 
+@pytest.mark.slow
 def test_nanosecond_timestamps_and_hex_ids_stay() -> None:
     """A tenth of today's nanosecond times pass the Luhn check: none of 20,000 is touched, nor of as many trace ids."""
     chance = random.Random(7)

@@ -39,6 +39,7 @@ def test_a_future_date_is_named_with_its_line_until_it_has_come(small):
     assert (small.status(POLICY), small.err) == ("declared", "")
 
 
+@pytest.mark.slow
 def test_a_bound_declaration_ends_with_its_document_at_once(small):
     """A run does not restore it, but a renewal with the digest that the warning gives does."""
     declare(small, bind("The policy.\n"))

@@ -122,6 +122,7 @@ def test_a_document_is_printed_exactly():
     assert out.getvalue() == "::error::x\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "text"),
     [

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -20,6 +21,7 @@ def test_every_difference_is_shown() -> None:
     assert shorten_pair("short", "long", 120) == ("short", "long")
 
 
+@pytest.mark.slow
 @given(st.text(), st.text(), st.text(min_size=200), st.text(min_size=200))
 def test_different_texts_stay_different(old: str, new: str, first: str, last: str) -> None:
     """Two versions never look the same, and equal ones are not changed."""

@@ -155,6 +155,7 @@ OPTIONS: list[dict[str, Any]] = [
 ]
 
 
+@pytest.mark.slow
 @given(world=worlds(), query=QUERIES, options=st.sampled_from(OPTIONS))
 @settings(max_examples=120, deadline=None)
 @example(
@@ -177,6 +178,7 @@ def test_a_replay_says_what_every_look_says(world: list[Column], query: str, opt
         assert same_result(each, evaluate(body, here, each.at))
 
 
+@pytest.mark.slow
 @given(bad=st.lists(st.integers(0, 9), min_size=150, max_size=150), total=st.lists(COUNTS, min_size=150, max_size=150))
 @settings(max_examples=30, deadline=None)
 def test_a_replay_of_a_burn_rate_says_what_every_look_says(bad: list[int], total: list[float | None]) -> None:

@@ -16,6 +16,7 @@ def test_every_dialect_prints_back_as_it_was_written(kind: str, text: str) -> No
     assert hold(parser(kind), text)
 
 
+@pytest.mark.slow
 def test_every_given_metric_query_prints_back() -> None:
     """All of them, a dashboard's legacy lists of queries included."""
     texts = metric_queries()

@@ -18,6 +18,7 @@ def prove_environment(env, *, mutate=False):
     return prove(manifests, files[f"{env.name}/flows.yaml"], "flows.yaml", mutate=mutate)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ENVIRONMENTS)
 def test_each_dropped_or_widened_rule_is_noticed(name):
     """Declared and computed flows are equal, and no change to one part of one policy leaves them so."""
@@ -39,6 +40,7 @@ def test_no_pod_reaches_the_instance_metadata_or_another_environment(name):
     assert [each for each in networks if any(map(each.overlaps, (metadata, *others)))] == []
 
 
+@pytest.mark.slow
 def test_an_application_reaches_the_aws_resources_that_it_declares(tmp_path):
     """With the README's example. Its role needs a namespace that exists."""
     readme = (SPECS.parent / "aws/README.md").read_text()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -82,6 +83,7 @@ def matrix(world: World) -> dict[tuple[str, str], Ports]:
 WORLDS = st.lists(policies(), min_size=1, max_size=4).map(made)
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(WORLDS, st.data())
 def test_another_rule_never_takes_a_flow_away(world: World, data: st.DataObject) -> None:
@@ -96,6 +98,7 @@ def test_another_rule_never_takes_a_flow_away(world: World, data: st.DataObject)
         assert all(not ports - after[pair] for pair, ports in matrix(world).items())
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(WORLDS, st.randoms(use_true_random=False))
 def test_the_order_of_policies_rules_and_peers_is_nothing(world: World, dice: Any) -> None:
@@ -113,6 +116,7 @@ def test_the_order_of_policies_rules_and_peers_is_nothing(world: World, dice: An
     assert matrix(replace(world, policies=tuple(shuffled))) == matrix(world)
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(WORLDS)
 def test_denying_by_default_adds_nothing(world: World) -> None:

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from .recordings import Recording
     from .replaying import Outcome
 
+pytestmark = pytest.mark.slow
+
 Held = tuple[list["Recording"], list["Outcome"]]
 
 

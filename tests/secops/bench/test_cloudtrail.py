@@ -59,6 +59,7 @@ def test_features_come_from_the_past(folder):
     assert np.array_equal(compute_features(events)[:50], compute_features(disguised))
 
 
+@pytest.mark.slow
 def test_table_without_the_extra(folder, monkeypatch):
     """Only the chosen half is judged, and the rows of missing libraries say so."""
     monkeypatch.setattr(ranking, "find_spec", lambda _: None)

@@ -56,6 +56,7 @@ def test_stream(small):
     assert len({event.id for event in events}) == len(events)
 
 
+@pytest.mark.slow
 def test_attacks_change_nothing_else(small, chosen):
     """A seed gives the same harmless events again, with or without attacks."""
     assert list_events(generate(chosen[1], events=SMALL, episodes="none")) == split(*small)[0]

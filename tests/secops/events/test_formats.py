@@ -219,6 +219,7 @@ def test_a_finished_file_leaves_nothing_to_the_cycle_collector(tmp_path):
     assert kept < 1_000_000
 
 
+@pytest.mark.slow
 def test_a_compression_bomb_is_given_up(tmp_path):
     """Of fifty million broken lines, few are read."""
     run = read(tmp_path, gzip.compress(b"1\n" * 500_000) * 100)

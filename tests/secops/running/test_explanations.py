@@ -121,6 +121,7 @@ def test_a_since_that_reads_nothing_does_not_mark_the_state(capsys):
     assert ("nothing new" in said[2], "cannot go back" in said[2]) == (True, False)
 
 
+@pytest.mark.slow
 def test_an_interrupted_replay_says_what_is_saved(capsys, monkeypatch):
     """The next one reads the rest."""
     log, run = write(Path("log"), routine(4100)), Pipeline.run

@@ -35,6 +35,7 @@ def describe(name, version, *lines):
     return "\n".join(["Metadata-Version: 2.4", f"Name: {name}", f"Version: {version}", *lines, ""])
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="the layout of the environment is that of POSIX")
 def test_a_wheel_has_what_it_needs_with_hashes_and_licences(tmp_path, monkeypatch, capsys):
     """Tools of development are left out, other platforms' packages stay, and no path or password is written."""

@@ -13,6 +13,7 @@ from sightline_slo.testing.datadog_monitors import burn_rate_queries, evaluate
 from tests.slo.alarming import WINDOWS, history, slo, varied
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("more", ["", "    guard: {min_events: 20, min_failures: 3}\n"])
 @pytest.mark.parametrize("seed", range(24))
 def test_the_engine_fires_when_the_local_backends_evaluator_does(seed: int, more: str) -> None:

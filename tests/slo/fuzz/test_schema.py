@@ -101,6 +101,7 @@ def test_the_schema_is_one() -> None:
     jsonschema.Draft202012Validator.check_schema(SCHEMA.schema)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "number",
     [

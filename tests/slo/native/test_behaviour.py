@@ -48,6 +48,7 @@ def hold(folder: Path, text: str, series: dict[str, str], checks: list[tuple[str
     assert said is None, said
 
 
+@pytest.mark.real_servers
 def test_without_traffic_the_budget_does_not_change(tmp_path: Path) -> None:
     """Hours without traffic result in no NaN, and the error ratio of the period remains the same."""
     series = {"all": "0+100x60 6000x300", "bad": "0+10x60 600x300"}
@@ -68,6 +69,7 @@ def test_without_traffic_the_budget_does_not_change(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.real_servers
 def test_a_missing_series_of_errors_counts_as_zero(tmp_path: Path) -> None:
     """A counter of failures has no series before the first failure."""
     hold(
@@ -81,6 +83,7 @@ def test_a_missing_series_of_errors_counts_as_zero(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.real_servers
 def test_groups_alert_separately(tmp_path: Path) -> None:
     """If one route fails, only its own alert fires."""
     name = 'http_server_requests_total{job="pay",traffic="customer",http_route="%s",outcome="%s"}'
@@ -93,6 +96,7 @@ def test_groups_alert_separately(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.real_servers
 def test_time_slices_without_data_are_good(tmp_path: Path) -> None:
     """Half an hour above the threshold in an hour is an error ratio of 50 %."""
     sli = "time_slice: {prometheus: max(queue), comparator: '<', threshold: 100, slice: 1m}"
@@ -107,6 +111,7 @@ def test_time_slices_without_data_are_good(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.real_servers
 def test_errors_during_maintenance_are_ignored(tmp_path: Path) -> None:
     """No alert fires, and no budget is used."""
     series = {"all": "0+100x300", "bad": "0x120 0+100x60 6000x120"}
@@ -121,6 +126,7 @@ def test_errors_during_maintenance_are_ignored(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.real_servers
 @pytest.mark.parametrize(
     ("start", "rrule"),
     [

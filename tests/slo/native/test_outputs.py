@@ -41,6 +41,7 @@ def by_name(text: str) -> dict[str, dict[str, Any]]:
     return {each.get("record") or each["labels"].get("window", each["alert"]): each for each in rules(text)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["prometheus", "prometheus-rule"])
 def test_every_rule_is_valid(name: str) -> None:
     """Each file has one document, and every expression is valid PromQL without `{{.window}}`."""
@@ -56,6 +57,7 @@ def test_every_rule_is_valid(name: str) -> None:
     assert count > 600
 
 
+@pytest.mark.real_servers
 def test_promtool_loads_all_rules(tmp_path: Path) -> None:
     """It also rejects duplicate rules."""
     tool = promtool.find()

@@ -99,6 +99,7 @@ def refused(templates, folder):
     return {templates[int(found)] for found in re.findall(r"__alert_n(\d+)", done.stdout + done.stderr)}
 
 
+@pytest.mark.real_servers
 @pytest.mark.parametrize("templates", [GOOD, BAD])
 def test_our_parser_says_what_that_of_prometheus_says(templates, tmp_path):
     """Of each template."""
@@ -111,6 +112,7 @@ def test_the_samples_are_what_they_are_called():
     assert [each for each in BAD if not find_template_error(each)] == []
 
 
+@pytest.mark.real_servers
 def test_escaped_text_is_shown_as_it_is(tmp_path):
     """Prometheus fills in the template."""
     tool = promtool.find()

@@ -135,6 +135,7 @@ def test_a_killed_run_leaves_complete_files(tmp_path: Path) -> None:
     assert {each.name: each.read_text() for each in out.iterdir()} == first
 
 
+@pytest.mark.slow
 def test_compile_with_compat_has_the_same_output(tmp_path: Path) -> None:
     """`compile --compat sloth` writes to standard output or into a directory."""
     spec, out = tmp_path / "spec.yaml", tmp_path / "out"

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
     from tests.slo.caller import Caller
 
+pytestmark = pytest.mark.slow
+
 FILES = {"a": 2, "b": 30, "c": 0}
 """Bad events of the thousand of each hour; nobody counts `d`."""
 

@@ -51,6 +51,7 @@ def shell(script: str, folder: Path, **variables: str) -> str:
     return done.stdout
 
 
+@pytest.mark.slow
 def test_the_comment_is_made_once_and_then_changed(checkout: Path, tmp_path: Path) -> None:
     """The steps make comment.md without a key, add it to the summary, and post it or replace the one of last time."""
     (making,) = steps("comment", "slo comment")

@@ -57,6 +57,7 @@ def test_a_low_score_is_exit_1(file: Path, capsys: pytest.CaptureFixture[str]) -
     assert data["boundaries"][0]["problems"] == []
 
 
+@pytest.mark.slow
 def test_the_shops_own_tests_pass(capsys: pytest.CaptureFixture[str]) -> None:
     """By the evaluator of the local backend, and by Prometheus' rules of rates."""
     assert run(["slo", "test", str(SHOP), "--slo", "payments-payment-success"]) == 0

@@ -75,6 +75,7 @@ def test_a_counter_is_written_in_runs() -> None:
     assert promtool.counter_values(np.array([5.0, 5, 5, 0, 0, 2])) == "0 5+5x2 15+0x1 17+2x0"
 
 
+@pytest.mark.real_servers
 @pytest.mark.parametrize("test", [PASSES, FAILS])
 def test_promtool_says_what_our_own_run_says(
     test: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch

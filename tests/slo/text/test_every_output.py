@@ -66,6 +66,7 @@ def accepted(field, form):
             yield text, made
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("field", FIELDS)
 def test_datadog_terraform_and_openslo(field):
     """What `validate` accepts, `plan` does not refuse."""

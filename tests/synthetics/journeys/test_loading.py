@@ -70,6 +70,7 @@ def test_a_broken_file_stops_only_itself(tmp_path, text, message):
     assert finding.span.file.endswith("wrong.py")
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(0)  # its timer would stand in the way
 def test_an_import_that_does_not_end_is_stopped(tmp_path, monkeypatch):
     monkeypatch.setattr(discovery, "IMPORT_TIMEOUT_S", 1)

@@ -180,6 +180,7 @@ def test_strict_takes_warnings_for_a_no_and_json_holds_the_score() -> None:
     assert data["points"][2]["codes"] == ["VLT111"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("code", ["VLT104", "VLT109", "VLT118", "VLT121", "VLT136"])
 def test_no_value_of_another_type_ends_the_judgement(code: str) -> None:
     """Whatever stands in place of a field, the rest is judged: a wrong type is the API server's to refuse."""

@@ -225,6 +225,7 @@ REQUESTS = 6
 """Is it initialised; initialise; does it lead; who am I; revoke: five, and one more that does not come."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("at", range(1, REQUESTS + 1))
 def test_killed_at_any_request_it_can_be_run_again_or_says_what_to_do(tmp_path: Path, at: int) -> None:
     """The shares are lost by one moment alone, before which the cluster holds nothing, and then that is said."""
