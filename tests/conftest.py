@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import gc
 import ipaddress
 import os
@@ -33,6 +34,14 @@ pytest_plugins = [
 VENDOR_PREFIXES = ("DD_", "DATADOG_", "OTEL_")
 
 
+def pytest_configure(config):
+    """In the quick suite, keep Hypothesis from parsing all our modules for constants. It has no setting for that."""
+    if config.getoption("--hypothesis-profile") == "quick":
+        patch = pytest.MonkeyPatch()
+        patch.setattr("hypothesis.internal.conjecture.providers.is_local_module_file", lambda _: False)
+        config.add_cleanup(patch.undo)
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_collection():
     """Hide modules and collected tests from the garbage collector, which would scan them for a second each time."""
@@ -42,6 +51,8 @@ def pytest_collection():
     finally:
         gc.freeze()
         gc.enable()
+        gc.set_threshold(20_000)
+        atexit.register(gc.unfreeze)  # or DuckDB reports its frozen types as leaks
 
 
 def pytest_sessionfinish():

@@ -124,6 +124,7 @@ def test_all_steps_pass_and_nothing_leaves_the_machine(length: str, tmp_path: Pa
     assert left(folder) == []
 
 
+@pytest.mark.extended
 @pytest.mark.timeout(300)
 @pytest.mark.browser
 def test_without_a_fault_under_opentelemetry(tmp_path: Path) -> None:
@@ -138,6 +139,7 @@ def test_without_a_fault_under_opentelemetry(tmp_path: Path) -> None:
     assert left(folder) == []
 
 
+@pytest.mark.extended
 @pytest.mark.timeout(240)
 def test_a_failed_step_is_named_and_fails_the_run(tmp_path: Path) -> None:
     """With a missing browser the journey fails: exit code 1, the step is named, no process is left."""
@@ -174,6 +176,7 @@ def read_until(terminal: int, text: str) -> str:
     return click.unstyle(shown.decode())
 
 
+@pytest.mark.extended
 @pytest.mark.timeout(300)
 @pytest.mark.browser
 def test_at_a_terminal_it_stays_up_until_ctrl_c(tmp_path: Path) -> None:

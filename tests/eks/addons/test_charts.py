@@ -20,7 +20,7 @@ from tests.eks.fleets import copy_specs, fleet_of, write_test_lock
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import kube_apiserver
 
-pytestmark = pytest.mark.real_servers
+pytestmark = [pytest.mark.extended, pytest.mark.real_servers]
 ADDONS = ("aws-load-balancer-controller", "external-dns", "karpenter", "kyverno", "metrics-server", "velero")
 CALLERS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "APIService")
 WITHOUT_NETWORK = {"datadog-csi-driver-node-server"}

@@ -26,7 +26,7 @@ from tests.eks.access.specs import DEBUGGER, WAIVER, grant, read_nonprod, render
 from tests.eks.api_server.client import Client, wait_until
 from tests.eks.api_server.objects import read_definitions
 
-pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
 
 FOR_EVERYONE = {(name, "create") for name in KNOWN if name.startswith("selfsubject")}
 """Kubernetes lets everyone ask who they are and what they may do. The matrix leaves that out."""

@@ -13,6 +13,7 @@ from tests.signing.instance.examples import need_charts, render
 from tests.support.servers import program
 
 pytestmark = [
+    pytest.mark.extended,
     pytest.mark.real_servers,
     pytest.mark.skipif(bool(program.missing("helm")), reason=program.missing("helm")),
 ]
