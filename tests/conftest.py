@@ -68,6 +68,13 @@ def _no_vendor_account() -> None:
         del os.environ[name]
 
 
+@pytest.fixture(autouse=True, scope="module")
+def _no_earlier_telemetry() -> None:
+    """A process has one telemetry, so a command that a test ran would pass its settings on to later files."""
+    if module := sys.modules.get("sightline_telemetry.telemetry"):
+        module._active = None
+
+
 @pytest.fixture(scope="session")
 def _playwright() -> Iterator[list[Any]]:
     """Playwright, and behind it the browser in use; one for a process, which refuses a second in the same thread."""
