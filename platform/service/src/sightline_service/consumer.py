@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy import delete, insert, select
 from sqlalchemy.exc import OperationalError
 
+from sightline_core.renamed_arguments import renamed_arguments
 from sightline_telemetry import get_logger
 
 if TYPE_CHECKING:
@@ -35,6 +36,7 @@ class Consumer:
         handle: handles a message in the given transaction; called once per key.
     """
 
+    @renamed_arguments(kit="shared_tables")
     def __init__(
         self,
         database: Database,

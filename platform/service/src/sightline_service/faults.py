@@ -56,6 +56,8 @@ class Faults:
         record_fault(name)
         return fault
 
+    strikes = check  # the old name
+
     def delay(self, name: str, occasion: str) -> None:
         """Sleep if the fault affects this operation."""
         fault = self.check(name, occasion)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import MetaData, delete, insert, or_, select, text, update
 
+from sightline_core.renamed_arguments import renamed_arguments
 from sightline_service.database import Database
 from sightline_service.tables import SharedTables
 from sightline_telemetry.kpi import KpiRow, Series
@@ -45,6 +46,7 @@ def start_kpis(url: str) -> SqlKpiStore:
 class SqlKpiStore:
     """Implements `sightline_telemetry.kpi.KpiStore` for the database of a service."""
 
+    @renamed_arguments(kit="shared_tables")
     def __init__(self, database: Database, shared_tables: SharedTables, clock: Callable[[], float] = time.time) -> None:
         self._database = database
         self._shared_tables = shared_tables

@@ -39,6 +39,9 @@ def compute_on_sums(expression: tree.Expression, sums: Mapping[tree.MetricQuery,
     return _value(expression, sums)
 
 
+on_sums = compute_on_sums  # the old name
+
+
 def refuse_functions(expression: tree.Expression) -> None:
     """Check that an expression can be computed on sums.
 

@@ -50,6 +50,8 @@ class Monitor:
             return _refused(str(error), now)
         return _folded(found) if self.simple else found
 
+    look = evaluate  # the old name
+
 
 def prepare(body: Mapping[str, Any]) -> Monitor:
     """Parse a monitor as returned by Datadog's API, to evaluate it repeatedly."""
@@ -70,6 +72,9 @@ def evaluate(body: Mapping[str, Any], sources: Sources, now: int) -> MonitorResu
         now: the time of the evaluation, in Unix seconds.
     """
     return prepare(body).evaluate(sources, now)
+
+
+look = evaluate  # the old name
 
 
 def evaluate_monitor(
