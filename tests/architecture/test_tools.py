@@ -87,7 +87,7 @@ def test_every_module_is_pinned(module: Path) -> None:
     assert not re.search(r"=> [./]", text)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_builds_each_program_once(checkout: Checkout, go: str) -> None:
     """Two programs of one module come by name, by module or all; what is built is not built again."""
     assert checkout.run("first", go=go).stderr.count("building") == 1
@@ -126,7 +126,7 @@ def test_an_older_go_is_told_and_no_failure(checkout: Checkout) -> None:
     assert not list(checkout.bin.iterdir())
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_what_does_not_build_fails_after_the_others(checkout: Checkout, go: str) -> None:
     """The compiler's words are shown, nothing half is kept, and the next program is still built."""
     (checkout.module / "cmd/first/main.go").write_text("package main\n\nfunc main() { nonsense() }\n")

@@ -80,7 +80,7 @@ def test_a_page_renders_and_fits(desk, name):
     _open(desk, name, DESKTOP, "light")
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_is_accessible_at_each_width_in_both_themes(desk, name):
     """Also writes screenshots of the whole page to `.run/screenshots`."""

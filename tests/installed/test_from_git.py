@@ -79,6 +79,7 @@ def test_the_pip_of_this_python_resolves_the_large_extras(extra: str, machine: M
     assert done.returncode == 0, done.stderr
 
 
+@pytest.mark.extended
 def test_the_action_installs_what_its_workflow_calls(machine: Machine) -> None:
     """`.github/actions/setup` in a repository that holds only specs."""
     action = yaml.safe_load((ROOT / ".github/actions/setup/action.yml").read_text())

@@ -54,6 +54,7 @@ def server(kube_apiserver: KubeApiServer) -> KubeApiServer:
     return kube_apiserver
 
 
+@pytest.mark.extended
 def test_pods_are_taken_and_refused_alike(server: KubeApiServer) -> None:
     """Every case by control: the same verdict, and in a refusal every control that is broken here is named."""
     differing = []

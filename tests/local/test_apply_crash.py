@@ -122,7 +122,7 @@ def test_all_of_it_is_made_and_the_next_plan_is_empty(backend: Running) -> None:
     holds_each_once(backend)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_a_process_that_dies_at_any_request_is_completed_by_the_next(backend: Running) -> None:
     """After each request's commit and before its answer: which is also before the next one is sent."""
     empty(backend)
@@ -139,7 +139,7 @@ def test_a_process_that_dies_at_any_request_is_completed_by_the_next(backend: Ru
         holds_each_once(backend)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize(("kind", "step"), [("cut", 1), ("cut-after", 1), ("502-after", 4), ("512", 4)])
 def test_a_server_that_fails_at_any_request_is_borne_or_asked_again(backend: Running, kind: str, step: int) -> None:
     """A connection cut before the deed or after it, at every request; a 502 after it and an overload, at some."""
@@ -175,7 +175,7 @@ def test_creates_that_are_done_and_answered_502_are_done_once(backend: Running) 
         holds_each_once(backend)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_a_command_that_is_killed_again_and_again_is_done_in_the_end(tmp_path: Path) -> None:
     """SIGKILL after ever more requests, which the server counts; the last run completes it, nothing twice.
 

@@ -126,7 +126,7 @@ def test_a_broken_file_ends_the_start_with_a_way_out(tmp_path: Path, name: str) 
     assert "Traceback" not in done.stderr
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_a_full_disk_is_said_refused_and_survived(tmp_path: Path) -> None:
     """Health turns red, the queue fills and refuses; with room again all that was acknowledged is stored."""
 

@@ -8,7 +8,7 @@ OWN = [each for each in CHANGES if each.code not in {*PROGRAMS, "EKS203"}]
 _clean = {}
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize("change", OWN, ids=str)
 def test_a_change_is_caught_at_a_place_in_a_file(change):
     """The finding is new, and its place exists."""

@@ -42,7 +42,7 @@ def test_another_process_without_node_gives_the_same_bytes(tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize("name", ["hub", "prod", "edge-2"])
 def test_cfn_lint_finds_nothing(name):
     """No template has a suppression. Each is judged for its own region."""

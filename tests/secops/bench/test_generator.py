@@ -71,7 +71,7 @@ def test_truth(small):
     assert attacks[0].time > events[0].time + Settings().shadow_s
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_files_give_the_same_events(small, tmp_path):
     """The raw files are read back as the same events. Only a harmless sign-in gets its ID from the reader."""
     run, events = small
@@ -131,7 +131,7 @@ def test_own_parameters_reach_the_record():
     assert (in_cluster["level"], in_cluster["requestObject"]) == ("Request", {"spec": {"priority": 1}})
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("episodes", "seed"),
     [("development", 7), ("unseen", 7), ("held-out", 7), ("held-out", 14), ("reserve", 7), ("reserve", 14)],

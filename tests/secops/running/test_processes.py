@@ -102,6 +102,7 @@ def test_a_killed_watch_catches_up(capsys, tmp_path, statements):
         within(60, lambda: list_incidents() == expected, list_incidents)
 
 
+@pytest.mark.extended
 def test_watch_continues_a_replay_and_pages_once(capsys, tmp_path):
     """The backend takes the monitors and alerts; a kill repeats nothing; feedback comes back; SIGTERM ends it."""
     now, folder = int(time.time()), tmp_path / "state"

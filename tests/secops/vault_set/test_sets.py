@@ -56,6 +56,7 @@ def test_published_set(module):
     check_set(PUBLISHED / module, module)
 
 
+@pytest.mark.extended
 @pytest.mark.real_servers
 @pytest.mark.timeout(300)
 @pytest.mark.skipif(bool(program.missing("vault")), reason=program.missing("vault"))

@@ -97,6 +97,7 @@ def test_a_missing_syft_is_named(tmp_path, monkeypatch, capsys):
     assert "conda install -c conda-forge syft" in capsys.readouterr().err
 
 
+@pytest.mark.extended
 @pytest.mark.real_servers
 def test_an_image_is_read_from_a_registry_a_layout_and_an_archive(registry, tmp_path, monkeypatch, capsys):
     """All have the package and no path of the machine, and a second run gives the same bytes."""

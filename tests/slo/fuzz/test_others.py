@@ -45,7 +45,7 @@ def openslo(choices: random.Random) -> str:
     return "---\n".join(written(each) for each in values)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize("number", SIZES)
 def test_openslo(number: int) -> None:
     """Objects that are wrong, of the wrong kind, or named by nobody."""

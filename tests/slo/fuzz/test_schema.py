@@ -106,7 +106,7 @@ def test_the_schema_is_one() -> None:
     "number",
     [
         FEW,
-        pytest.param(10 * FEW, marks=pytest.mark.slow),
+        pytest.param(10 * FEW, marks=pytest.mark.extended),
         pytest.param(MANY, marks=[pytest.mark.long, pytest.mark.timeout(1200)]),
     ],
 )

@@ -67,7 +67,7 @@ def text(family: str) -> str:
     return "\n".join([*lines, "# EOF", ""])
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize("family", sorted(FAMILIES))
 def test_a_real_prometheus_is_read(family: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The worst group counts, a pending alert does not, and the history is the recorded one."""

@@ -84,7 +84,7 @@ def test_an_unwritable_folder_and_a_broken_file_hide_no_outage(tmp_path, site):
 
 
 @pytest.mark.browser
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize(("number", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143), (signal.SIGKILL, -9)])
 def test_a_signal_leaves_no_browser(tmp_path, site, number, code):
     site.faults["/"] = delayed(60)

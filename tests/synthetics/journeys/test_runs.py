@@ -89,12 +89,14 @@ def test_a_step_has_a_budget_of_its_own(run):
     assert result.error.endswith("the step `look` took longer than its budget of 0.7 s")
 
 
+@pytest.mark.extended
 @slow
 def test_polling_for_content_that_never_comes_is_the_sites_fault(run):
     result = run('page.goto("/")\nwhile not page.is_visible("#never"):\n    time.sleep(0.1)', "budget_s=2")
     assert result.cause is Cause.FAILED, result.error
 
 
+@pytest.mark.extended
 @slow
 def test_code_that_swallows_every_interruption_is_killed(run):
     code = 'page.goto("/")\nwhile True:\n    try:\n        time.sleep(60)\n    except BaseException:\n        pass'
@@ -152,6 +154,7 @@ def test_a_device_and_options_of_the_context(run, site):
     assert headers["accept-language"].startswith("de-CH")
 
 
+@pytest.mark.extended
 @slow
 def test_a_login_is_kept_until_it_expires(run, runner, site):
     code = 'page.goto("/home")\nassert page.inner_text("h1") == "Home"'

@@ -65,6 +65,7 @@ def test_sigterm_ends_workers_that_hang_and_swallow_exceptions(desk: Desk) -> No
     run.wait_until_gone()
 
 
+@pytest.mark.extended
 def test_ctrl_c_ends_plain_locust_whose_task_never_yields(desk: Desk) -> None:
     """No greenlet runs any more, and the task swallows KeyboardInterrupt."""
     file = desk.write("""

@@ -91,7 +91,7 @@ def test_a_slow_try_is_repeated(run: Run, limit: str, second: int, cause: Cause,
     assert result.error
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("limit", "status", "cause"), [("budget", 200, "runner_fault"), ("max_latency", 503, "failed")]
 )

@@ -131,7 +131,7 @@ def ask(method: str, url: str, **options: Any) -> int:
         return http.request(method, url, **options).status
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_kill_and_restart_double_nothing(
     stage: Stage, local_backend: LocalBackend, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -191,7 +191,7 @@ def test_two_runners_share_slots_and_beats(stage: Stage, postgres_url: str) -> N
     assert "planted" not in one.err.read_text()
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("grace", "then", "code", "state"),
     [("100s", "answer", 0, "ran"), ("0.1s", "wait", 0, "interrupted"), ("100s", "signal", 130, "running")],

@@ -150,6 +150,7 @@ def test_the_adapter_skips_nothing(account: Account, resource: dict[str, Any], m
         account.deploy(json.dumps({"Resources": {"One": resource}}), "one", FIRST)
 
 
+@pytest.mark.extended
 def test_the_adapter_is_also_a_server(tmp_path: Path) -> None:
     """As the aws CLI and pods need it."""
     pytest.importorskip("moto", reason=NO_MOTO)

@@ -255,7 +255,7 @@ def metric_configurations() -> Iterator[dict[str, object]]:
     """Yield the Datadog metric configurations that the SLOs need, as bodies for `POST /api/v2/metrics/{name}/tags`.
 
     Datadog computes percentiles and threshold counts of a distribution only with `include_percentiles`, and only for
-    the listed tags.
+    the listed tags. Sent as they are, these allow lists hide all other tags; `sightline slo push` hides none.
     """
     for instrument in INSTRUMENTS.values():
         if instrument.kind == "distribution":
