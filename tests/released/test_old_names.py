@@ -9,15 +9,24 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from sqlalchemy import MetaData, select
 
+from sightline_core import formats
+from sightline_core.http_client.retry_policy import RetryPolicy
 from sightline_datadog.evaluate import formula, monitor
 from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.memory import Column, MemorySource
+from sightline_datadog.settings import resolve
+from sightline_datadog.transport import ClientTransport
+from sightline_demo import stack
+from sightline_local import reads
+from sightline_local.store import Store
 from sightline_service import outbox
 from sightline_service.consumer import Consumer
 from sightline_service.database import Database
 from sightline_service.faults import Faults
 from sightline_service.kpis import SqlKpiStore
 from sightline_service.tables import Kit
+from sightline_vault import rollout
+from tests.demo.stage import Backend, Clock, stage
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -50,3 +59,27 @@ def test_evaluation_takes_old_names() -> None:
     assert monitor.look(body=body, sources=sources, now=600) == expected
     assert monitor.prepare(body).look(sources=sources, now=600) == expected
     assert formula.on_sums is formula.compute_on_sums
+
+
+def test_a_rollout_takes_old_names():
+    pod = rollout.Pod("vault-0", "old", ready=False)
+    standing = rollout.Standing("new", 1, (pod,))
+    assert standing.stale(pod)
+    assert rollout.order(standing=standing) == [pod]
+    assert rollout.next_step(standing=standing).pod == pod
+
+
+def test_the_demo_takes_old_names(tmp_path):
+    with stage(Backend(Clock()), tmp_path) as (context, _):
+        assert len(stack.specs(scene=context)) == 8
+        for build in (stack.service_env, stack.telemetry_env):
+            assert build(scene=context, name="cart")["SIGHTLINE_SERVICE"] == "cart"
+
+
+def test_reads_formats_and_the_transport_take_old_names():
+    for name in ("logs", "overview", "service", "service_map", "trace", "traces"):
+        assert getattr(reads, name) is getattr(reads, f"find_{name}")
+    assert Store.room is Store.has_room
+    assert formats.chosen("auto", {"GITHUB_ACTIONS": "true"}) == "github"
+    policy = RetryPolicy()
+    assert ClientTransport(resolve({}), patience=policy)._retry is policy

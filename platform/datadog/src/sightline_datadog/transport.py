@@ -14,6 +14,7 @@ from datadog_api_client.exceptions import ApiException
 
 from sightline_core.http_client.answers import NoAnswerError
 from sightline_core.http_client.retry_policy import IDEMPOTENT, RetryPolicy
+from sightline_core.renamed_arguments import renamed_arguments
 from sightline_datadog.budget import Budget
 from sightline_datadog.wire import Answer, Transport
 
@@ -39,6 +40,7 @@ class ClientTransport:
     which can create the object twice.
     """
 
+    @renamed_arguments(patience="retry")
     def __init__(
         self,
         target: Target,

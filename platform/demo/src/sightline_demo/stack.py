@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
+from sightline_core.renamed_arguments import renamed_arguments
 from sightline_demo.api import Api
 from sightline_demo.context import command, module
 from sightline_demo.environment import require_loopback_addresses
@@ -31,11 +32,13 @@ PEERS = {
 """The services that each service calls."""
 
 
+@renamed_arguments(scene="context")
 def specs(context: RunContext) -> list[ProcessSpec]:
     """Return all processes; they can start in any order, because services wait for each other."""
     return [_backend(context), _broker(context), *(_service(context, name) for name in SERVICES)]
 
 
+@renamed_arguments(scene="context")
 def telemetry_env(context: RunContext, name: str) -> dict[str, str]:
     """Return the settings with which a process sends telemetry to the backend."""
     env = {
@@ -52,6 +55,7 @@ def telemetry_env(context: RunContext, name: str) -> dict[str, str]:
     return env
 
 
+@renamed_arguments(scene="context")
 def service_env(context: RunContext, name: str) -> dict[str, str]:
     """Return the environment of a service."""
     env = {

@@ -4,3 +4,5 @@ from sightline_vault.rollout.running import roll
 from sightline_vault.rollout.steps import ClusterStatus, Done, Pod, Replace, Wait, next_step, order
 
 __all__ = ["ClusterStatus", "Done", "Pod", "Replace", "Wait", "next_step", "order", "roll"]
+
+Standing = ClusterStatus  # its former name
