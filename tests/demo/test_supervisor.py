@@ -71,6 +71,7 @@ def printed(path: Path) -> int:
     return int(tail(path))
 
 
+@pytest.mark.slow
 def test_a_process_that_ignores_sigterm_is_killed(supervisor: Supervisor, tmp_path: Path) -> None:
     """SIGKILL follows SIGTERM, so stopping never hangs."""
     running = supervisor.start(spec(supervisor, tmp_path, STUBBORN))

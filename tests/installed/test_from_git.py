@@ -58,7 +58,11 @@ def machine(tmp_path: Path) -> Machine:
     return Machine(tmp_path)
 
 
-@pytest.mark.parametrize("command", COMMANDS, ids=lambda line: " ".join(shlex.split(line)[:2]))
+@pytest.mark.parametrize(
+    "command",
+    [pytest.param(line, marks=() if line.startswith("pip") else pytest.mark.extended) for line in COMMANDS],
+    ids=lambda line: " ".join(shlex.split(line)[:2]),
+)
 def test_a_command_of_the_readme_installs_what_compiles(command: str, machine: Machine) -> None:
     """Outside the checkout, with pip and with uv; a spec is then compiled and tested."""
     assert len(COMMANDS) == 3
@@ -92,6 +96,7 @@ def test_the_action_installs_what_its_workflow_calls(machine: Machine) -> None:
     assert machine.run(f"{added}/sightline slo validate payments.yaml").returncode == 0
 
 
+@pytest.mark.extended
 def test_the_same_commit_makes_the_same_wheel(machine: Machine, tmp_path: Path) -> None:
     """Whoever rebuilds a release can compare its hash: neither folder nor umask nor time is in it."""
     sums = set()

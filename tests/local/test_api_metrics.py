@@ -75,6 +75,7 @@ def test_the_unit_of_a_query(backend, query, unit):
     assert " ".join(filter(None, backend.api("GET", f"/api/local/v1/unit?query={quote(query)}").values())) == unit
 
 
+@pytest.mark.slow
 def test_the_unit_of_an_otlp_metric_outlives_a_restart(tmp_path):
     point = {"timeUnixNano": str(time.time_ns()), "asDouble": 3}
     metric = {"name": "heap-size", "unit": "By", "gauge": {"dataPoints": [point]}}

@@ -316,6 +316,7 @@ def told(number: int) -> Notification:
     )  # fmt: skip
 
 
+@pytest.mark.slow
 def test_a_webhook_is_told_in_order_and_again_where_it_failed(world: World) -> None:
     """A 500, an answer that is no HTTP, then success: each notification arrives, none is lost in silence."""
     hook = Hook([b"HTTP/1.1 500 No\r\n\r\n", b"what?\r\n\r\n"])

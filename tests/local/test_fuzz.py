@@ -102,6 +102,7 @@ def test_bytes_decode_or_are_refused(name: str, data: st.DataObject) -> None:
         decode(whole[:start] + data.draw(st.binary(max_size=40)) + whole[end:])
 
 
+@pytest.mark.slow
 @FUZZ
 @given(st.lists(SPAN, min_size=1, max_size=3), st.booleans())
 def test_spans_of_any_values_are_refused_or_stored(store: Store, spans: list[dict[str, Any]], newer: bool) -> None:  # noqa: FBT001 - drawn
@@ -133,6 +134,7 @@ def test_log_records_of_any_values_become_rows(record: dict[str, Any]) -> None:
     assert len(columns) == 1
 
 
+@pytest.mark.slow
 @FUZZ
 @given(st.binary(max_size=60) | st.from_regex(
     rb"[a-z]{1,4}:[-0-9.e:+]{1,12}\|(c|g|d|h|ms|s)(\|@[-0-9.e]{1,8})?(\|#[a-z:,]{0,9})?(\|T[0-9]{0,14})?",

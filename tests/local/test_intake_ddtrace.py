@@ -66,6 +66,7 @@ def test_ddtrace_sends_unchanged(backend: Running, version: str) -> None:
     assert total(backend.store, f"sum:trace.flask.request.hits{{service:{service}}}.as_count()") == 5
 
 
+@pytest.mark.slow
 def test_a_client_that_may_add_up_itself_is_counted_once(backend: Running) -> None:
     """With its statistics switched on ddtrace counts five as five, whoever of the two adds them up."""
     shop(backend, "counted", DD_TRACE_STATS_COMPUTATION_ENABLED="true")

@@ -68,7 +68,7 @@ def process(data: Path, **options: Any) -> Iterator[Process]:
         made.ended()
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_a_kill_loses_nothing_that_was_flushed_and_reopening_is_quick(tmp_path: Path) -> None:
     """Killed with signal 9 while two senders fill it: every trace that could be read before is there after."""
     body = {number: examples.v04(*(examples.v04_span(trace_id=number, span_id=each) for each in range(1, 201)))
@@ -103,7 +103,7 @@ def test_a_kill_loses_nothing_that_was_flushed_and_reopening_is_quick(tmp_path: 
         assert second.send("agent", "PUT", "/v0.4/traces", examples.v04()).status == 200
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_a_second_process_on_the_same_data_says_who_has_it(tmp_path: Path) -> None:
     """It ends with 2 and a frame that names the first; the first goes on."""
     with process(tmp_path) as first:
@@ -159,7 +159,7 @@ def test_a_full_disk_is_said_refused_and_survived(tmp_path: Path) -> None:
         until(lambda: stored() == acknowledged * 5000)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_sigterm_writes_what_is_left_and_ends_with_success(tmp_path: Path) -> None:
     """What was acknowledged a moment ago is there after a clean restart."""
     with process(tmp_path) as first:

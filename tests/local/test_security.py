@@ -95,6 +95,7 @@ def test_a_delivery_with_an_invalid_incident_is_refused_whole(backend, change):
     call(backend, f"{INCIDENTS}/good", status=404)
 
 
+@pytest.mark.slow
 def test_verdicts_and_revoked_feedback_survive_a_restart(tmp_path):
     with running(tmp_path) as backend:
         call(backend, INCIDENTS, delivery({}))

@@ -9,6 +9,7 @@ from sightline_core.cli import run
 from .kit import running
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("variable", ["SIGHTLINE_LOCAL_URL", "DD_HOST"])
 def test_the_variables_name_the_backend(variable, tmp_path, monkeypatch, capsys):
     """The one that the other commands use, if it is on this machine."""

@@ -92,6 +92,7 @@ os.kill(os.getpid(), signal.SIGKILL)
     store.close()
 
 
+@pytest.mark.slow
 def test_a_full_store_refuses_and_keeps_what_it_took(store: Store) -> None:
     """An offer that does not fit is answered False at once; everything that was taken is stored."""
     writing, go_on = threading.Event(), threading.Event()

@@ -60,6 +60,7 @@ def reopening() -> Iterator[Reopening]:
             found.store.close()
 
 
+@pytest.mark.slow
 @QUICK
 @given(OPERATIONS)
 def test_a_replaced_count_is_what_was_said_last_plus_what_was_added_since(
@@ -89,6 +90,7 @@ def test_a_replaced_count_is_what_was_said_last_plus_what_was_added_since(
             assert answer == (pytest.approx(model[ts], rel=1e-9, abs=1e-6) if ts in model else None)
 
 
+@pytest.mark.slow
 @QUICK
 @given(
     st.lists(

@@ -82,6 +82,7 @@ def runner(backend: Backend, github: GitHubServer, tmp_path: Path) -> Runner:
     return Runner(folder, ci)
 
 
+@pytest.mark.extended
 def test_apply_keep_plan_comment(runner: Runner, github: GitHubServer) -> None:
     """Main applies and keeps a snapshot on a branch of its own; a pull request is planned against it, and told once."""
     runner.documents(spec("ci"))
@@ -108,6 +109,7 @@ def test_apply_keep_plan_comment(runner: Runner, github: GitHubServer) -> None:
     assert "fix them to get the plan" in runner.read("plan.md")
 
 
+@pytest.mark.extended
 def test_drift_fails_and_has_one_issue(runner: Runner, github: GitHubServer) -> None:
     """The job ends with the command's exit code and hands it on; no answer is told to nobody."""
     runner.documents(spec("ci-drift"))

@@ -30,6 +30,7 @@ def fill(browser: Browser, quantity: str = "2") -> None:
     assert browser.send("/cart/items", product_id="mug", quantity=quantity).status_code == 200
 
 
+@pytest.mark.slow
 def test_a_customer_buys(front: Front, browser: Browser) -> None:
     """Search, look, add, check out, thanks: the order shows, and the cart is closed."""
     assert "found for" in browser.get("/?q=mug").text
@@ -43,6 +44,7 @@ def test_a_customer_buys(front: Front, browser: Browser) -> None:
     assert "Your cart is empty" in browser.get("/cart").text
 
 
+@pytest.mark.slow
 def test_a_button_pressed_twice_is_one_key(front: Front, browser: Browser) -> None:
     """The same cart and card ask with the same key; another card, or another cart's content, with another."""
     front.checkout = (503, {"type": "/problems/payment-unknown", "title": "Unknown", "status": 503})
@@ -92,6 +94,7 @@ def test_taking_out_empties(browser: Browser) -> None:
     assert browser.get("/checkout").status_code == 303
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["/cart/items", "/cart/items/mug/remove", "/checkout"])
 def test_a_foreign_form_is_refused(front: Front, browser: Browser, path: str) -> None:
     """Without the page's token, with somebody else's, or without its cookie, a form changes nothing."""

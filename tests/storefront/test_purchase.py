@@ -12,6 +12,7 @@ from .conftest import Browser, Front
 from .test_pages import CARD, fill
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["in-progress", "cart-closed"])
 def test_a_second_click_gives_the_first_order(front: Front, browser: Browser, kind: str) -> None:
     front.checkout = (409, {"type": f"/problems/{kind}", "order_id": "o1"})

@@ -14,7 +14,7 @@ from .scripts import write_examples
 PAGE = (Path(__file__).parents[2] / "platform/service/README.md").read_text()
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize(("mode", "intake"), [("ddtrace", "agent_url"), ("otel", "collector_url")])
 def test_traces_kpis_and_faults_arrive(
     request: pytest.FixtureRequest, local_backend: LocalBackend, database_url: str, mode: str, intake: str

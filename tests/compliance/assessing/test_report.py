@@ -64,6 +64,7 @@ def test_the_statement_of_applicability_has_no_formula(report):
     assert ("plug-in own.py" in rows["A.8.13"]["Checks"], bool(rows["A.8.13"]["Remains for people"])) == (True, True)
 
 
+@pytest.mark.extended
 def test_trestle_validates_the_workspace(report):
     """All eight documents, without warnings."""
     # One process for both commands, since importing trestle takes seconds.

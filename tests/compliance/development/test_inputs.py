@@ -77,7 +77,7 @@ def list_places(value):
         yield from list_places(value[key])
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize("name", [each for each in READERS if each.endswith((".json", ".sarif"))])
 def test_a_value_of_another_type_crashes_no_check(name, shop):
     """Any part of a document is replaced."""

@@ -111,6 +111,7 @@ def worlds(draw: st.DrawFn) -> list[Column]:
     return found
 
 
+@pytest.mark.slow
 @given(world=worlds(), query=QUERIES, days=st.integers(-40, 40))
 @settings(max_examples=60)
 def test_shifting_clock_and_series_together_changes_nothing(world: list[Column], query: str, days: int) -> None:
@@ -120,6 +121,7 @@ def test_shifting_clock_and_series_together_changes_nothing(world: list[Column],
     assert same_result(ask(query, *world), ask(query, *moved, now=NOW + shift))
 
 
+@pytest.mark.slow
 @given(world=worlds(), query=QUERIES, seed=st.randoms(use_true_random=False))
 @settings(max_examples=60)
 def test_the_order_of_series_and_tags_changes_nothing(world: list[Column], query: str, seed: Any) -> None:

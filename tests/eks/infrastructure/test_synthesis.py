@@ -26,7 +26,7 @@ sys.stdout.write(render_template(fleet.select(["prod"])[0]))
 """
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_another_process_without_node_gives_the_same_bytes(tmp_path):
     """Validation does not start the CDK. That needs no PATH, prints nothing, and leaves nothing behind."""
     variables = {"PATH": "", "HOME": str(Path.home()), "TMPDIR": str(tmp_path), "AWS_EC2_METADATA_DISABLED": "true"}

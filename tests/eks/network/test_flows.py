@@ -55,6 +55,7 @@ def test_an_application_reaches_the_aws_resources_that_it_declares(tmp_path):
     assert {"169.254.170.23/32", *map(str, env.addresses.endpoints)} <= blocks
 
 
+@pytest.mark.slow
 def test_an_application_gets_dns_otlp_vault_and_its_ingress(tmp_path):
     """Its own policies add the rest."""
     applications = [{"name": "billing", "path": "apps/billing", "vault": True}]

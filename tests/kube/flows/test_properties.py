@@ -127,6 +127,7 @@ def test_denying_by_default_adds_nothing(world: World) -> None:
     assert matrix(replace(world, policies=(*world.policies, deny, deny))) == after
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(WORLDS)
 def test_a_flow_is_what_both_sides_allow(world: World) -> None:

@@ -72,6 +72,7 @@ def check_kills(capsys, folder, seeds, count, more=()):
         assert json.loads(printed)["data"] | {"counts": expected["counts"]} == expected
 
 
+@pytest.mark.extended
 def test_kills_change_nothing(capsys, tmp_path):
     """Killed at seeded points, also within checkpoints, a replay gives the same incidents and totals."""
     check_kills(capsys, tmp_path, [0], 4500)

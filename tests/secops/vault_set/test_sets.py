@@ -48,7 +48,7 @@ def check_set(folder, module):
         assert marks >= set(scenario.marks), scenario.name
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize("module", list_modules())
 def test_published_set(module):
     """Each module's set is published, is small, and agrees with its scenarios."""

@@ -37,6 +37,7 @@ def test_an_answer_that_is_fast_enough_ends_at_the_deadline(memory, image, envir
         fetch_evidence(image, environ, replace(LIMITS, total_s=0.1, bytes_per_s=1))
 
 
+@pytest.mark.slow
 def test_after_some_timeouts_no_more_is_asked(memory, image, environ):
     """Each of many referrers would otherwise take its own timeout."""
     for number in range(40):

@@ -101,7 +101,7 @@ def test_the_texts_of_a_check_stay_text(every_s: int) -> None:
         assert message.count("{{#is_alert}}") == message.count("{{/is_alert}}")
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_the_local_backend_pages_and_recovers(
     folder: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -46,7 +46,7 @@ def start(folder, *arguments, **environ):
 
 
 @pytest.mark.browser
-@pytest.mark.slow
+@pytest.mark.extended
 def test_several_journeys_with_junit_and_annotations(tmp_path, site):
     site.faults["/search"] = answering(503)
     arguments = ("--all", "--repeat", "2", "--target", site.url, "--junit", "report.xml", "--evidence", "evidence")
@@ -63,7 +63,7 @@ def test_several_journeys_with_junit_and_annotations(tmp_path, site):
 
 
 @pytest.mark.browser
-@pytest.mark.slow
+@pytest.mark.extended
 def test_an_unwritable_folder_and_a_broken_file_hide_no_outage(tmp_path, site):
     """The JSON of one run has the released fields."""
     site.faults["/search"] = answering(500)

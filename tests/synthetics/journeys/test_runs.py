@@ -61,6 +61,7 @@ def test_a_run_that_passes_in_a_fresh_browser_is_flaky(run, site):
     assert {name.partition("/")[0] for name in result.evidence} == {"try-1"}
 
 
+@pytest.mark.extended
 @slow
 def test_a_slow_site_uses_up_the_budget(run, site):
     """Many slow answers within one step are the site's fault, not a frozen browser."""
@@ -71,6 +72,7 @@ def test_a_slow_site_uses_up_the_budget(run, site):
     assert result.url == f"{site.url}/search"
 
 
+@pytest.mark.extended
 @slow
 def test_expect_waits_for_longer_than_its_own_default(run, site):
     site.faults["/"] = answering(200, "<p></p><script>setTimeout(() => document.body.append('done'), 5600)</script>")
@@ -78,6 +80,7 @@ def test_expect_waits_for_longer_than_its_own_default(run, site):
     assert result.cause is Cause.PASSED
 
 
+@pytest.mark.extended
 @slow
 def test_a_step_has_a_budget_of_its_own(run):
     result = run("""
@@ -124,6 +127,7 @@ def test_a_mistake_of_the_journey_is_not_blamed_on_the_site(run, code, options, 
     assert error in result.error
 
 
+@pytest.mark.extended
 @slow
 def test_a_page_that_crashes_is_the_runners_fault(run):
     assert run('page.goto("/")\npage.goto("chrome://crash")').verdict is Verdict.BROKEN
@@ -172,6 +176,7 @@ def test_a_login_is_kept_until_it_expires(run, runner, site):
     assert run(code, "login=log_in").cause is Cause.FAILED
 
 
+@pytest.mark.extended
 @slow
 def test_a_private_ca_is_trusted_but_not_a_wrong_certificate(run, tmp_path):
     authority = Authority(tmp_path)
@@ -185,6 +190,7 @@ def test_a_private_ca_is_trusted_but_not_a_wrong_certificate(run, tmp_path):
     assert "mismatch" in result.error
 
 
+@pytest.mark.extended
 @slow
 def test_a_client_certificate_is_presented(run, tmp_path):
     authority = Authority(tmp_path)

@@ -28,6 +28,7 @@ def test_ctrl_c_ends_an_endless_run_with_whole_books(desk: Desk) -> None:
     run.wait_until_gone()
 
 
+@pytest.mark.extended
 def test_sigterm_ends_workers_that_hang_and_swallow_exceptions(desk: Desk) -> None:
     """Also a program that the locustfile started. A run that is cut short is not a pass."""
     file = desk.write("""

@@ -79,6 +79,7 @@ def test_a_scenario_on_two_processes_is_judged_by_exact_times(desk: Desk) -> Non
     run.wait_until_gone()
 
 
+@pytest.mark.extended
 def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
     """With both clients. A redirect takes no header to a third party, and no listener can pass a failed run."""
     file = desk.write("""
@@ -119,6 +120,7 @@ def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
     assert not [each for each in third_party.asked if {"traceparent", "baggage", traffic.HEADER} & set(each.headers)]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("text", "option", "message"),
     [

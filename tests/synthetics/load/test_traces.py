@@ -24,7 +24,7 @@ READER = """
 """
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("mode", ["otel", pytest.param("ddtrace", marks=pytest.mark.long)])
 def test_a_search_for_the_run_finds_each_of_its_requests(

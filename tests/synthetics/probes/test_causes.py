@@ -38,7 +38,7 @@ def start_run(directory: Path, fields: str, target: str, **environ: str) -> subp
     return subprocess.Popen(command, env=env, cwd=directory, stdout=subprocess.PIPE, text=True)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("fields", "start", "reason", "tries"),
     [
@@ -112,7 +112,7 @@ def test_a_paused_runner_blames_itself_but_not_for_an_answer(
     assert f'"cause": "{cause}"' in json.dumps(json.loads(output))
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_only_the_probed_origin_gets_the_trace_and_the_token(tmp_path: Path) -> None:
     with (
         serve_http({"/v1/traces": (200, {}, b""), "/v1/metrics": (200, {}, b"")}) as intake,

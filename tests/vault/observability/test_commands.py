@@ -37,7 +37,7 @@ def test_what_is_there_is_shipped_once_and_only_once(tmp_path: Path) -> None:
     assert [json.loads(line) for line in printed.splitlines()] == records
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_a_shipper_that_is_killed_again_and_again_loses_nothing(tmp_path: Path) -> None:
     """Six times killed at any moment while the log grows: every event is there."""
     log, out, chance = tmp_path / "audit.log", tmp_path / "out.jsonl", random.Random(5)

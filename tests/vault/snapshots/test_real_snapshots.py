@@ -134,6 +134,7 @@ def entry(made: Estate) -> Any:
     return found
 
 
+@pytest.mark.extended
 @pytest.mark.timeout(300)
 def test_a_thousand_corruptions_of_a_real_snapshot_are_detected(made: Estate) -> None:
     """By the manifest all of them; without it, all but flips in what no sum of gzip's covers."""
@@ -162,6 +163,7 @@ def drill_of(
     return answer(capsys, "drill", made.model, *made.signing, *made.trusting, program(), f"--snapshot={key}", *more)
 
 
+@pytest.mark.extended
 def test_a_poisoned_snapshot_fails_the_drill(made: Estate, capsys: pytest.CaptureFixture[str]) -> None:
     """Whole in every byte and rightly signed, it lacks the canary that its manifest promises: exit 1, named, and told.
 
