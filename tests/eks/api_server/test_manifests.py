@@ -5,6 +5,7 @@ import copy
 import pytest
 
 from sightline_eks.assembly import components_of
+from tests.eks.api_server.client import wait_until
 from tests.eks.api_server.objects import make_pod, name_of
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(300)]
@@ -43,15 +44,16 @@ def test_a_pod_of_every_template_is_admitted(cluster, record_property):
     pods = list_pods(cluster)
     record_property("pods", len(pods))
     assert pods
-    found = [(name_of(pod), text) for pod in pods for text in cluster.client.try_create(pod).complaints]
-    unverified = [each for each in found if "Kyverno has not verified" in each[1]]
-    assert [each for each in found if each not in unverified] == []
     # No Kyverno runs here, so an enforced namespace is closed to our own images, and to no others.
     enforced = {name for name, mode in cluster.env.spec.signing.namespaces.items() if mode == "enforce"}
     ours = [pod for pod in pods if cluster.env.fleet.shared.registry in pod["spec"]["containers"][0]["image"]]
-    assert [name for name, _ in unverified] == [
-        name_of(pod) for pod in ours if pod["metadata"]["namespace"] in enforced
-    ]
+    refused = [pod for pod in ours if pod["metadata"]["namespace"] in enforced]
+    # The API server loads a new admission policy with a delay.
+    wait_until(lambda: all(cluster.client.try_create(pod).complaints for pod in refused), "the admission policy")
+    found = [(name_of(pod), text) for pod in pods for text in cluster.client.try_create(pod).complaints]
+    unverified = [each for each in found if "Kyverno has not verified" in each[1]]
+    assert [each for each in found if each not in unverified] == []
+    assert [name for name, _ in unverified] == [name_of(pod) for pod in refused]
 
 
 def test_a_pod_with_a_folder_of_its_node_is_refused(cluster):
