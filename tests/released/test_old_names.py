@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -67,6 +68,11 @@ def test_a_rollout_takes_old_names():
     assert standing.stale(pod)
     assert rollout.order(standing=standing) == [pod]
     assert rollout.next_step(standing=standing).pod == pod
+    states = iter([standing, rollout.Standing("old", 1, (rollout.Pod("vault-0", "old", ready=True, active=True),))])
+    deleted, messages = [], []
+    cluster = SimpleNamespace(standing=states.__next__, delete=deleted.append)
+    assert rollout.roll(cluster, healthy=str, clock=float, pause=float, tell=messages.append, within=1) == 1
+    assert (deleted, messages[0]) == (["vault-0"], "to restart: vault-0")
 
 
 def test_the_demo_takes_old_names(tmp_path):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.renamed_arguments import renamed_arguments
 from sightline_vault.rollout.steps import Done, Replace, next_step, order
 
 if TYPE_CHECKING:
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
 EVERY_S = 2.0
 
 
+@renamed_arguments(healthy="find_problem", tell="report")
 def roll(
     cluster: Kubectl,
     *,
@@ -39,8 +41,9 @@ def roll(
     """
     replaced, reported, began = 0, "", clock()
     announced: set[str] = set()
+    read_status = getattr(cluster, "standing", None) or cluster.read_status  # its former name
     while True:
-        status = cluster.read_status()
+        status = read_status()
         outdated = [pod.name for pod in order(status)] if status is not None else []
         if not announced.issuperset(outdated):
             report(f"to restart: {', '.join(outdated)}")
