@@ -101,8 +101,8 @@ tools: ## install the servers and checkers that tests use (ARGS="vault helm", or
 lock: install # resolve the dependencies anew
 	@.make/lock --upgrade
 
-update: install # write the golden files anew
-	@SIGHTLINE_UPDATE_GOLDEN=1 $(CLEAN) $(PY) -m pytest -q -m "not (e2e or real_servers or browser or extended)" $(ARGS)
+update: install browser # write the golden files anew; those of extended tests only with ARGS (ARGS=tests/eks)
+	@SIGHTLINE_UPDATE_GOLDEN=1 $(BROWSER) $(CLEAN) $(PY) -m pytest -q -m "not (e2e or real_servers$(if $(ARGS),, or extended))" $(ARGS)
 
 bench: install ## the benchmarks, one table each
 	@for each in benchmarks/[a-z]*.py; do echo "== $$each"; $(CLEAN) $(PY) $$each || exit 1; done
