@@ -1,8 +1,10 @@
 """Each dangerous change is caught by the rule or the checker that is recorded for it, without any program."""
 
+from dataclasses import replace
+
 import pytest
 
-from tests.eks.checks.changing import CHANGES, PROGRAMS, RULES, find_own, sample_files, subtract
+from tests.eks.checks.changing import CHANGES, PROGRAMS, RULES, Change, find_own, sample_files, subtract
 
 OWN = [each for each in CHANGES if each.code not in {*PROGRAMS, "EKS203"}]
 _clean = {}
@@ -20,6 +22,15 @@ def test_a_change_is_caught_at_a_place_in_a_file(change):
     assert all(each.is_error or change.code == "EKS210" for each in found)
     texts = {change.files.locate(path): text for path, text in change.files.texts.items()}
     assert all(each.span.line <= texts[each.span.file].count("\n") + 1 for each in found)
+
+
+@pytest.mark.slow
+def test_a_misspelt_site_is_caught_even_if_all_files_agree():
+    """An earlier release rendered any site of a spec."""
+    files = sample_files("prod")
+    texts = {path: text.replace("datadoghq.eu", "datadog.eu") for path, text in files.texts.items()}
+    (finding,) = find_own(Change({"caught": "EKS223"}), replace(files, texts=texts))
+    assert "datadog.eu" in finding.message
 
 
 def test_there_are_enough_changes_and_one_for_each_rule():

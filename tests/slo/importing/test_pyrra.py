@@ -118,7 +118,7 @@ def test_the_windows_are_pyrras(tmp_path: Path) -> None:
 
 
 def test_annotations_and_labels_of_the_alerts_are_kept(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Those with Pyrra's prefix are; other labels select rule objects, which is said; other annotations are no use."""
+    """Those with Pyrra's prefix are; the others belong to the rule object, and are named."""
     annotations = "annotations: {pyrra.dev/runbook: 'https://r.example/a', pyrra.dev/message: 'Down', other: x}"
     text = EVERY.replace("  namespace: shop\n  labels", f"  namespace: shop\n  {annotations}\n  labels")
     text = text.replace("pyrra.dev/team: checkout", "pyrra.dev/team: checkout, pyrra.dev/route: any, x.pyrra.dev/a: b")
@@ -130,6 +130,16 @@ def test_annotations_and_labels_of_the_alerts_are_kept(tmp_path: Path, capsys: p
     # `route` is a group, whose series have the label already. `job` is from the selector.
     assert slo["labels"] == {"team": "checkout", "job": "shop"}
     assert "shop-requests: labels of the PrometheusRule not imported: x.pyrra.dev/a, prometheus" in captured.err
+    assert "shop-requests: annotations of the PrometheusRule not imported: other" in captured.err
+
+
+def test_fields_without_a_counterpart_are_named(tmp_path, capsys):
+    text = EVERY.replace("absent: false}", "absentName: Gone}\n  partial_response_strategy: warn")
+    (tmp_path / "pyrra.yaml").write_text(text.replace("{name: native,", "{name: native, namespace: billing,"))
+    assert run(["slo", "import", "pyrra", str(tmp_path / "pyrra.yaml")]) == 0
+    warnings = capsys.readouterr().err
+    for name in ("`absentName`", "`partial_response_strategy`", "namespace `billing`"):
+        assert f"{name} not imported" in warnings
 
 
 @pytest.mark.parametrize(("window", "period"), [("1y", "365d"), ("1w3d", "10d"), ("4w", "4w")])

@@ -12,6 +12,7 @@ from dateutil.rrule import rrulestr
 from sightline_slo.backends.prometheus.maintenance import active_expression
 from sightline_slo.backends.prometheus.rules import groups
 from sightline_slo.testing import promtool
+from tests.slo.status.prometheus import program
 
 from .texts import compiled, slo
 
@@ -31,9 +32,7 @@ def one(value: float) -> list[dict[str, Any]]:
 
 def hold(folder: Path, text: str, series: dict[str, str], checks: list[tuple[str, str, list[dict[str, Any]]]]) -> None:
     """Compare the results of expressions at some times with promtool."""
-    tool = promtool.find()
-    if tool is None:
-        pytest.skip("no promtool: SIGHTLINE_PROMTOOL is not set, and PATH has none")
+    tool = program("promtool")
     answer = compiled(text)
     assert not answer.broken, answer.findings
     test = {
@@ -141,9 +140,7 @@ def test_errors_during_maintenance_are_ignored(tmp_path: Path) -> None:
 )  # fmt: skip
 def test_maintenance_in_promql_equals_dateutil(start: str, rrule: str | None, tmp_path: Path) -> None:
     """Checked every half hour for three weeks, with the margin of the base window."""
-    tool = promtool.find()
-    if tool is None:
-        pytest.skip("no promtool: SIGHTLINE_PROMTOOL is not set, and PATH has none")
+    tool = program("promtool")
     rule = f', rrule: "{rrule}"' if rrule else ""
     more = f'    maintenance: [{{start: "{start}", duration: 1h{rule}}}]\n'
     first = dt.datetime.fromisoformat(start).replace(tzinfo=dt.UTC)

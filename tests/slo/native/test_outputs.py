@@ -15,8 +15,8 @@ from sightline_datadog.checks import check
 from sightline_slo.backends.output import FORMATS, output
 from sightline_slo.compile import compile_specs
 from sightline_slo.files.specs import read
-from sightline_slo.testing import promtool
 from tests.slo.specs import SHOP
+from tests.slo.status.prometheus import program
 
 from .texts import FULL, compiled, slo
 
@@ -60,9 +60,7 @@ def test_every_rule_is_valid(name: str) -> None:
 @pytest.mark.real_servers
 def test_promtool_loads_all_rules(tmp_path: Path) -> None:
     """It also rejects duplicate rules."""
-    tool = promtool.find()
-    if tool is None:
-        pytest.skip("no promtool: SIGHTLINE_PROMTOOL is not set, and PATH has none")
+    tool = program("promtool")
     specs = (*compile_specs(read([str(SHOP)])).specs, *compiled(PROMETHEUS).specs)
     for name, text in output("prometheus").files(specs):
         (tmp_path / name).write_text(text)

@@ -2,12 +2,10 @@
 
 import subprocess
 
-import pytest
-
 from sightline_core.yaml_text import dump
 from sightline_slo.backends.prometheus.files import RULES
 from sightline_slo.compile import compile_specs
-from sightline_slo.testing import promtool
+from tests.slo.status.prometheus import program
 
 LASTS_M = 100
 
@@ -24,9 +22,7 @@ def run(folder, rules, series, expected, *, lasts_m=LASTS_M):
 
     `series` are the increases a minute of counters, by their selectors.
     """
-    tool = promtool.find()
-    if tool is None:
-        pytest.skip("no promtool: SIGHTLINE_PROMTOOL is not set, and PATH has none")
+    tool = program("promtool")
     (folder / "rules.yaml").write_text(rules)
     checks = [
         {

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from sightline_slo.promql.templates import escape_template, find_template_error
-from sightline_slo.testing import promtool
+from tests.slo.status.prometheus import program
 
 GOOD = [
     "plain }} text",
@@ -85,9 +85,7 @@ TEXTS = ["{{", "{{{", "{{{{", "a {{x}} b", "}}", "{{`", '{{"', "{{- x -}}", "{",
 
 def refused(templates, folder):
     """Return the templates that promtool refuses."""
-    tool = promtool.find()
-    if tool is None:
-        pytest.skip("no promtool: SIGHTLINE_PROMTOOL is not set, and PATH has none")
+    tool = program("promtool")
     rules = [
         {"alert": f"n{index}", "expr": "vector(1)", "annotations": {"text": each}}
         for index, each in enumerate(templates)
@@ -115,9 +113,7 @@ def test_the_samples_are_what_they_are_called():
 @pytest.mark.real_servers
 def test_escaped_text_is_shown_as_it_is(tmp_path):
     """Prometheus fills in the template."""
-    tool = promtool.find()
-    if tool is None:
-        pytest.skip("no promtool: SIGHTLINE_PROMTOOL is not set, and PATH has none")
+    tool = program("promtool")
     texts = {f"text{index}": each for index, each in enumerate(TEXTS)}
     rule = {
         "alert": "a",

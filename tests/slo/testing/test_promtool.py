@@ -15,6 +15,7 @@ from sightline_slo.testing import promtool
 from sightline_slo.testing.labels import NoSeriesError, derive_series
 from tests.slo.alarming import slo
 from tests.slo.specs import SHOP
+from tests.slo.status.prometheus import program
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -81,9 +82,7 @@ def test_promtool_says_what_our_own_run_says(
     test: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The exported test passes where ours does, and fails where ours does."""
-    tool = promtool.find()
-    if tool is None:
-        pytest.skip("no promtool: SIGHTLINE_PROMTOOL is not set, and PATH has none")
+    tool = program("promtool")
     monkeypatch.chdir(tmp_path)
     windows = "    windows: [{name: fast, severity: page, long: 1h, short: 5m, burn_rate: 14.4}]\n"
     made = slo(windows=windows, more=f"    tests:\n      - {test}\n")
@@ -112,9 +111,7 @@ def test_without_promtool_the_command_says_that_it_was_not_run(
 @pytest.mark.timeout(900)
 def test_promtool_says_of_the_shops_scenarios_what_our_own_run_says(tmp_path: Path) -> None:
     """Of each kind of SLO there the one with the fewest tests; `make test-promtool` takes them all."""
-    tool = promtool.find()
-    if tool is None:
-        pytest.skip("no promtool: SIGHTLINE_PROMTOOL is not set, and PATH has none")
+    tool = program("promtool")
     slos = sorted(compile_specs(read([str(SHOP)])).slos, key=lambda each: -len(each.tests))
     kinds = {each.name.rpartition("-")[2]: each for each in slos}
     assert {"availability", "latency", "buying", "success", "time"} <= kinds.keys()

@@ -52,12 +52,12 @@ class FieldChange:
             text = f"- {show(self.before)}"
         else:
             pair = shorten_pair(show(self.before, _WHOLE), show(self.after, _WHOLE), _WIDTH)
-            text = " → ".join(_cut(each, _LONGEST) for each in pair)
+            text = " → ".join(_cut(each, MAX_TEXT_WIDTH) for each in pair)
         return visible(f"{self.path}: {text}")
 
 
 _WIDTH = 120
-_LONGEST = 1000
+MAX_TEXT_WIDTH = 1000
 """The longest text in a line: a message can end with those whom it notifies."""
 _WHOLE = 10**9
 
@@ -65,7 +65,7 @@ _WHOLE = 10**9
 def show(value: Any, width: int | None = None) -> str:
     """Return a value on one line, cut to `width`; by default, 1000 characters for a text and 120 for others."""
     text = repr(value) if value is ABSENT else json.dumps(value, ensure_ascii=False)
-    return _cut(text, width or (_LONGEST if isinstance(value, str) else _WIDTH))
+    return _cut(text, width or (MAX_TEXT_WIDTH if isinstance(value, str) else _WIDTH))
 
 
 def _cut(text: str, width: int) -> str:

@@ -7,7 +7,7 @@ import sys
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.log import visible
-from sightline_core.plan.diff import ABSENT, HIDDEN, Differ, FieldChange
+from sightline_core.plan.diff import ABSENT, HIDDEN, MAX_TEXT_WIDTH, Differ, FieldChange
 from sightline_core.plan.shorten import shorten_pair
 from sightline_vault.client.secret import Secret
 
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
 
 _DIFFER = Differ(whole_lists=True)
 _WIDTH = 100
-_LONGEST = 1000
 
 
 class VaultField(FieldChange):
@@ -26,7 +25,7 @@ class VaultField(FieldChange):
 
     def __str__(self) -> str:
         before, after = shorten_pair(show(self.before, sys.maxsize), show(self.after, sys.maxsize), _WIDTH)
-        return visible(f"{self.path}: {show(before, _LONGEST)} → {show(after, _LONGEST)}")
+        return visible(f"{self.path}: {show(before, MAX_TEXT_WIDTH)} → {show(after, MAX_TEXT_WIDTH)}")
 
 
 def show(value: Any, width: int = _WIDTH) -> str:
