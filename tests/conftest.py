@@ -6,6 +6,7 @@ import atexit
 import gc
 import ipaddress
 import os
+import signal
 import socket
 import sys
 from pathlib import Path
@@ -66,6 +67,14 @@ def _no_vendor_account() -> None:
     """Keep a developer's own keys out of every test: none is sent anywhere, none changes a result."""
     for name in [name for name in os.environ if name.upper().startswith(VENDOR_PREFIXES)]:
         del os.environ[name]
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _children_get_signals():
+    """`nohup make test-all &` ignores these signals. A child inherits that, but not a handler that does nothing."""
+    for number in (signal.SIGINT, signal.SIGHUP):
+        if signal.getsignal(number) == signal.SIG_IGN:
+            signal.signal(number, lambda *_: None)
 
 
 @pytest.fixture(autouse=True, scope="module")
