@@ -35,7 +35,7 @@ pytest: install browser # one step of .ci/run or test-all; pytest exits with 5 i
 
 test-slow: install browser # what takes longer: real processes end to end
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "slow and not long and not e2e and not real_servers" -n 2 -q -rs --durations=10 $(ARGS)
-	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "e2e and not real_servers" -q -rs --durations=10 $(ARGS)
+	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "e2e and not (real_servers or long)" -q -rs --durations=10 $(ARGS)
 
 test-long: install browser # the long forms of slow tests (minutes each)
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "long" -n 2 -q -rs --durations=10 $(ARGS)

@@ -15,7 +15,7 @@ import pytest
 from tests.synthetics.journeys.faults import BURNER, JOURNEY
 from tests.synthetics.journeys.faulty_site import answering, faulty_site
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.browser, pytest.mark.e2e, pytest.mark.long, pytest.mark.timeout(1200)]
 
 SIGHTLINE = [sys.executable, "-c", "from sightline_core.cli import main; main()"]
 BURNERS = 8

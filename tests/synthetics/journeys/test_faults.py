@@ -37,6 +37,7 @@ def test_a_fault_has_its_cause_and_leaves_no_process(name, cause, reason, record
     assert set(psutil.Process().children(recursive=True)) <= before
 
 
+@pytest.mark.e2e
 @pytest.mark.long
 @pytest.mark.timeout(3600)
 def test_a_hundred_faults(recorder, tmp_path):
