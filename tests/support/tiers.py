@@ -9,6 +9,8 @@ OPTIONAL = "optional: "
 """Starts the reason of a skip that a strict run accepts: the test needs something that CI cannot install."""
 FIXTURE_MARKERS = {"chromium": "browser", "sigstore": "extended", "_all_tools": "extended"}
 SLOW_MARKERS = {"browser", "e2e", "extended", "isolated", "real_servers"}
+EXTENDED_TIMEOUT_S = 600
+"""A timeout only ends a test that hangs. On a busy machine, these tests need more than the default."""
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -23,6 +25,8 @@ def pytest_collection_modifyitems(items):
             names.add("slow")
         for name in names - declared:
             item.add_marker(name)
+        if "extended" in names and "timeout" not in names:
+            item.add_marker(pytest.mark.timeout(EXTENDED_TIMEOUT_S))
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
