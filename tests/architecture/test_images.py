@@ -6,7 +6,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import tarfile
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -14,11 +13,13 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
+from tests.support.scripts import run_with_cleanup
 from tests.support.servers import ports
 from tests.support.servers.asking import ask
 from tests.support.servers.process import Server
 
 if TYPE_CHECKING:
+    import subprocess
     from collections.abc import Iterator
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -37,7 +38,7 @@ def run_script(folder: Path, *arguments: str, **variables: str) -> subprocess.Co
         "SIGHTLINE_IMAGES_WORK": str(folder / "work"),
         **variables,
     }
-    return subprocess.run([SCRIPT, *arguments], env=environment, capture_output=True, text=True, check=False)
+    return run_with_cleanup([SCRIPT, *arguments], env=environment)
 
 
 def test_every_image_is_built_released_and_documented() -> None:

@@ -4,7 +4,6 @@ import json
 import os
 import shutil
 import socket
-import subprocess
 import sys
 import sysconfig
 from pathlib import Path
@@ -14,6 +13,7 @@ import pytest
 from sightline_core.cli import run
 from tests.signing.policies import write_policy
 from tests.signing.release.publisher import COMMIT
+from tests.support.scripts import run_with_cleanup
 from tests.support.servers import ports
 from tests.support.servers.program import missing, need
 from tests.support.servers.sigstore import PROGRAMS
@@ -71,7 +71,7 @@ def test_the_commit_is_built_twice_signed_verified_and_installed(tmp_path, image
     }
 
     def call(*words, status=0, **options):
-        done = subprocess.run(words, env=environment, capture_output=True, text=True, check=False, **options)
+        done = run_with_cleanup(words, env=environment, **options)
         assert done.returncode == status, done.stdout + done.stderr
         return done.stdout
 
