@@ -1,7 +1,9 @@
-"""One backend with one world for all of the console's tests, and a browser that reports what goes wrong in a page."""
+"""A backend with data for the console's tests, and a browser that reports what goes wrong in a page."""
 
 from __future__ import annotations
 
+import time
+from contextlib import closing
 from typing import TYPE_CHECKING
 
 import pytest
@@ -17,12 +19,27 @@ if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
 
+MAX_WORLD_AGE_S = 300
+
+
 @pytest.fixture(scope="session")
-def world(tmp_path_factory: pytest.TempPathFactory) -> Iterator[World]:
-    with running(tmp_path_factory.mktemp("console") / "data") as backend:
-        told = build(backend)
-        hostile.build(backend)
-        yield told
+def _worlds(tmp_path_factory):
+    def generate():
+        while True:
+            with running(tmp_path_factory.mktemp("console") / "data") as backend:
+                current = build(backend)
+                hostile.build(backend)
+                while time.time() - current.now < MAX_WORLD_AGE_S:
+                    yield current
+
+    with closing(generate()) as worlds:
+        yield worlds
+
+
+@pytest.fixture(scope="module")
+def world(_worlds) -> World:
+    """Files share it while it is recent. In a long run, its traces and logs would leave the pages' time range."""
+    return next(_worlds)
 
 
 @pytest.fixture
