@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import secrets
+import time
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
@@ -40,7 +41,13 @@ class KubeApiServer:
         """Send one request, as the administrator or by the token given."""
         kind = "application/apply-patch+yaml" if method == "PATCH" else "application/json"
         headers = {"Authorization": f"Bearer {token or self.token}", "Content-Type": kind}
-        return ask(method, self.url + path, body, headers=headers, ca=self.ca, timeout=20)
+        for _ in range(50):
+            answer = ask(method, self.url + path, body, headers=headers, ca=self.ca, timeout=20)
+            # The first list of a new custom resource is refused until its cache is filled. kubectl retries, too.
+            if method != "GET" or answer.status != 429:
+                break
+            time.sleep(0.2)
+        return answer
 
     def namespace(self, name: str, enforce: str = "privileged") -> None:
         """Make a namespace that enforces a profile of pod security."""
