@@ -70,6 +70,12 @@ def _no_vendor_account() -> None:
 
 
 @pytest.fixture(autouse=True, scope="session")
+def _no_project():
+    """Tests run in this repository, whose own project file must not change their results."""
+    os.environ["SIGHTLINE_NO_PROJECT"] = "1"
+
+
+@pytest.fixture(autouse=True, scope="session")
 def _children_get_signals():
     """`nohup make test-all &` ignores these signals. A child inherits that, but not a handler that does nothing."""
     for number in (signal.SIGINT, signal.SIGHUP):

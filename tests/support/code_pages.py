@@ -22,6 +22,7 @@ FAMILIES = {
     "GATE": "Policies of `slo gate`",
     "KUBE": "Kubernetes manifests",
     "NEED": "AWS resources of a component",
+    "PRJ": "Projects",
     "PSS": "Pod Security Standards",
     "RUN": "Runbooks",
     "SIG": "Signing and provenance",

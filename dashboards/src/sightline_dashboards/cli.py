@@ -13,6 +13,7 @@ from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.project.discovery import find_folder, find_part
 from sightline_dashboards.compile import compile_boards, list_keys
 from sightline_dashboards.loading import SAMPLES
 from sightline_datadog.documents import Kind
@@ -34,8 +35,8 @@ _DIRECTORY = click.option(
     "--dir",
     "directory",
     type=click.Path(exists=True, file_okay=False, path_type=Path),
-    default=SAMPLES,
-    help="Directory of the dashboards' Python files. Default: that of the sample shop.",
+    default=lambda: find_folder("dashboards", click.get_current_context().params.get("project", "")) or SAMPLES,
+    help="Directory of the dashboards' Python files. Default: that of sightline.yaml, else the sample shop.",
 )
 _SOURCE = click.option(
     "--source",
@@ -76,7 +77,7 @@ def compile_command(boards: tuple[str, ...], out: Path | None, directory: Path, 
     Without names, all of them. Invalid ones are left out. Exit code 1 if one is invalid, 3 if there are none.
     """
     console = Console.detect()
-    documents, findings, sources = compile_boards(boards, directory)
+    documents, findings, sources = compile_boards(boards, directory, find_part([directory])[1])
     if not as_json:
         console.findings(findings, sources)
     if out is not None:
@@ -126,8 +127,9 @@ def _build_request(flags: dict[str, Any]) -> PushRequest:
     from sightline_datadog.push_request import PushRequest
 
     directory, project = flags["directory"], flags["project"]
-    source = name_source(directory, flags["source"])
-    documents, findings, texts = compile_boards(directory=directory)
+    part, variables = find_part([directory], project)
+    source = name_source(directory, flags["source"] or getattr(part and part.spec, "source", None))
+    documents, findings, texts = compile_boards(directory=directory, variables=variables)
     documents = [add_source(document, source) for document in documents]
     nothing = _describe_empty(directory)
     request = PushRequest.of(documents, (Kind.DASHBOARD,), project, texts, flags, findings=findings, nothing=nothing)

@@ -26,9 +26,9 @@ def list_keys(directory: Path = SAMPLES) -> tuple[list[str], list[Diagnostic], M
 
 
 def compile_boards(
-    wanted: Collection[str] = (), directory: Path = SAMPLES
+    wanted: Collection[str] = (), directory: Path = SAMPLES, variables: Mapping[str, str] | None = None
 ) -> tuple[list[Document], list[Diagnostic], Mapping[str, str]]:
-    """Build and check the dashboards with these keys, by default all.
+    """Build and check the dashboards with these keys, by default all; `variables` are the values of `${name}`.
 
     Returns:
         The documents that have no errors, the findings, and the source code by file name, for code frames.
@@ -52,8 +52,9 @@ def compile_boards(
         if isinstance(result, Diagnostic):
             findings.append(result)
             continue
-        found = checks.run([result])
+        document = result.with_variables(variables or {})
+        found = checks.run([document])
         findings += found
         if not has_errors(found):
-            documents.append(result)
+            documents.append(document)
     return documents, findings, loader.sources

@@ -13,7 +13,7 @@ from sightline_datadog.ownership import Mark
 from sightline_datadog.planning import select_documents
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Collection, Sequence
 
     from sightline_datadog.documents import Document
     from sightline_datadog.push_request import Compare, PushRequest
@@ -31,33 +31,41 @@ OTHER_SOURCE = Code(
 def plan_source(source: str, request: PushRequest, remote: Sequence[RemoteObject], compare: Compare) -> Plan:
     """Plan by `compare`, without the documents that would block the plan, such as one that shows an unknown SLO."""
     known = len(request.findings)
-    owners = {key: read_source(found) for found in remote if (key := _read_key(found, request.project))}
-    errors = [
-        _report_conflict(document, owners[document.key], source)
-        for document in select_documents(request)
-        if owners.get(document.key, source) != source and not request.adopt
-    ]
+    errors = find_conflicts(request, remote, [source])
     while True:
         rejected = {error.span for error in errors}
         documents = [document for document in request.documents if document.span not in rejected]
         request = replace(request, documents=documents, findings=[*request.findings, *errors])
-        planned = compare(request, _protect(remote, request, source))
+        planned = compare(request, protect_others(remote, request, {source}))
         spans = {document.span for document in documents}
         errors = [problem for problem in planned.problems if problem.is_error and problem.span in spans]
         if not errors:
             return replace(planned, skipped=tuple(request.findings[known:]))
 
 
-def _protect(remote: Sequence[RemoteObject], request: PushRequest, source: str) -> list[RemoteObject]:
+def find_conflicts(request: PushRequest, remote: Sequence[RemoteObject], sources: Sequence[str]) -> list[Diagnostic]:
+    """Find the dashboards that would overwrite one which was pushed from none of these sources."""
+    owners = {key: read_source(found) for found in remote if (key := _read_key(found, request.project))}
+    return [
+        _report_conflict(document, owners[document.key], sources[0])
+        for document in select_documents(request)
+        if document.kind is Kind.DASHBOARD and owners.get(document.key, sources[0]) not in sources and not request.adopt
+    ]
+
+
+def protect_others(
+    remote: Sequence[RemoteObject], request: PushRequest, sources: Collection[str]
+) -> list[RemoteObject]:
     """Return the objects, with the dashboards that must be left alone as those of another project.
 
     While there is an error, these are all without a valid document: the key of a file that is not imported is unknown.
     """
-    declared, complete = {document.key for document in request.documents}, not has_errors(request.findings)
+    declared = {document.key for document in request.documents if document.kind is Kind.DASHBOARD}
+    complete = not has_errors(request.findings)
 
     def disown(found: RemoteObject) -> RemoteObject:
         key = _read_key(found, request.project)
-        if not key or key in declared or (complete and read_source(found) == source):
+        if not key or key in declared or (complete and read_source(found) in sources):
             return found
         return replace(found, mark=Mark(f"{request.project}/{read_source(found)}", found.kind, key))
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 import hashlib
 import os
 import re
-import subprocess
 from dataclasses import replace
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
+from sightline_core.git import run_git
 from sightline_dashboards.loading import SAMPLES
 from sightline_datadog.ownership import without_mark
 
@@ -36,10 +36,10 @@ def name_source(directory: Path, given: str | None = None) -> str:
         name = given
     elif directory == SAMPLES:
         return ""
-    elif origin := _run_git(directory, "config", "--local", "--get", "remote.origin.url"):
+    elif origin := run_git(directory, "config", "--local", "--get", "remote.origin.url"):
         # Only the last part: the others differ between SSH, HTTPS and forks, and may have a token.
         repository = re.split(r"[/:]", origin.rstrip("/"))[-1].removesuffix(".git")
-        name = f"{repository}/{_run_git(directory, 'rev-parse', '--show-prefix')}".rstrip("/")
+        name = f"{repository}/{run_git(directory, 'rev-parse', '--show-prefix')}".rstrip("/")
     else:
         name = f"{directory.name}-{hashlib.sha256(os.fsencode(directory)).hexdigest()[:8]}"
     return quote(os.fsencode(name), safe="/%")
@@ -58,13 +58,3 @@ def read_source(dashboard: RemoteObject) -> str:
     """Return the source of a pushed dashboard; empty if it has none."""
     found = _LINE.search(str(dashboard.body.get("description") or ""))
     return found[1] if found else ""
-
-
-def _run_git(directory: Path, *arguments: str) -> str:
-    """Return the output of Git; empty if it fails or is not installed."""
-    command = ["git", "-C", str(directory), *arguments]
-    try:
-        done = subprocess.run(command, capture_output=True, check=False)  # noqa: S603 - fixed arguments
-    except OSError:
-        return ""
-    return os.fsdecode(done.stdout).strip()

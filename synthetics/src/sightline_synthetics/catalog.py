@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, ordered, page
 from sightline_core.errors import SightlineError
+from sightline_core.project.discovery import find_folder
 from sightline_core.shop import shop_path
 from sightline_core.suggest import suggestion
 from sightline_synthetics.checks import Catalog, Check
@@ -21,11 +22,13 @@ VARIABLE = "SIGHTLINE_JOURNEYS"
 
 
 def find_directory(environ: Mapping[str, str], given: Path | None = None) -> Path:
-    """Return the directory of the journeys: as given, else SIGHTLINE_JOURNEYS, else the shop's."""
+    """Return the directory of the journeys: as given, else SIGHTLINE_JOURNEYS, else the project's, else the shop's."""
     if given is not None:
         return given
     if environ.get(VARIABLE):
         return Path(environ[VARIABLE])
+    if declared := find_folder("journeys"):
+        return declared.resolve()
     here = Path.cwd() / "synthetics" / "journeys"
     return here if here.is_dir() else shop_path("synthetics/journeys")
 

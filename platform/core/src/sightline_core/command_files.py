@@ -22,16 +22,20 @@ class FileCommands(click.Group):
     package: ClassVar[str]
     renamed: ClassVar[dict[str, str]] = {}
     """Command names that differ from the module, such as `import`, a keyword of Python."""
+    aliases: ClassVar[dict[str, str]] = {}
+    """Further names of commands."""
+    unlisted: ClassVar[tuple[str, ...]] = ()
+    """Commands that the help leaves out, such as those that only run as sidecars."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """List all commands."""
         del ctx
-        return sorted(self.files())
+        return sorted({*self.files(), *self.aliases})
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Import and return a command; None if it does not exist."""
         del ctx
-        file = self.files().get(cmd_name)
+        file = self.files().get(self.aliases.get(cmd_name, cmd_name))
         if file is None:
             return None
         command = import_module(f"{self.package}.{file.stem}").command
@@ -44,15 +48,17 @@ class FileCommands(click.Group):
     ) -> tuple[str | None, click.Command | None, list[str]]:
         """Resolve a command; for an unknown one, suggest a similar name."""
         near = did_you_mean(args[0], self.list_commands(ctx))
-        if near and args[0] not in self.files():
+        if near and args[0] not in self.list_commands(ctx):
             ctx.fail(f"No such command {args[0]!r}. Did you mean {near!r}?")
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write the list of commands with their help."""
         del ctx
+        rows = {name: _read_help(file) for name, file in self.files().items() if name not in self.unlisted}
+        rows |= {alias: f"Same as `{name}`." for alias, name in self.aliases.items()}
         with formatter.section("Commands"):
-            formatter.write_dl([(name, _read_help(file)) for name, file in sorted(self.files().items())])
+            formatter.write_dl(sorted(rows.items()))
 
     @classmethod
     def files(cls) -> dict[str, Path]:

@@ -31,19 +31,26 @@ class Command(NamedTuple):
 
 
 COMMANDS = {
+    "check": Command("sightline_project.commands.check:command", "Validate and test the whole project, offline."),
     "compliance": Command("sightline_compliance.cli:main", "Assess controls by signed evidence.", "compliance"),
     "dashboards": Command("sightline_dashboards.cli:main", "Compile, plan and push dashboards."),
     "datadog": Command("sightline_datadog.cli:main", "Manage Datadog objects as files: check, plan, apply, import."),
     "demo": Command("sightline_demo.cli:main", "Run the shop, break it, and show the alert and the recovery.", "demo"),
+    "doctor": Command("sightline_project.commands.doctor:command", "Check keys, permissions, programs and data."),
+    "drift": Command("sightline_project.commands.push:drift", "Show changes made in Datadog, outside of the project."),
     "eks": Command("sightline_eks.cli:main", "Render, check and bootstrap EKS clusters.", "eks"),
+    "init": Command("sightline_project.commands.init:command", "Start a project: SLOs, a dashboard and a workflow."),
     "journeys": Command(
         "sightline_synthetics.cli:journeys", "Run and schedule browser journeys and probes.", "browser"
     ),
     "kube": Command("sightline_kube.cli:main", "Check Kubernetes manifests, network policies and runbooks."),
     "load": Command("sightline_synthetics.cli:load", "Run load tests.", "load"),
     "local": Command("sightline_local.cli:main", "Run the local Datadog-compatible backend.", "local"),
+    "plan": Command("sightline_project.commands.push:plan", "Show what a push would change."),
+    "push": Command("sightline_project.commands.push:push", "Make Datadog match the project."),
     "rule": Command("sightline_core.rule_command:main", "Explain the code of a finding."),
     "sbom": Command("sightline_signing.cli:sbom", "Create, compare and scan software bills of materials.", "sbom"),
+    "schema": Command("sightline_project.commands.schema:command", "Print the JSON Schema of sightline.yaml."),
     "secops": Command("sightline_secops.cli:main", "Find attacks in audit logs.", "secops"),
     "sign": Command("sightline_signing.cli:sign", "Sign images and files, and attach attestations.", "signing"),
     "signing": Command("sightline_signing.cli:signing", "Create, check and render a signing policy.", "signing"),
@@ -52,6 +59,16 @@ COMMANDS = {
     "vault": Command("sightline_vault.cli:main", "Deploy, configure, back up and restore a Vault cluster.", "vault"),
     "verify": Command("sightline_signing.cli:verify", "Verify images, files and releases against a policy.", "signing"),
 }
+SECTIONS = {
+    "Start": ("init", "check", "plan", "push", "drift", "doctor", "demo"),
+    "Areas": ("slo", "dashboards", "journeys", "load", "datadog", "local"),
+    "Platform": ("eks", "vault", "kube", "signing", "sign", "verify", "slsa", "sbom", "compliance", "secops"),
+    "Reference": ("rule", "schema"),
+}
+"""The groups of the help."""
+
+FIND_DECLARED = Command("sightline_project.declared:find_declared", "Compile all parts of a project name.")
+"""For the `push` of one area, which cannot import the others."""
 
 
 def registered() -> dict[str, EntryPoint]:
@@ -96,6 +113,10 @@ class LazyGroup(click.Group):
         """Write the list of commands; those of other distributions name their distribution."""
         del ctx
         others = {name: f"from {point.dist.name}" if point.dist else "" for name, point in self.find().items()}
-        ours = {name: command.help for name, command in COMMANDS.items()}
-        with formatter.section("Commands"):
-            formatter.write_dl(sorted({**others, **ours}.items()))
+        sections = {title: [(name, COMMANDS[name].help) for name in names] for title, names in SECTIONS.items()}
+        sections["Plugins"] = sorted(row for row in others.items() if row[0] not in COMMANDS)
+        width = max(map(len, COMMANDS))
+        for title, rows in sections.items():
+            if rows:
+                with formatter.section(title):
+                    formatter.write_dl([(name.ljust(width), text) for name, text in rows])

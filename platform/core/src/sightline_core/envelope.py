@@ -6,12 +6,11 @@ import dataclasses
 import json
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Diagnostic, Related, Severity, Span
 from sightline_core.outputs import log
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
-
-    from sightline_core.diagnostics import Diagnostic
 
 VERSION = 1
 
@@ -30,6 +29,13 @@ def as_json(diagnostic: Diagnostic) -> dict[str, Any]:
     plain = dataclasses.asdict(diagnostic)
     kept = {key: value for key, value in plain.items() if value not in ("", ())}
     return {**kept, "span": plain["span"], "severity": str(diagnostic.severity)}
+
+
+def from_json(data: dict[str, Any]) -> Diagnostic:
+    """Return the finding that `as_json` wrote."""
+    related = tuple(Related(Span(**other["span"]), other["label"]) for other in data.get("related", ()))
+    span = Span(**data["span"]) if data["span"] else None
+    return Diagnostic(**{**data, "severity": Severity(data["severity"]), "span": span, "related": related})
 
 
 def dumps(value: Any) -> str:

@@ -90,7 +90,7 @@ def read_texts(
             texts[STDIN_NAME] = _decode(_read_limited(sys.stdin.buffer, STDIN_NAME), STDIN_NAME)
             continue
         path = Path(given)
-        for file in _below(path, suffixes, chosen) if path.is_dir() else [path]:
+        for file in list_below(path, suffixes, chosen) if path.is_dir() else [path]:
             known = Path(os.path.realpath(file))  # unlike `resolve`, it does not fail for a link to itself
             if known not in seen:
                 seen.add(known)
@@ -103,7 +103,10 @@ def same(one: str, other: str) -> bool:
     return one == other or (STDIN_NAME not in (one, other) and Path(one).samefile(other))
 
 
-def _below(directory: Path, suffixes: Collection[str], chosen: Callable[[str], bool]) -> list[Path]:
+def list_below(
+    directory: Path, suffixes: Collection[str], chosen: Callable[[str], bool] = lambda _name: True
+) -> list[Path]:
+    """Return the files of a directory that `read_texts` reads."""
     return sorted(
         file
         for file in directory.rglob("*")

@@ -16,6 +16,7 @@ from sightline_core.plan.printer import print_plan
 from sightline_datadog.settings import LOCAL
 from sightline_datadog.sync import planfile
 from sightline_datadog.sync.apply import apply
+from sightline_datadog.sync.combined import apply_parts
 from sightline_datadog.sync.plan import Change, Plan, plan
 from sightline_datadog.sync.printer import PLANNED, as_data
 from sightline_datadog.sync.stale import documents_of, refresh
@@ -91,16 +92,18 @@ def apply_plan(
 
     result = apply_and_report(
         planned,
-        lambda observe: apply(planned, session.transport, observe),
+        lambda observe: (apply_parts if planned.parts else apply)(planned, session.transport, observe),
         report,
         console,
         tell=session.tell,
         command="push",
     )
-    created, deleted = (
-        [change.kind for change in result.done if change.action is action] for action in (Action.CREATE, Action.DELETE)
-    )
-    session.cache.update_counts(planned.project, created, deleted)
+    for part in planned.parts or (planned,):
+        done = [change for change in result.done if change.project in {"", part.project}]
+        created, deleted = (
+            [change.kind for change in done if change.action is action] for action in (Action.CREATE, Action.DELETE)
+        )
+        session.cache.update_counts(part.project, created, deleted)
     if result.failure:
         click.echo(result.failure.frame(), err=True)
     return result.exit_code

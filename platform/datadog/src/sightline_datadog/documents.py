@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
+
+from sightline_core.variables import substitute
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -109,6 +111,10 @@ class Document:
     def contents(self) -> Contents:
         """The strings and mappings of the body. Many rules search them, so it is walked once."""
         return list_contents(dict(self.body))
+
+    def with_variables(self, variables: Mapping[str, str]) -> Document:
+        """Return the document with the values of the project's variables."""
+        return replace(self, body=substitute(dict(self.body), variables)) if variables else self
 
     def key_place(self, path: Path) -> Span | None:
         """Return the place of a field's key, or of the whole document if that is unknown."""

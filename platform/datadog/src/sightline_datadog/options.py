@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -109,14 +110,14 @@ def hide_options(*names: str) -> Callable[[Command], Command]:
     return hide
 
 
-def drift_options(command: Command) -> Command:
+def drift_options(command: Command, project: Callable[[Command], Command] = project_option) -> Command:
     """Add the options of `drift`, which accepts those of `push`."""
     hidden = hide_options("--adopt", "--allow-deletes", "--allow-empty", "--allow-recreate", "--no-delete", "--yes")
-    return _all(command, (report_option, push_options, hidden))
+    return _all(command, (report_option, partial(push_options, project=project), hidden))
 
 
-def push_options(command: Command) -> Command:
-    """Add the options of `push`."""
+def push_options(command: Command, project: Callable[[Command], Command] = project_option) -> Command:
+    """Add the options of `push`; `project` adds those that choose the project."""
     return _all(
         command,
         (
@@ -149,12 +150,12 @@ def push_options(command: Command) -> Command:
                 metavar="KIND.KEY",
                 help="Limit to these objects, such as monitor.pay-*, and those they reference. Repeatable.",
             ),
-            project_option,
+            project,
         ),
     )
 
 
-def plan_options(command: Command) -> Command:
+def plan_options(command: Command, project: Callable[[Command], Command] = project_option) -> Command:
     """Add the options of `plan`."""
     return _all(
         command,
@@ -171,6 +172,6 @@ def plan_options(command: Command) -> Command:
             ),
             click.option("--allow-changes", is_flag=True, help="Exit 0 even if there are changes."),
             report_option,
-            push_options,
+            partial(push_options, project=project),
         ),
     )

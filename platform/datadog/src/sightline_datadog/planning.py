@@ -10,15 +10,19 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
 from sightline_core.outputs import shell
+from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import hide_sensitive
 from sightline_datadog.checks import check
+from sightline_datadog.declared import find_declared, keep_undecided
 from sightline_datadog.options import ALL
 from sightline_datadog.references import references
 from sightline_datadog.reporting.forms import PlanReport
 from sightline_datadog.sync import snapshot
+from sightline_datadog.sync.combined import combine
 from sightline_datadog.sync.guard import check_deletions, check_empty_lists, find_left
 from sightline_datadog.sync.plan import Plan, plan
 from sightline_datadog.sync.targeting import drop_other_deletions, leave_deletions, select_targets
+from sightline_datadog.sync.validation import validate_monitors
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -45,8 +49,9 @@ def find_refusal(request: PushRequest, *, deletes: bool = True) -> PlanReport | 
     if request.scope and has_errors(request.findings) and not select_documents(request):
         return PlanReport(None, request.findings, request.sources)
     error = help_text = ""
-    if not request.documents and not request.allow_empty:
-        error = request.nothing
+    empty = next((part for part in request.parts or (request,) if not part.documents), None)
+    if empty is not None and not request.allow_empty:
+        error = empty.nothing
         if deletes:
             help_text = "an empty set would delete all objects of this project; use --allow-empty to allow it"
     elif request.targets and not select_documents(request):
@@ -54,7 +59,7 @@ def find_refusal(request: PushRequest, *, deletes: bool = True) -> PlanReport | 
         help_text = "use KIND.KEY, such as monitor.pay-fast or 'slo.*'"
     if error:
         return PlanReport(None, request.findings, request.sources, ExitCode.NOTHING, error, help_text)
-    findings = [] if request.scope else check(request.documents)
+    findings = [] if request.scope or request.complete else check(request.documents)
     return PlanReport(None, [*request.findings, *findings], request.sources) if has_errors(findings) else None
 
 
@@ -72,8 +77,20 @@ def build_plan(request: PushRequest, session: Session) -> Plan:
     Raises:
         SightlineError: the API refused or did not answer.
     """
+    parts = request.parts or (request,)
+    documents = [document for part in parts for document in select_documents(part)]
+    remote = session.read(documents, request.kinds, None if request.parts else request.project, request.others)
+    return combine([_plan_part(part, remote, session) for part in parts], request.project)
+
+
+def validate_plan(planned: Plan, request: PushRequest, session: Session) -> Plan:
+    """Return the plan with Datadog's verdicts on its new and changed monitors."""
+    pairs = zip(planned.parts or (planned,), request.parts or (request,), strict=True)
+    return combine([validate_monitors(plan, part.documents, session) for plan, part in pairs], planned.project)
+
+
+def _plan_part(request: PushRequest, remote: Sequence[RemoteObject], session: Session) -> Plan:
     documents = select_documents(request)
-    remote = session.read(documents, request.kinds, request.project, request.others)
     # A local backend may have been deleted since the last run.
     last_counts = {} if session.target.local else session.cache.last_counts(request.project)
     planned = _plan_in_scope(request, remote)
@@ -137,6 +154,18 @@ def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
     documents = select_documents(request)
     others = [(each.kind, each.key) for each in request.documents]
     planned = plan(documents, remote, project=request.project, kinds=request.kinds, adopt=request.adopt, others=others)
+    # An update with a reason takes over the object of another key.
+    if not request.complete and (
+        planned.of(Action.DELETE) or any(change.reason for change in planned.of(Action.UPDATE))
+    ):
+        declared = find_declared(request.project, request.sources)
+        if declared is None:
+            planned = keep_undecided(planned)
+        elif declared:
+            others += [document.address for document in declared]
+            planned = plan(
+                documents, remote, project=request.project, kinds=request.kinds, adopt=request.adopt, others=others
+            )
     planned = drop_other_deletions(planned, request.targets)
     if request.no_delete:
         planned = leave_deletions(planned)

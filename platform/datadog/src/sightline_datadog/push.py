@@ -1,4 +1,4 @@
-"""The commands `plan`, `drift` and `push` of `sightline datadog`, `slo` and `dashboards`."""
+"""The commands `plan`, `drift` and `push` of a project, `sightline datadog`, `slo` and `dashboards`."""
 
 from __future__ import annotations
 
@@ -14,7 +14,14 @@ from sightline_core.plan.saved import save
 from sightline_datadog.applying import apply_plan, connect, needs_confirmation
 from sightline_datadog.clock import utc_now
 from sightline_datadog.options import ALL
-from sightline_datadog.planning import build_offline_plan, build_plan, find_refusal, read_snapshot, report_plan
+from sightline_datadog.planning import (
+    build_offline_plan,
+    build_plan,
+    find_refusal,
+    read_snapshot,
+    report_plan,
+    validate_plan,
+)
 from sightline_datadog.reporting.about import DRIFT, PLAN
 from sightline_datadog.reporting.forms import describe_report, print_report, reporting_errors
 from sightline_datadog.sync import planfile
@@ -43,6 +50,8 @@ def run_plan(request: PushRequest, console: Console) -> int:
             return build_offline_plan(request, taken), against
         session = connect(console, project=request.project, cache=request.cache)
         planned = build_plan(request, session)
+        if request.complete or session.target.has_keys:
+            planned = validate_plan(planned, request, session)
         if request.out is not None:
             _save(planned, session, request.out, console)
         return planned, code(session.target.host)
@@ -55,7 +64,7 @@ def run_drift(request: PushRequest, console: Console) -> int:
 
     def build() -> tuple[Plan, str]:
         session = connect(console, project=request.project, cache=request.cache)
-        planned = build_plan(replace(request, allow_deletes=ALL, allow_recreate=True), session)
+        planned = build_plan(_without_limits(request), session)
         return planned, code(session.target.host)
 
     return _plan_and_print(request, console, DRIFT, build)
@@ -73,7 +82,8 @@ def run_push(request: PushRequest, console: Console) -> int:
         return refusal.exit_code
     _print_warnings(request, console)
     session = connect(console, project=request.project, cache=request.cache)
-    planned = build_plan(request, session)
+    compared = build_plan(request, session)
+    planned = validate_plan(compared, request, session) if request.complete else compared
     report = report_plan(planned, request)
     if planned.blocked:
         print_report(request.output_format, console, about, report)
@@ -85,7 +95,7 @@ def run_push(request: PushRequest, console: Console) -> int:
         console.note("documents with errors are skipped, and removed ones are kept until the errors are fixed")
     if not request.yes and needs_confirmation(planned, session):
         confirm(
-            planned,
+            compared,
             session.target.host,
             console,
             PLANNED,
@@ -94,6 +104,10 @@ def run_push(request: PushRequest, console: Console) -> int:
         )
     exit_code = apply_plan(planned, session, console, findings=findings, as_json=request.json)
     return exit_code or (ExitCode.NO if has_errors(findings) else ExitCode.OK)
+
+
+def _without_limits(request: PushRequest) -> PushRequest:
+    return replace(request, allow_deletes=ALL, allow_recreate=True, parts=tuple(map(_without_limits, request.parts)))
 
 
 def _plan_and_print(

@@ -48,6 +48,8 @@ class PushRequest:
         nothing: the error message if there are no documents.
         scope: plans a part of the documents and objects, by the comparison that it is given. With it, the caller has
             checked the documents, and `findings` has the errors of those that it left out.
+        parts: for a whole project, the request of each project name. They are planned and pushed together.
+        complete: whether the documents are checked, and are all that `sightline.yaml` declares for the name.
     """
 
     documents: Sequence[Document]
@@ -72,6 +74,8 @@ class PushRequest:
     no_delete: bool = False
     others: tuple[Kind, ...] = ()
     scope: Callable[[PushRequest, Sequence[RemoteObject], Compare], Plan] | None = None
+    parts: tuple[PushRequest, ...] = ()
+    complete: bool = False
 
     @property
     def output_format(self) -> str:

@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 
 LOCAL = "http://127.0.0.1:4280"
 """The default address of the local backend."""
+_NO_KEY = "local"
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +30,11 @@ class Target:
     def local(self) -> bool:
         """Whether it is on this machine."""
         return is_loopback(self.host)
+
+    @property
+    def has_keys(self) -> bool:
+        """Whether the user has set both keys."""
+        return _NO_KEY not in {self.api_key, self.app_key}
 
 
 def resolve(environ: Mapping[str, str], *, both_keys: bool = True) -> Target:
@@ -66,7 +72,7 @@ def resolve(environ: Mapping[str, str], *, both_keys: bool = True) -> Target:
         host = LOCAL
     host = host.rstrip("/")
     if is_loopback(host):
-        return Target(host, api_key or "local", app_key or "local")
+        return Target(host, api_key or _NO_KEY, app_key or _NO_KEY)
     app_key = app_key if both_keys else ""
     needed = {"DD_API_KEY": api_key, **({"DD_APP_KEY": app_key} if both_keys else {})}
     missing = [name for name, value in needed.items() if not value]

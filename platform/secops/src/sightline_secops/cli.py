@@ -9,6 +9,7 @@ from sightline_core.command_files import FileCommands
 
 class _Commands(FileCommands):
     package = "sightline_secops.commands"
+    unlisted = ("bench",)
 
 
 @click.group(cls=_Commands, context_settings={"help_option_names": ["-h", "--help"]})

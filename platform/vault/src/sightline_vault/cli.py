@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import ClassVar
+
 import click
 
 from sightline_core.command_files import FileCommands
@@ -9,6 +11,8 @@ from sightline_core.command_files import FileCommands
 
 class _Commands(FileCommands):
     package = "sightline_vault.commands"
+    aliases: ClassVar[dict[str, str]] = {"check": "lint"}
+    unlisted = ("audit-ship", "kms-probe", "metrics", "reload")
 
 
 @click.group(cls=_Commands, context_settings={"help_option_names": ["-h", "--help"]})

@@ -12,3 +12,5 @@ class Commands(FileCommands):
 
     package: ClassVar[str] = __name__
     renamed: ClassVar[dict[str, str]] = {"importing": "import"}
+    aliases: ClassVar[dict[str, str]] = {"check": "validate"}
+    unlisted = ("generate",)

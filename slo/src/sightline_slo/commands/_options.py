@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import gc
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
+from sightline_core.console import Console
 from sightline_core.counts import count_of
 from sightline_core.durations import parse_seconds
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.project.discovery import find_part
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from sightline_core.console import Console
     from sightline_core.diagnostics import Diagnostic
     from sightline_slo.compile import Compiled
 
@@ -88,6 +90,12 @@ def read_and_compile(
         if not equals or not name:
             raise click.BadParameter(f"`{variable}` is not NAME=VALUE", param_hint="--var")
         values[name] = value
+    parameters = click.get_current_context().params
+    env = values.get("env") or parameters.get("env") or ""
+    inherited = find_part(map(Path, specs), parameters.get("project") or "", env)[1]
+    if "env" in inherited and not env:
+        Console.detect().note(f"variables of the project, with env={inherited['env']}")
+    values = {**inherited, **values}
     reading, findings, sources = reading_options()
     result = compile_specs(read(specs, include, exclude), Options(variables=values, **reading, **options))
     if not sources:

@@ -24,6 +24,8 @@ def command(arguments: tuple[str, ...]) -> int:
 
     # Garbage collection takes an eighth of the time and frees nothing: there are no reference cycles.
     gc.disable()
+    if arguments[:1] == ("check",):
+        arguments = ("validate", *arguments[1:])
     return main(arguments, report=report)
 
 

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, read_texts
+from sightline_core.project.discovery import is_project_file
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -29,8 +31,10 @@ def read(paths: Iterable[str], include: Iterable[str] = (), exclude: Iterable[st
     return read_texts(paths, YAML, make_selector(include, exclude))
 
 
-def make_selector(include: Iterable[str], exclude: Iterable[str]) -> Callable[[str], bool]:
+def make_selector(include: Iterable[str], exclude: Iterable[str], root: Path | None = None) -> Callable[[str], bool]:
     """Return the function that decides by its path whether a YAML file in a directory is read.
+
+    With `root`, the expressions see the path relative to it.
 
     Raises:
         SightlineError: an expression is invalid.
@@ -38,11 +42,13 @@ def make_selector(include: Iterable[str], exclude: Iterable[str]) -> Callable[[s
     included, excluded = _compile_patterns(include), _compile_patterns(exclude)
 
     def is_selected(path: str) -> bool:
-        matches = not included or any(pattern.search(path) for pattern in included)
+        name = path if root is None else os.path.relpath(path, root)
+        matches = not included or any(pattern.search(name) for pattern in included)
         return (
             matches
             and Path(path).stem.lower() != KUSTOMIZATION
-            and not any(pattern.search(path) for pattern in excluded)
+            and not is_project_file(Path(path))
+            and not any(pattern.search(name) for pattern in excluded)
         )
 
     return is_selected

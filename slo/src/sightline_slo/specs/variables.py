@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.variables import VARIABLE
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
@@ -14,13 +14,11 @@ if TYPE_CHECKING:
 
     from sightline_core.located import Located, Path
 
-_VARIABLE = re.compile(r"\$\{([A-Za-z_][A-Za-z0-9_]*)\}")
-
 
 def literals(value: Any) -> dict[str, str]:
     """Return the `vars:` with which each `${name}` in the texts of a value stands for itself."""
     if isinstance(value, str):
-        return {found[1]: found[0] for found in _VARIABLE.finditer(value)}
+        return {found[1]: found[0] for found in VARIABLE.finditer(value)}
     parts = value.values() if isinstance(value, dict) else value if isinstance(value, list | tuple) else ()
     return {name: text for part in parts for name, text in literals(part).items()}
 
@@ -53,13 +51,13 @@ def fill(
             return [filled(item, (*path, index)) for index, item in enumerate(value)]
         if not isinstance(value, str) or "${" not in value or path[:1] == ("vars",) or not where(path):
             return value
-        for found in _VARIABLE.finditer(value):
+        for found in VARIABLE.finditer(value):
             if found[1] not in known:
                 fix = suggestion(found[1], names, f"set it under `vars:`, or with --var {found[1]}=…")
                 span, code = document.inside(path, *found.span()), codes.UNKNOWN_VARIABLE
                 message = f"undefined variable `{found[1]}`"
                 findings.append(Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code)))
-        text = _VARIABLE.sub(lambda found: str(known.get(found[1], "unset")), value)
+        text = VARIABLE.sub(lambda found: str(known.get(found[1], "unset")), value)
         if text != value:
             changed.append(path)
         return text

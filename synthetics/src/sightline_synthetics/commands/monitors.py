@@ -105,7 +105,7 @@ def _compile(flags: dict[str, Any], console: Console) -> Alerts:
     from sightline_synthetics.alerting.compile import compile_alerts
 
     policy = Policy(
-        env=_read_env(flags["env"]),
+        env=read_env(flags["env"]),
         locations=flags["locations"],
         min_locations=flags["min_locations_failed"],
         notify=flags["notify"],
@@ -118,7 +118,7 @@ def _compile(flags: dict[str, Any], console: Console) -> Alerts:
     return alerts
 
 
-def _read_env(given: str | None) -> str:
+def read_env(given: str | None) -> str:
     """Return the value of the tag `env` as the intake stores it."""
     from sightline_datadog.naming import normalize_tag
     from sightline_telemetry.settings import from_env

@@ -17,6 +17,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.number_option import FiniteRange
+from sightline_core.project.discovery import find_project
 from sightline_synthetics.load import launch
 from sightline_synthetics.load.launch import LOCUSTFILE, Launch
 from sightline_synthetics.load.ledger import read_totals
@@ -182,6 +183,14 @@ def run(
     nothing was sent, 130 if it was interrupted before its planned end.
     """
     require_extra("load", *EXTRAS["load"], what="`sightline load run`")
+    if (
+        locustfile is None
+        and (project := find_project())
+        and not LOCUSTFILE.is_relative_to(project.file.resolve().parent / "synthetics")
+    ):
+        raise click.UsageError(
+            f"Missing option '--locustfile': in a project ({project.file}), the sample shop is not the default."
+        )
     if locustfile is None and not target:
         raise click.UsageError("Missing option '--target'.")
     if workers and processes > 1:

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.project.discovery import find_folder
 from sightline_synthetics.catalog import VARIABLE, load_catalog
 from sightline_synthetics.recording.conversion import name_function
 
@@ -22,7 +23,7 @@ def prepare_file(name: str, directory: Path | None, environ: Mapping[str, str]) 
         SightlineError: the file or the name is taken, or the directory cannot be written.
     """
     # Not `find_directory`, whose last resort is the shop in the installation.
-    directory = directory or Path(environ.get(VARIABLE) or "synthetics/journeys")
+    directory = directory or Path(environ.get(VARIABLE) or find_folder("journeys") or "synthetics/journeys")
     path = directory / f"{name_function(name)}.py"
     if os.path.lexists(path):
         raise SightlineError("the file exists", where=str(path), help="choose another name, or remove the file")

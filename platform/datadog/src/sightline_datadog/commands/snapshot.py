@@ -1,7 +1,8 @@
 """Save the remote state to a file, for offline plans.
 
 `plan --snapshot` then needs no network and no keys, as in a pull request. PATHS are the documents that will be planned;
-only their kinds are read, or all kinds without PATHS. The file has no authors, timestamps or secrets.
+only their kinds are read, or all kinds without PATHS, which then default to those of sightline.yaml. The file has no
+authors, timestamps or secrets.
 """
 
 from __future__ import annotations
@@ -33,6 +34,7 @@ def command(paths: tuple[Path, ...], project: str, out: Path, *, no_cache: bool,
     """Write the snapshot."""
     from sightline_core import atomic
     from sightline_datadog.clock import utc_now
+    from sightline_datadog.declared import find_declared
     from sightline_datadog.directory import read
     from sightline_datadog.references import references
     from sightline_datadog.session import open_session
@@ -40,10 +42,10 @@ def command(paths: tuple[Path, ...], project: str, out: Path, *, no_cache: bool,
     from sightline_datadog.sync.inventory import title
 
     console = Console.detect()
-    documents: list[Document] = read(paths)[0] if paths else []
+    documents: list[Document] = read(paths)[0] if paths else [*(find_declared(project) or ())]
     session = open_session(console, project=project, cache=not no_cache)
     needed = {each.kind for each in documents} | {kind for each in documents for kind, _ in references(each.body)}
-    kinds = tuple(kind for kind in Kind if not documents or kind in needed)
+    kinds = tuple(kind for kind in Kind if not (paths and documents) or kind in needed)
     remote = session.read(documents, kinds, project)
     titles = {(each.kind, title(each)) for each in documents}
     taken = snapshot.take(

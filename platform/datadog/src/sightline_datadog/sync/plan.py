@@ -45,6 +45,7 @@ class Change(core.Change):
             the object does not exist or will not be changed.
         level: changes of the same level do not depend on each other.
         unknown: remote fields that are not in Datadog's specification. Those that an update loses are in `fields`.
+        project: the project name that owns it, in a plan of several.
     """
 
     kind: Kind
@@ -54,11 +55,12 @@ class Change(core.Change):
     read: str = ""
     level: int = 0
     unknown: tuple[str, ...] = ()
+    project: str = ""
 
     @property
     def label(self) -> str:
         """The name and the title."""
-        return f'{self.name}  "{" ".join(self.title.split())}"'
+        return f'{self.name}  "{" ".join(self.title.split())}"' + (f" in {self.project}" if self.project else "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,11 +68,13 @@ class Plan(core.Plan[Change]):
     """The changes of a project, and the IDs of its existing objects.
 
     `skipped` are the errors of documents that were left out of the plan. Unlike `problems`, they do not block it.
+    `parts` are the plans that it was combined from, one for each project name.
     """
 
     project: str
     ids: tuple[tuple[Address, str], ...] = ()
     skipped: tuple[Diagnostic, ...] = ()
+    parts: tuple[Plan, ...] = ()
 
 
 def plan(
@@ -93,17 +97,19 @@ def plan(
         project: the project that owns the documents.
         kinds: the managed kinds. Objects of these kinds that the project owns but no document declares are deleted.
         adopt: whether to take over the unmanaged objects that documents were imported from, or that have their titles.
-        others: documents of the project that are not pushed now, because of `--target`. Their objects are kept.
+        others: documents of the project that are not pushed now, as with `--target`. Their objects are kept.
 
     Returns:
         The plan. If `problems` has errors, it must not be applied.
     """
     inventory, managed_kinds = take_inventory(remote, project), set(kinds)
     ids: dict[Address, str] = {address: found[0].id for address, found in inventory.managed.items()}
-    # References to objects that this push deletes are errors.
-    problems = check_references(desired, elsewhere=lambda address: address in ids and address[0] not in managed_kinds)
-    levels = creation_levels(desired)
     wanted = {*others, *(each.address for each in desired)}
+    # References to objects that this push deletes are errors.
+    problems = check_references(
+        desired, elsewhere=lambda address: address in ids and (address in wanted or address[0] not in managed_kinds)
+    )
+    levels = creation_levels(desired)
     undeclared = {address for address in inventory.managed if address not in wanted and address[0] in managed_kinds}
     renamed = _find_renamed(desired, inventory, undeclared)
     new = [each for each in desired if each.address not in inventory.managed and each.address not in renamed]

@@ -49,6 +49,7 @@ def as_data(plan: Plan) -> dict[str, Any]:
             "reason": change.reason,
             "risk": risk(change),
             "fields": [to_data(field) for field in change.fields],
+            **({"project": change.project} if change.project else {}),
         }
         for change in plan.pending
     ]

@@ -1,4 +1,4 @@
-"""`/api/v1/validate`: whether the keys are good, which `guard` has asked already."""
+"""`/api/v1/validate` and `/api/v2/validate_keys`: whether the keys are good, which `guard` has asked already."""
 
 from __future__ import annotations
 
@@ -14,9 +14,15 @@ if TYPE_CHECKING:
 
 
 def routes() -> list[Route]:
-    """Return the route."""
+    """Return the routes."""
 
     async def validate(_request: Request) -> Response:
         return answer({"valid": True})
 
-    return [Route("/api/v1/validate", validate, methods=["GET"])]
+    async def validate_keys(_request: Request) -> Response:
+        return answer({"status": "ok"})
+
+    return [
+        Route("/api/v1/validate", validate, methods=["GET"]),
+        Route("/api/v2/validate_keys", validate_keys, methods=["GET"]),
+    ]

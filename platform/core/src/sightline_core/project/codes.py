@@ -1,0 +1,53 @@
+"""The findings about a project."""
+
+from __future__ import annotations
+
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+
+INVALID = Code(
+    "PRJ001",
+    "invalid project file",
+    "A field of `sightline.yaml` is missing or unknown, or has a wrong value.",
+    fix="Correct the marked place. `sightline schema` prints the JSON Schema for editors.",
+)
+SHARED_NAME = Code(
+    "PRJ002",
+    "environments share a project name",
+    "A push owns all objects of its project names. With a shared name, pushing one environment would overwrite or "
+    "delete the objects of the other.",
+    fix="Give each its own name, such as `project: alerts-${env}`, or limit the part with `environments:`.",
+)
+UNREADABLE = Code(
+    "PRJ003",
+    "part is missing, empty or not checked",
+    "A path of `sightline.yaml` does not exist, declares nothing, or needs an extra or a program that is missing.",
+    fix="Correct the path, which is relative to the project file, or remove the part.",
+)
+UNDEFINED = Code(
+    "PRJ004",
+    "undefined variable",
+    "`${name}` has no value in this environment. In monitors and dashboards, this is an error in queries, and for "
+    "variables of other environments; other such text is left as it is.",
+    fix="Set it under `vars:` of the project or the environment.",
+)
+FAILED_TEST = Code(
+    "PRJ005",
+    "test of an SLO failed",
+    "The alerts of an SLO do not fire as a scenario under `tests:`, or a boundary test of their windows, expects.",
+    fix="Correct the objective, the alerts or `expect`. `sightline slo explain` shows when each alert fires.",
+)
+PUSHED_ELSEWHERE = Code(
+    "PRJ006",
+    "objects exist under another project name",
+    "Datadog has objects of the same keys and titles under a project name that the file does not have. A push "
+    "creates copies without history, and both notify.",
+    fix="To keep the existing objects, set `project:` of the part or the environment to that name.",
+)
+
+
+def report(
+    code: Code, message: str, span: Span | None, help_text: str = "", severity: Severity = Severity.ERROR
+) -> Diagnostic:
+    """Return a finding; its help is that of the code unless one is given."""
+    return Diagnostic(code, severity, message, span, help=help_text or code.help, url=page(code))

@@ -1,0 +1,86 @@
+"""A project, with the parts and the variables of each environment."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from sightline_core.diagnostics import Span
+    from sightline_core.project.spec import GateSpec, PartSpec
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """A file or folder of a project.
+
+    Args:
+        area: its field in the project file, such as `slos` or `vault`.
+        path: relative to the working directory.
+        spec: its options.
+        span: its place in the project file.
+        owner: the project name that marks its objects; empty if it is never pushed.
+    """
+
+    area: str
+    path: Path
+    spec: PartSpec
+    span: Span
+    owner: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Environment:
+    """What one push covers. A project that declares no environment has one with an empty name."""
+
+    name: str
+    variables: Mapping[str, str]
+    parts: tuple[Part, ...]
+    gates: tuple[tuple[GateSpec, Span], ...] = ()
+
+    @property
+    def owners(self) -> list[str]:
+        """The project names of its parts. No other environment has one of them."""
+        return list(dict.fromkeys(part.owner for part in self.parts))
+
+
+@dataclass(frozen=True, slots=True)
+class Project:
+    """A valid project file; `unmanaged` are the parts that are checked, but never pushed."""
+
+    name: str
+    file: Path
+    text: str
+    environments: tuple[Environment, ...]
+    unmanaged: tuple[Part, ...]
+
+    @property
+    def parts(self) -> list[Part]:
+        """The parts of all environments, and the unmanaged ones."""
+        return [*(part for env in self.environments for part in env.parts), *self.unmanaged]
+
+    def select(self, name: str | None) -> tuple[Environment, ...]:
+        """Return the environment of this name; all for None.
+
+        Raises:
+            SightlineError: the name is unknown.
+        """
+        if name is None:
+            return self.environments
+        known = {env.name: env for env in self.environments if env.name}
+        if name not in known:
+            otherwise = f"use one of {', '.join(known)}" if known else "remove --env, or add `environments:`"
+            raise SightlineError(
+                f"unknown environment `{name}`", where=str(self.file), help=suggestion(name, known, otherwise)
+            )
+        return (known[name],)
+
+    def find_environment(self, owner: str) -> Environment | None:
+        """Return the environment that has a project name."""
+        return next((env for env in self.environments if owner in env.owners), None)

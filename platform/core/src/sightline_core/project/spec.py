@@ -1,0 +1,123 @@
+"""The fields of `sightline.yaml`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import field
+from typing import Annotated, Literal
+
+from sightline_core.durations import parse_seconds
+from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
+
+VERSION = "sightline/project/v1"
+NAME = r"[A-Za-z0-9_.-]+"
+NAME_HELP = "use letters, digits and _ . -"
+
+
+def _parse_duration(text: str) -> int:
+    seconds = parse_seconds(text)
+    if seconds is None:
+        raise ParseError("not a duration", help="use one such as 10m")
+    return seconds
+
+
+Name = Annotated[str, Pattern(NAME, help=NAME_HELP)]
+Location = Annotated[str, Pattern(r"[^\\\x00]+", help="use a path relative to this file, with / between folders")]
+Locations = Location | tuple[Location, ...]
+Seconds = Annotated[int, Parsed(_parse_duration, help="use a duration such as 10m")]
+Variables = Annotated[Mapping[str, str], Doc("The values of ${name} in SLOs, monitors, dashboards and their tests.")]
+
+
+@spec_class
+class EnvironmentSpec:
+    """An environment."""
+
+    project: Annotated[Name, Doc("The project name that owns its objects. Default: <name>-<environment>.")] = ""
+    vars: Variables = field(default_factory=dict)
+
+
+@spec_class
+class PartSpec:
+    """A file or folder whose objects are pushed."""
+
+    path: Annotated[Location, Doc("Relative to this file.")]
+    project: Annotated[str, Doc("The project name that owns its objects, such as journeys-${env}.")] = ""
+    environments: Annotated[tuple[str, ...], Range(least=1), Doc("Only in these environments. Default: all.")] = ()
+
+
+@spec_class
+class SlosSpec(PartSpec):
+    """SLO specs, with the options of `sightline slo push`."""
+
+    backend: Annotated[Literal["datadog", "prometheus"], Doc("SLOs for Prometheus are only checked.")] = "datadog"
+    include: Annotated[tuple[str, ...], Doc("Regular expressions: only read files whose path matches.")] = ()
+    exclude: Annotated[tuple[str, ...], Doc("Regular expressions: skip files whose path matches.")] = ()
+    plugins: Annotated[tuple[Location, ...], Doc("Folders of SLI plugins.")] = ()
+    windows: Annotated[tuple[Location, ...], Doc("Custom alert windows (Sloth's AlertWindows).")] = ()
+    default_period: Annotated[Seconds, Doc("The period of SLOs without one. Default: 30d.")] = 30 * 86400
+
+
+@spec_class
+class GateSpec:
+    """Datadog's deployment gates for all SLOs, with the options of `sightline slo gates`."""
+
+    env: Annotated[str, Doc("The environment of the deployments. Default: ${env}.")] = "${env}"
+    environments: Annotated[tuple[str, ...], Range(least=1), Doc("Only in these environments. Default: all.")] = ()
+    identifier: Name = "default"
+    severities: Annotated[tuple[Literal["page", "ticket"], ...], Range(least=1)] = ("page",)
+    watch: Seconds = 0
+    warmup: Seconds = 0
+    allow_no_data: bool = False
+    dry_run: bool = False
+
+
+@spec_class
+class DashboardsSpec(PartSpec):
+    """A folder of dashboards in Python."""
+
+    source: Annotated[str, Doc("The name of the folder in Datadog. Default: its repository and path.")] = ""
+
+
+@spec_class
+class JourneysSpec(PartSpec):
+    """A folder of journeys and probes, with the options of `sightline journeys monitors`."""
+
+    env: Annotated[str, Doc("The tag `env` of the runners. Default: ${env}.")] = "${env}"
+    locations: tuple[str, ...] = ()
+    min_locations_failed: Annotated[int, Range(least=1)] = 2
+    notify: tuple[str, ...] = ()
+    objective: Annotated[float, Range(above=0)] = 99.0
+    slo: Annotated[bool, Doc("Whether each check gets an SLO.")] = True
+
+
+@spec_class
+class PlatformSpec:
+    """The specs that `sightline check` passes to the check of their area."""
+
+    compliance: Locations = ()
+    eks: Locations = ()
+    kube: Locations = ()
+    signing: Locations = ()
+    vault: Locations = ()
+
+
+@spec_class
+class ProjectSpec:
+    """The whole file."""
+
+    name: Annotated[Name, Doc("The project name, which marks its objects in Datadog.")]
+    vars: Variables = field(default_factory=dict)
+    environments: Mapping[str, EnvironmentSpec] = field(default_factory=dict)
+    slos: Annotated[Location | SlosSpec | tuple[Location | SlosSpec, ...], Doc("SLO specs.")] = ()
+    gates: Annotated[GateSpec | tuple[GateSpec, ...], Doc("Datadog's deployment gates for the SLOs.")] = ()
+    monitors: Annotated[
+        Location | PartSpec | tuple[Location | PartSpec, ...], Doc("Datadog documents, and their *.test.yaml.")
+    ] = ()
+    dashboards: Annotated[
+        Location | DashboardsSpec | tuple[Location | DashboardsSpec, ...], Doc("Dashboards in Python.")
+    ] = ()
+    journeys: Annotated[
+        Location | JourneysSpec | tuple[Location | JourneysSpec, ...], Doc("Journeys and probes, for their monitors.")
+    ] = ()
+    external: Annotated[Locations, Doc("Terraform plans, Operator manifests and their tests. Never pushed.")] = ()
+    platform: Annotated[PlatformSpec, Doc("Specs of the platform. Never pushed.")] = field(default_factory=PlatformSpec)

@@ -1,0 +1,22 @@
+"""Variables such as `${env}` in users' files."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+VARIABLE = re.compile(r"\$\{([A-Za-z_][A-Za-z0-9_]*)\}")
+
+
+def substitute(value: Any, variables: Mapping[str, str]) -> Any:
+    """Return a JSON value whose strings have the values of their variables. Other `${…}` stays as it is."""
+    if not variables:
+        return value
+    if isinstance(value, str):
+        return VARIABLE.sub(lambda found: variables.get(found[1], found[0]), value)
+    if isinstance(value, dict):
+        return {name: substitute(item, variables) for name, item in value.items()}
+    return [substitute(item, variables) for item in value] if isinstance(value, list) else value

@@ -1,0 +1,43 @@
+"""Check the site, keys, permissions, extras and programs, and find queries without data.
+
+Nothing is written. Exit code 1 if a check fails.
+"""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from dataclasses import asdict
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.duration_option import DurationOption
+from sightline_core.envelope import dumps, envelope
+from sightline_core.exit_codes import ExitCode
+from sightline_core.progress import progress_line
+
+_LABELS = {"ok": ("ok  ", "green"), "failed": ("FAIL", "red"), "unknown": ("?   ", "yellow")}
+
+
+@click.command("doctor", help=__doc__)
+@click.option("--env", metavar="NAME", help="Only this environment. Default: all.")
+@click.option("--since", type=DurationOption(), default="1d", show_default=True, help="How far back to look for data.")
+@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+def command(env: str | None, since: float, *, as_json: bool) -> int:
+    """Print the verdicts."""
+    from sightline_project.doctor.running import examine
+
+    console, now = Console.detect(), int(time.time())
+    verdicts = list(examine(env, (max(now - int(since), 0), now), progress_line(console)))
+    counts = Counter(verdict.state for verdict in verdicts)
+    if as_json:
+        console.out(dumps(envelope([asdict(verdict) for verdict in verdicts])), end="")
+    else:
+        for verdict in verdicts:
+            console.out(f"{console.paint(*_LABELS[verdict.state], product=True)} {verdict.subject}: {verdict.message}")
+            for label, text in (("-->", verdict.where), ("= help:", verdict.help)):
+                if text and verdict.state != "ok":
+                    console.out(f"       {label} {text}")
+        console.note(f"{counts['ok']} passed, {counts['failed']} failed, {counts['unknown']} not checked")
+    return ExitCode.NO if counts["failed"] else ExitCode.OK

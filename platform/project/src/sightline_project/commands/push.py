@@ -1,0 +1,94 @@
+"""`sightline plan`, `push` and `drift`."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.diagnostics import has_errors
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+from sightline_datadog.options import drift_options, hide_options, plan_options, push_options
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from sightline_core.project.model import Environment, Project
+    from sightline_datadog.options import Command
+    from sightline_datadog.push_request import PushRequest
+
+
+def _selection(command: Command) -> Command:
+    owner = click.option("--project", "owner", metavar="NAME", help="Only the parts of this project name.")
+    return click.option("--env", metavar="NAME", help="The environment. Required if there are several.")(owner(command))
+
+
+@click.command()
+@hide_options("--yes")
+@partial(plan_options, project=_selection)
+def plan(**flags: Any) -> int:
+    """Show what a push would change, and let Datadog validate new and changed monitors.
+
+    Exit code 1 if there are changes or errors.
+    """
+    from sightline_datadog.push import run_plan
+
+    return _run(run_plan, flags)
+
+
+@click.command()
+@partial(push_options, project=_selection)
+def push(**flags: Any) -> int:
+    """Create, update and delete SLOs, monitors and dashboards to match sightline.yaml.
+
+    The target is set by DD_SITE or DD_HOST and the keys DD_API_KEY and DD_APP_KEY; without them it is the local
+    backend. Nothing is changed if a part has errors, or Datadog finds a monitor invalid.
+    """
+    from sightline_datadog.push import run_push
+
+    return _run(run_push, flags)
+
+
+@click.command()
+@partial(drift_options, project=_selection)
+def drift(**flags: Any) -> int:
+    """Show changes made in Datadog, outside of the project.
+
+    Run it on the branch that is pushed. Exit code 1 if there is drift.
+    """
+    from sightline_datadog.push import run_drift
+
+    return _run(run_drift, flags)
+
+
+def _run(run: Callable[[PushRequest, Console], int], flags: dict[str, Any]) -> int:
+    from sightline_datadog.reporting.forms import reject_documents
+    from sightline_project.compiling import compile_environment
+    from sightline_project.loading import load_project
+    from sightline_project.planning import build_request
+
+    console, owner = Console.detect(), flags["owner"]
+    project, findings, sources = load_project()
+    if project is None:
+        return reject_documents(findings, sources, owner or "sightline.yaml", flags, console)
+    env = _choose_environment(project, flags["env"], owner)
+    compiled = compile_environment(project, env, owner)
+    if has_errors(compiled.findings):
+        return reject_documents(compiled.findings, compiled.sources, ", ".join(compiled.documents), flags, console)
+    return run(build_request(project, compiled, flags), console)
+
+
+def _choose_environment(project: Project, name: str | None, owner: str | None) -> Environment:
+    environments = project.select(name)
+    chosen = [env for env in environments if owner is None or owner in env.owners]
+    if not chosen:
+        known = [known for env in environments for known in env.owners]
+        fix = suggestion(str(owner), known, f"use one of {', '.join(known)}")
+        raise SightlineError(f"unknown project name `{owner}`", where=str(project.file), help=fix)
+    if len(chosen) > 1:
+        fix = "choose one: " + " or ".join(f"--env {env.name}" for env in chosen)
+        raise SightlineError("the project has several environments", where=str(project.file), help=fix)
+    return chosen[0]

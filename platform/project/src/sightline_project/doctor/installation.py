@@ -1,0 +1,61 @@
+"""Checks that the extras and programs which the parts of a project need are installed."""
+
+from __future__ import annotations
+
+import os
+from importlib.util import find_spec
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.installation import EXTRAS, install_command
+from sightline_eks.checks.programs import describe_missing, find_program
+from sightline_project.doctor.verdicts import Verdict
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator
+
+_EXTRAS = {"journeys": "browser", "compliance": "compliance", "eks": "eks", "signing": "signing", "vault": "vault"}
+_PROGRAMS = {
+    "dashboards": ("git",),
+    "eks": ("aws", "checkov", "helm", "kubeconform", "kubectl"),
+    "signing": ("cosign",),
+    "vault": ("helm", "kubectl"),
+}
+
+
+def has_extra(extra: str) -> bool:
+    """Whether an extra is installed."""
+    return all(map(find_spec, EXTRAS[extra]))
+
+
+def check_installation(areas: Collection[str]) -> Iterator[Verdict]:
+    """Yield a verdict for each extra and program that these areas use."""
+    for user, extra in {"push": "datadog", **{area: _EXTRAS[area] for area in areas if area in _EXTRAS}}.items():
+        if has_extra(extra):
+            yield Verdict("ok", "extra", extra)
+        else:
+            yield Verdict("failed", "extra", f"{extra} is not installed, for {user}", install_command(extra))
+    for program, area in {program: area for area in areas for program in _PROGRAMS.get(area, ())}.items():
+        if find_program(program):
+            yield Verdict("ok", "program", program)
+        else:
+            yield Verdict("failed", "program", f"{describe_missing(program)}, for {area}", "add it to PATH")
+    if "journeys" in areas and has_extra("browser"):
+        yield _check_browser()
+
+
+def _check_browser() -> Verdict:
+    from playwright.sync_api import Error, sync_playwright
+
+    from sightline_synthetics.journeys.browser import find_executable
+
+    try:
+        if find_executable(os.environ) is None:
+            with sync_playwright() as playwright:
+                playwright.chromium.launch().close()
+    except SightlineError as error:
+        return Verdict.of("program", error)
+    except Error:
+        fix = "install Chromium, or run `playwright install --only-shell chromium`"
+        return Verdict("failed", "program", "Chromium is not installed, for journeys", fix)
+    return Verdict("ok", "program", "Chromium")

@@ -1,0 +1,25 @@
+"""The result of one check."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal
+
+if TYPE_CHECKING:
+    from sightline_core.errors import SightlineError
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    """What was found about a subject, such as `keys`. `unknown` means that it could not be checked."""
+
+    state: Literal["ok", "failed", "unknown"]
+    subject: str
+    message: str
+    help: str = ""
+    where: str = ""
+
+    @classmethod
+    def of(cls, subject: str, error: SightlineError) -> Verdict:
+        """Return an error as a failure."""
+        return cls("failed", subject, ": ".join(filter(None, (error.message, error.why))), error.help, error.where)

@@ -1,0 +1,182 @@
+"""Compiles one part of a project to Datadog documents."""
+
+from __future__ import annotations
+
+import os
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import Severity
+from sightline_core.errors import SightlineError
+from sightline_core.files import YAML, YAML_AND_JSON, list_below, read_texts
+from sightline_core.installation import require_extra
+from sightline_core.project import codes
+from sightline_core.project.discovery import is_project_file
+from sightline_core.project.spec import DashboardsSpec, JourneysSpec, SlosSpec
+from sightline_core.suggest import suggestion
+from sightline_datadog import directory
+from sightline_datadog.documents import Kind
+from sightline_slo.commands._pushing import KINDS as SLO_KINDS
+from sightline_slo.compile import Options, compile_specs
+from sightline_slo.files.specs import make_selector
+from sightline_slo.model import Backend
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+    from pathlib import Path
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_core.project.model import Part
+    from sightline_datadog.documents import Document
+    from sightline_slo.model import Slo
+
+TEST_SUFFIXES = (".test.yaml", ".test.yml")
+
+
+@dataclass(frozen=True, slots=True)
+class CompiledPart:
+    """What a part declares.
+
+    Args:
+        part: the part.
+        findings: its mistakes.
+        sources: the text of its files.
+        documents: its objects.
+        kinds: the kinds of which it deletes undeclared objects; none if it is not pushed.
+        slos: the SLOs of its specs.
+        source: the name under which its dashboards are pushed.
+    """
+
+    part: Part
+    findings: Sequence[Diagnostic]
+    sources: Mapping[str, str] = field(default_factory=dict)
+    documents: Sequence[Document] = ()
+    kinds: tuple[Kind, ...] = ()
+    slos: Sequence[Slo] = ()
+    source: str = ""
+
+
+def compile_part(part: Part, variables: Mapping[str, str], root: Path) -> CompiledPart:
+    """Compile a part of the project in `root`. A file that cannot be read is a finding."""
+    try:
+        require_path(part)
+        match part.spec:
+            case SlosSpec():
+                return _compile_slos(part, part.spec, variables, root)
+            case DashboardsSpec():
+                return _compile_dashboards(part, part.spec, variables)
+            case JourneysSpec():
+                return _compile_journeys(part, part.spec)
+            case _:
+                return _read_monitors(part, variables)
+    except SightlineError as error:
+        return CompiledPart(part, [report_failure(part, error)])
+
+
+def require_path(part: Part) -> None:
+    """Raise a `SightlineError` unless the file or folder of a part exists."""
+    if not os.path.exists(part.path):  # noqa: PTH110 - `Path.exists` raises for a name that is too long
+        neighbours = map(str, part.path.parent.glob("*")) if os.path.isdir(part.path.parent) else ()  # noqa: PTH112 - as above
+        raise SightlineError(f"`{part.path}` does not exist", help=suggestion(str(part.path), list(neighbours), ""))
+    if part.area in {"dashboards", "journeys"} and not part.path.is_dir():
+        raise SightlineError(f"`{part.path}` is not a folder")
+
+
+def report_failure(part: Part, error: SightlineError) -> Diagnostic:
+    """Return an error as a finding at the part."""
+    message = ": ".join(filter(None, (part.area, error.message, error.where, error.why)))
+    return codes.report(codes.UNREADABLE, message, part.span, error.help)
+
+
+def list_files(path: Path, *, tests: bool) -> list[Path]:
+    """Return the tests of monitors, or the other YAML and JSON files, at or below a path."""
+    files = list_below(path, YAML_AND_JSON) if path.is_dir() else [path]
+    return [file for file in files if file.name.endswith(TEST_SUFFIXES) == tests and not is_project_file(file)]
+
+
+def read_external(part: Part) -> tuple[list[Document], list[Diagnostic], dict[str, str]]:
+    """Read and check objects that another tool manages, as `sightline datadog check` does.
+
+    Raises:
+        SightlineError: a file cannot be read.
+    """
+    return directory.read([] if part.path.name.endswith(TEST_SUFFIXES) else [part.path], guess=True)
+
+
+def _compile_slos(part: Part, spec: SlosSpec, variables: Mapping[str, str], root: Path) -> CompiledPart:
+    windows: dict[str, Any] = {}
+    findings: list[Diagnostic] = []
+    sources: Mapping[str, str] = {}
+    if spec.windows:
+        from sightline_slo.specs.alert_windows import read_tables
+
+        windows["catalogue"], findings, sources = read_tables([str(root / path) for path in spec.windows])
+    # Relative to the project, so that the working directory does not change what is pushed.
+    is_selected = make_selector(spec.include, spec.exclude, root)
+    options = Options(
+        variables,
+        default_period_s=spec.default_period,
+        backends=(Backend(spec.backend),),
+        plugins=tuple(str(root / path) for path in spec.plugins),
+        **windows,
+    )
+    result = compile_specs(read_texts([str(part.path)], YAML, is_selected), options)
+    documents, kinds = (result.documents, SLO_KINDS) if spec.backend == "datadog" else ((), ())
+    slos = () if result.broken else result.slos
+    return CompiledPart(part, [*findings, *result.findings], {**sources, **result.sources}, documents, kinds, slos)
+
+
+def _read_monitors(part: Part, variables: Mapping[str, str]) -> CompiledPart:
+    documents, findings, sources = directory.read(list_files(part.path, tests=False))
+    # As `sightline datadog push` does: only the kinds that the folder has.
+    kinds = tuple({Kind.MONITOR} if not documents else {document.kind for document in documents})
+    return CompiledPart(part, findings, sources, [document.with_variables(variables) for document in documents], kinds)
+
+
+def _compile_dashboards(part: Part, spec: DashboardsSpec, variables: Mapping[str, str]) -> CompiledPart:
+    from sightline_dashboards.compile import compile_boards
+    from sightline_dashboards.sources import add_source, name_source
+
+    source = name_source(part.path, spec.source)
+    boards, findings, sources = compile_boards(directory=part.path, variables=variables)
+    documents = [add_source(board, source) for board in boards]
+    return CompiledPart(part, findings, sources, documents, (Kind.DASHBOARD,), source=source)
+
+
+def _compile_journeys(part: Part, spec: JourneysSpec) -> CompiledPart:
+    require_extra("browser", "playwright", what="a journey")
+    from sightline_synthetics.alerting.compile import compile_alerts
+    from sightline_synthetics.alerting.policy import HANDLE, Policy
+    from sightline_synthetics.catalog import load_catalog
+    from sightline_synthetics.checks import NAME, NAME_HELP
+    from sightline_synthetics.commands.monitors import read_env
+    from sightline_synthetics.schedule.maintenance import load_maintenance
+
+    invalid = [
+        (handle, "use one handle, such as @pagerduty-web") for handle in spec.notify if not HANDLE.fullmatch(handle)
+    ]
+    invalid += [(location, NAME_HELP) for location in spec.locations if not NAME.fullmatch(location)]
+    invalid += [(f"{spec.objective:g}", "use an objective below 100")] if spec.objective >= 100 else []
+    if invalid:
+        return CompiledPart(
+            part,
+            [
+                codes.report(codes.INVALID, f"journeys: invalid value `{value}`", part.span, fix)
+                for value, fix in invalid
+            ],
+        )
+    policy = Policy(
+        env=read_env(spec.env),
+        locations=spec.locations,
+        min_locations=spec.min_locations_failed,
+        notify=spec.notify,
+        objective=spec.objective if spec.slo else None,
+    )
+    catalog = load_catalog(part.path)
+    alerts, maintenance = compile_alerts(catalog, policy), load_maintenance(part.path, catalog.checks.values())
+    findings = [*alerts.findings, *maintenance.findings]
+    if silent := [check.name for check in alerts.checks if not policy.list_handles(check)]:
+        message = f"the monitors of {', '.join(silent)} notify nobody"
+        findings.append(codes.report(codes.INVALID, message, part.span, "add `notify:`", Severity.WARNING))
+    sources = {**alerts.sources, **maintenance.sources}
+    return CompiledPart(part, findings, sources, alerts.documents, (Kind.SLO, Kind.MONITOR))
