@@ -64,6 +64,7 @@ class Mapping:
 
 _SLOW_BURNS = "add `budget_alert: {used: 50}` to `alerting:`, which slow burns reach, too"
 _UNREAD = {
+    "apm": "only Datadog has trace metrics: compile with --backend datadog, or use `events:` with PromQL",
     "plugin": "set the directory of its plugin with --plugins",
     "metricsql": "compile with --compat sloth: its queries are MetricsQL",
 }

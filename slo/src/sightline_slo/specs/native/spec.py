@@ -41,6 +41,8 @@ Bound = Annotated[
     Pattern(_BOUND.pattern, help="use a duration such as 300ms or 2s", code=codes.BAD_DURATION),
 ]
 Handle = Annotated[str, Pattern(r"@\S+", "it would notify nobody", "begin it with @", codes.BAD_HANDLE)]
+TraceName = Annotated[str, Pattern(r"(?=.*[^\W_])[^*,]+", "no span has it", "use one name, without wildcards")]
+Resource = Annotated[str, Pattern(r"(?=.*([^\W_]|/)).+", "not a resource", "use a name such as GET /health")]
 Strings = Mapping[str, str]
 Traffic = Literal["customer", "synthetic", "load", "any"]
 SeverityName = Literal["page", "ticket"]
@@ -88,6 +90,23 @@ class HttpSpec:
     route: Annotated[str | None, Doc("Only this route, such as /products/:sku.")] = None
     method: Annotated[str | None, Doc("Only this method, such as POST.")] = None
     traffic: Annotated[Traffic, Doc("Who sent the requests.")] = "customer"
+
+
+@spec_class
+class ApmSpec:
+    """The availability or latency of a service in Datadog APM."""
+
+    env: Annotated[TraceName, Doc("The tag `env` of the spans; `none` if they have none.")]
+    operation: Annotated[TraceName, Doc("The name of the service's entry spans, such as flask.request.")]
+    service: Annotated[TraceName | None, Doc("The service's name in APM. Default: the file's.")] = None
+    measure: Annotated[Literal["availability", "latency"], Doc("Whether requests must succeed or be fast.")] = (
+        "availability"
+    )
+    within: Annotated[Bound | None, Doc("Slower requests are bad; for `measure: latency`.")] = None
+    resources: Annotated[
+        tuple[Resource, ...], Range(least=1), Doc("Only these resources, such as POST /pay or GET /api/*.")
+    ] = ()
+    exclude_resources: Annotated[tuple[Resource, ...], Doc("Resources that do not count, such as GET /health.")] = ()
 
 
 @spec_class
@@ -153,7 +172,7 @@ class MonitorSpec:
 class SliSpec:
     """The service level indicator: how good and bad events are measured."""
 
-    ONE_OF: ClassVar = ("http", "kpi", "journey", "events", "raw", "time_slice", "monitor", "plugin")
+    ONE_OF: ClassVar = ("http", "kpi", "journey", "events", "raw", "time_slice", "monitor", "plugin", "apm")
 
     http: Annotated[
         HttpSpec | None, Doc("The availability or latency of a service that uses Sightline's telemetry.")
@@ -167,6 +186,7 @@ class SliSpec:
     ] = None
     monitor: Annotated[MonitorSpec | None, Doc("The uptime of Datadog monitors.")] = None
     plugin: Annotated[PluginSpec | None, Doc("A query made by an SLI plugin; see --plugins.")] = None
+    apm: Annotated[ApmSpec | None, Doc("The availability or latency of a service in Datadog APM.")] = None
 
 
 @spec_class

@@ -14,18 +14,26 @@ if TYPE_CHECKING:
 
     from sightline_core.spec import Spec
     from sightline_slo.model import Backend, Sli
-    from sightline_slo.specs.native.spec import HttpSpec, JourneySpec, KpiSpec, MetricSpec
+    from sightline_slo.specs.native.spec import ApmSpec, HttpSpec, JourneySpec, KpiSpec, MetricSpec
     from sightline_slo.telemetry.metrics import Metric
 
 
-def read_http(spec: Spec[Any], part: HttpSpec, service: str, by: tuple[str, ...]) -> Mapping[Backend, Sli] | None:
-    """Return how `http:` is measured; report errors and return None if it cannot be."""
+def check_measure(spec: Spec[Any], part: ApmSpec | HttpSpec) -> bool:
+    """Whether `measure` and `within` agree; if not, it is reported."""
     slow = part.measure == "latency"
     if slow != (part.within is not None):
         message = "`measure: latency` requires `within`" if slow else "`within` requires `measure: latency`"
         fix = "use both `measure: latency` and `within: 300ms`, or neither"
         spec.report(codes.EITHER_OR, message, spec.key_span(part), help=fix)
+        return False
+    return True
+
+
+def read_http(spec: Spec[Any], part: HttpSpec, service: str, by: tuple[str, ...]) -> Mapping[Backend, Sli] | None:
+    """Return how `http:` is measured; report errors and return None if it cannot be."""
+    if not check_measure(spec, part):
         return None
+    slow = part.measure == "latency"
     where = {
         "service": part.service or service,
         "http.request.method": part.method,
