@@ -2,13 +2,15 @@
 
 import json
 import time
+from contextlib import closing
 from urllib.parse import quote
 
 import pytest
 
 from sightline_local.metadata import guess_unit
+from sightline_local.store.columns import SpanColumns
 
-from .kit import running, until
+from .kit import add_span, running, until
 from .vendor_calls import Client
 
 COUNT, GAUGE = 1, 3
@@ -47,6 +49,18 @@ def test_active_metrics_are_listed_by_time_host_and_tags(backend, vendor):
     assert list_names(host="a") == ["invoices.sent"]
     assert list_names(tag_filter="env IN (test, prod) AND NOT service:*") == ["queue.age"]
     assert backend.send("api", "GET", "/api/v1/metrics?from=0&tag_filter=(a").status == 400
+
+
+def test_services_are_listed_by_environment(tmp_path):
+    spans = SpanColumns()
+    add_span(spans, service="billing", env="prod", at=time.time())
+    add_span(spans, service="blog", env=None, at=time.time())
+    with running(tmp_path) as backend, closing(Client(backend.addresses["api"])) as vendor:
+        backend.store.offer_spans(spans)
+        backend.store.flush()
+        for env, services in {"*": ["billing", "blog"], "prod": ["billing"], "none": ["blog"], "qa": []}.items():
+            assert vendor("v2", "get_service_list", filter_env=env).data.attributes.services == services
+        assert backend.send("api", "GET", "/api/v2/apm/services").status == 400
 
 
 def test_a_unit_can_be_set(backend, vendor):

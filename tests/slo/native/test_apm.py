@@ -50,7 +50,7 @@ def test_latency_configures_no_metric():
     compiled = compile_apm(f"{BASE}, measure: latency, within: 320ms")
     assert queries(compiled) == [
         "count(v: v<=0.32):trace.flask.request{env:prod,service:billing}.as_count()",
-        "count:trace.flask.request{env:prod,service:billing}.as_count()",
+        "count(v: v>=0):trace.flask.request{env:prod,service:billing}.as_count()",
     ]
     assert {document.kind for document in compiled.documents} == {Kind.SLO, Kind.MONITOR}
 

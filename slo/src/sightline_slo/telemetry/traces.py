@@ -36,7 +36,8 @@ class Spans:
 
     def timed(self, within: float | None = None) -> str:
         """Return the query for the number of spans in the latency distribution, or of those up to `within` seconds."""
-        return self._query("count" if within is None else f"count(v: v<={within:.12g})", "")
+        # Datadog advises against mixing `count:` with thresholds: https://github.com/DataDog/documentation/pull/32140
+        return self._query("count(v: v>=0)" if within is None else f"count(v: v<={within:.12g})", "")
 
     def _query(self, aggregator: str, suffix: str) -> str:
         grouped = f" by {{{','.join(self.by)}}}" if self.by else ""

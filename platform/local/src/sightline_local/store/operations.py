@@ -16,7 +16,9 @@ if TYPE_CHECKING:
     from sightline_local.store.series import SeriesIndex
 
 _KEYS = ("service", "name", "resource", "status_code", "env", "version", "traffic")
-_SAME = " AND ".join(f"o.{key} IS NOT DISTINCT FROM i.{key}" for key in _KEYS)
+# Operations that were stored without an environment have series without the tag, and must not be continued.
+_VALUES = {key: f"i.{key}" for key in _KEYS} | {"env": "coalesce(nullif(i.env, ''), 'none')"}
+_SAME = " AND ".join(f"o.{key} IS NOT DISTINCT FROM {value}" for key, value in _VALUES.items())
 # Integer arithmetic in nanoseconds gives the same bounds as `bins.find_bin`: n / 1e9 is rounded correctly.
 # DuckDB's `//` rounds towards zero, so the upper bound cannot be written as `-(-n // unit)`.
 _UNIT = "greatest(1, CAST(10 ** (len(CAST(i.duration_ns AS VARCHAR)) - 3) AS BIGINT))"
@@ -37,7 +39,7 @@ def build_operation_tags(
         "resource_name": resource,
         "http.status_code": status or None,
         "http.status_class": f"{status // 100}xx" if status else None,
-        "env": env,
+        "env": env or "none",  # the Agent's default
         "version": version,
         "traffic": traffic,
         "host": HOSTNAME,
@@ -54,7 +56,7 @@ class OperationWriter:
     def write(self, cursor: Any) -> None:
         """Add the spans of the view to the series of their operations."""
         missing = cursor.execute(
-            f"SELECT DISTINCT {', '.join('i.' + key for key in _KEYS)} FROM measured_in i "  # noqa: S608 - only constants
+            f"SELECT DISTINCT {', '.join(_VALUES.values())} FROM measured_in i "  # noqa: S608 - only constants
             f"WHERE NOT EXISTS (SELECT 1 FROM operations o WHERE {_SAME})"
         ).fetchall()
         rows = []

@@ -1,0 +1,103 @@
+"""Suggest SLOs for services in Datadog APM.
+
+Reads up to 30 days of trace metrics of each SERVICE (default: all), and prints specs with tests. The source is set by
+DD_SITE or DD_HOST and the keys; without them it is the local backend. Nothing is changed there.
+"""
+
+from __future__ import annotations
+
+import time
+from dataclasses import asdict
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.atomic import write_text
+from sightline_core.console import Console
+from sightline_core.counts import count_of
+from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+
+if TYPE_CHECKING:
+    from sightline_slo.suggesting.services import Suggestion, Suggestions
+
+
+@click.command("suggest", help=__doc__)
+@click.argument("services", nargs=-1, metavar="[SERVICE]...")
+@click.option("--env", help="The tag `env` of the spans. Default: production, else the busiest.")
+@click.option("--operation", help="Operation to measure, such as flask.request. Default: the entry operation.")
+@click.option("--notify", multiple=True, metavar="@HANDLE", help="Whom the alerts notify. Repeatable.")
+@click.option(
+    "-o",
+    "--out",
+    type=click.Path(file_okay=False, path_type=Path),
+    help="Write <service>.yaml files to this directory. Existing files are kept.",
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+def command(
+    *,
+    services: tuple[str, ...],
+    env: str | None,
+    operation: str | None,
+    notify: tuple[str, ...],
+    out: Path | None,
+    as_json: bool,
+) -> int:
+    """Print or write the specs, and say what was skipped."""
+    from sightline_datadog.session import open_session
+    from sightline_slo.suggesting.services import suggest
+
+    console = Console.detect()
+    session = open_session(console, project="", cache=False)
+    result = suggest(
+        session.transport,
+        now=int(time.time()),
+        env=env,
+        services=services,
+        notify=notify,
+        operation=operation,
+        tell=session.tell,
+    )
+    written = [] if out is None else [str(path) for spec in result.specs if (path := _write_new(spec, out, console))]
+    if as_json:
+        console.out(dumps(envelope({**asdict(result), "written": written})).rstrip("\n"))
+    elif out is None:
+        console.out("---\n".join(spec.text for spec in result.specs), end="")
+    _report(result, console)
+    if result.specs and not notify:
+        console.warn("the alerts notify nobody; set `notify` in the specs, or use --notify")
+    if any(skipped.failed for skipped in result.skipped):
+        return ExitCode.UNANSWERED
+    if not result.specs:
+        return ExitCode.NOTHING
+    return ExitCode.NO if services and result.skipped else ExitCode.OK
+
+
+def _write_new(spec: Suggestion, directory: Path, console: Console) -> Path | None:
+    """Write a spec and return its path; None if the service has a file already."""
+    path = directory / f"{spec.name}.yaml"
+    try:
+        for existing in (path, path.with_suffix(".yml")):
+            if existing.exists() or existing.is_symlink():
+                console.warn(f"kept {existing}, which exists; without --out, the suggestion is printed")
+                return None
+        write_text(path, spec.text)
+    except OSError as error:
+        raise SightlineError("cannot write a spec", where=str(path), why=str(error.strerror)) from error
+    console.note(f"wrote {path}")
+    return path
+
+
+def _report(result: Suggestions, console: Console) -> None:
+    for spec in result.specs:
+        console.note(f"{spec.service}: {spec.operation} in env:{spec.env}{', provisional' if spec.provisional else ''}")
+        for warning in spec.warnings:
+            console.warn(f"{spec.service}: {warning}")
+    for skipped in result.skipped:
+        (console.error if skipped.failed else console.note)(f"skipped {skipped.service}: {skipped.reason}")
+    if not result.specs and not result.skipped:
+        scope = f" in env:{result.env}; leave out --env, or" if result.env else ";"
+        console.warn(f"no services{scope} start one with a tracer such as `ddtrace-run` and send it some requests")
+    console.note(f"{count_of(len(result.specs), 'spec')} from {count_of(result.requests, 'API request')}")
