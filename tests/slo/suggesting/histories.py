@@ -147,9 +147,9 @@ def main():
     for seed in range(arguments.first_seed, arguments.first_seed + arguments.count):
         kind, counts = measure(seed, arguments.out)
         totals[kind].update(counts)
-        print(seed, kind, dict(counts), flush=True)
+        print(seed, kind, dict(counts), flush=True)  # noqa: T201 - the report
     for kind, counts in totals.items():
-        print(kind, dict(sorted(counts.items())))
+        print(kind, dict(sorted(counts.items())))  # noqa: T201 - the report
 
 
 if __name__ == "__main__":

@@ -5,6 +5,8 @@ import time
 
 import pytest
 
+pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
+
 from sightline_core.cli import run
 from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
@@ -86,7 +88,7 @@ def test_files_are_kept(tmp_path, capsys):
         (["blog"], "query=count", Said(400, {"errors": ["disabled"]}, {}), 0, "no latency SLO: disabled"),
     ],
 )
-def test_what_was_not_read_is_said(backend, monkeypatch, capsys, arguments, part, answer, code, expected):
+def test_what_was_not_read_is_said(backend, monkeypatch, capsys, *, arguments, part, answer, code, expected):
     with Proxy(backend.addresses["api"], lambda _n, _method, path: answer if part in path else None) as proxy:
         monkeypatch.setenv("DD_HOST", proxy.address)
         assert run(["slo", "suggest", *arguments]) == code
