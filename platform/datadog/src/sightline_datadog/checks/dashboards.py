@@ -97,6 +97,8 @@ def _place(layout: dict[str, object], path: Path, *, automatic: bool) -> Iterato
     if automatic:
         message = "`layout` has no effect with `reflow_type: auto`"
         yield Fault(message, "remove it", path, severity=Severity.WARNING)
+    elif any(isinstance(value, float) and not value.is_integer() for value in layout.values()):
+        yield Fault("fractions require a free layout", "use whole columns and rows", path)
     elif isinstance(x, int) and isinstance(width, int) and x + width > COLUMNS:
         message = f"the widget ends at column {x + width}, but there are {COLUMNS}"
         yield Fault(message, "move it to the left, or make it narrower", path)

@@ -41,6 +41,8 @@ CORRECTIONS: dict[str, dict[str, Any]] = {
     "v1.Dashboard": {"has": {"pause_auto_refresh": {"is": "flag"}}},
     # The Terraform provider's users send it in the JSON of dashboards since 2026.
     "v1.DashboardTemplateVariable": {"has": {"data_source_mappings": {"is": "mapping"}}},
+    # Exported screenboards have positions such as 0.9.
+    "v1.WidgetLayout": {"has": {name: {"is": "number", "least": 0} for name in ("x", "y", "width", "height")}},
     # A column whose width was dragged has it as a number.
     "v1.ListStreamColumn": {"has": {"width": ANYTHING}},
     "v1.DashboardTemplateVariablePreset": {"has": {"description": {"is": "text"}}},
