@@ -10,9 +10,11 @@ import pytest
 
 from sightline_core.diagnostics import Diagnostic, ordered
 from sightline_core.render import render
+from sightline_datadog.checking import check_paths
 from sightline_datadog.checks import check
 from sightline_datadog.directory import read
 from sightline_datadog.documents import Kind
+from sightline_datadog.external import NOT_CHECKED
 from sightline_datadog.planning import build_plan
 from sightline_datadog.push_request import PushRequest
 from sightline_datadog.query_check import checked_query
@@ -37,6 +39,9 @@ THERE = "there"
 
 def findings_of(folder: Path) -> tuple[list[Diagnostic], Mapping[str, str]]:
     """Say what a plan of a folder and the folders in it would say."""
+    if folder.name == NOT_CHECKED:  # only `check` reads the files of other tools
+        texts: dict[str, str] = {}
+        return check_paths([folder], texts)[1], texts
     inside = sorted(each for each in folder.iterdir() if each.is_dir() and each.name != THERE)
     documents, findings, sources = read([folder, *inside])
     remote = Remote()

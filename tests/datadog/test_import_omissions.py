@@ -53,8 +53,9 @@ def test_a_draft_with_a_formula_is_imported_whole() -> None:
         ),
         (
             {"scheduling_options": [{"custom_schedule": [{"recurrence": [RULE]}]}]},
-            {"scheduling_options": {"custom_schedule": {"recurrences": [RULE]}}},
+            {"scheduling_options": {"custom_schedule": {"recurrences": [RULE]}}, "require_full_window": False},
         ),
+        ({"on_missing_data": "resolve", "no_data_timeframe": 10}, {"on_missing_data": "resolve"}),
         (
             {"variables": [{"aggregate_filtered_query": [{"base_metrics_query": [], "base_event_query": [BLOCK]}]}]},
             {"variables": [{"base_query": QUERY}]},

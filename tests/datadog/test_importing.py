@@ -277,7 +277,7 @@ TERRAFORM = {
 def test_a_terraform_state_is_imported() -> None:
     """Strings become numbers, blocks become mappings, IDs become references; unsupported resources are reported."""
     found, left = read_terraform(TERRAFORM)
-    assert left == ["datadog_role.r not imported"]
+    assert left == ["datadog_role.r not imported: unsupported type"]
     made = {each.kind: each for each in compose(found)}
     errors = made[Kind.MONITOR]
     assert errors.key == "errors-web"

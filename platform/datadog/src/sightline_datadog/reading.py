@@ -15,6 +15,7 @@ from sightline_core.yaml_codes import MAX_DEPTH
 from sightline_datadog.documents import CREATE_ORDER, ID_FIELDS, Document, Kind
 from sightline_datadog.ownership import KEY
 from sightline_datadog.places import JsonPlaces, Within
+from sightline_datadog.tools import explain_unrendered, is_manifest, is_terraform
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -33,6 +34,13 @@ NOT_A_BODY = Code(
     "A document must be one JSON or YAML object, not a list or a single value.",
     fix=("Write one file per object, or several YAML documents separated by `---`, each with `kind:` and `key:`."),
 )
+FOREIGN = Code(
+    "DDC050",
+    "file of another tool",
+    "The objects in a Terraform plan or state, or a Kubernetes manifest, belong to that tool. They are never pushed: "
+    "both tools would create them, or undo each other's changes.",
+    fix="Use `sightline datadog check` and `test` on the file, or move its objects with `sightline datadog import`.",
+)
 SPLIT = "`sightline datadog import` writes a document for each object of a list"
 ENDINGS = (".json", ".yaml", ".yml")
 _KEY = re.compile(KEY)
@@ -42,7 +50,9 @@ class _NeedsLocationError(Exception):
     """The JSON has an error whose place only the slower YAML reader can tell."""
 
 
-def read_text(text: str, file: str, name: str, *, guess: bool = False) -> tuple[list[Document], list[Diagnostic]]:
+def read_text(
+    text: str, file: str, name: str, *, guess: bool = False, foreign: list[tuple[Any, Places]] | None = None
+) -> tuple[list[Document], list[Diagnostic]]:
     """Read the documents of a text.
 
     Args:
@@ -50,13 +60,22 @@ def read_text(text: str, file: str, name: str, *, guess: bool = False) -> tuple[
         file: the path of the file, for findings.
         name: the file's name, from which the kind and the key are read if it is `<kind>.<key>.json` or `.yaml`.
         guess: whether to guess the kind from the content if nothing else has it, as for files exported from Datadog.
+        foreign: gets the plans, states and manifests; without it, they are errors.
 
     Returns:
         The documents and the findings.
     """
     documents: list[Document] = []
+    if unrendered := explain_unrendered(name, text):
+        return [], [_refuse_foreign(file, unrendered[0])]
     bodies, findings = _bodies(text, file)
     for index, (body, places) in enumerate(bodies):
+        if is_terraform(body) or is_manifest(body):
+            if foreign is None:
+                what = "a Terraform plan or state" if is_terraform(body) else "a Kubernetes manifest"
+                return documents, [*findings, _refuse_foreign(file, what)]
+            foreign.append((body, places))
+            continue
         place = Span(file, 1, 1, 1, 1) if index == 0 else places.span_of(())
         if not isinstance(body, dict):
             message, url = "expected a mapping", page(NOT_A_BODY)
@@ -72,6 +91,13 @@ def read_text(text: str, file: str, name: str, *, guess: bool = False) -> tuple[
             continue
         documents.append(_document(*address, body, places, file))
     return documents, findings
+
+
+def _refuse_foreign(file: str, what: str) -> Diagnostic:
+    message = f"{file} is {what}: its objects belong to that tool, and are never pushed"
+    fix = "use `sightline datadog check` or `test`; to move the objects, `sightline datadog import`"
+    # Without a place, because the lines around it may have secrets.
+    return Diagnostic(FOREIGN, Severity.ERROR, message, help=fix, url=page(FOREIGN))
 
 
 def _bodies(text: str, file: str) -> tuple[list[tuple[Any, Places]], list[Diagnostic]]:

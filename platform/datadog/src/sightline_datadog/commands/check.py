@@ -2,7 +2,8 @@
 
 PATHS are JSON and YAML files, or directories of them. The kind of a document comes from its file name
 (<kind>.<key>.json) or from a header with `kind:` and `key:`; exported dashboards, monitors, SLOs and synthetics tests
-are recognised by their content. Exit code 1 if one is invalid.
+are recognised by their content. So are Terraform states, plans (`terraform show -json`), and the DatadogMonitor and
+DatadogSLO of the Datadog Operator. Exit code 1 if one is invalid, 3 if there is none.
 """
 
 from __future__ import annotations
@@ -29,21 +30,19 @@ if TYPE_CHECKING:
 @pause_collection()
 def command(paths: tuple[Path, ...], form: str, *, as_json: bool) -> int:
     """Print the findings."""
-    from sightline_core.diagnostics import Span, has_errors, ordered
+    from sightline_core.diagnostics import Span, has_errors
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
-    from sightline_datadog.checks import check
-    from sightline_datadog.directory import read
-    from sightline_datadog.references import check_references
+    from sightline_datadog.checking import check_paths
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
+    sources: dict[str, str] = {}
     with answering(name, console, silent=as_json):
-        documents, findings, sources = read(paths, guess=True)
-    findings = ordered([*findings, *check(documents), *check_references(documents)])
+        documents, findings = check_paths(paths, sources)
     cases = [Case(each.name, each.span or Span("<arguments>", 1, 1, 1, 1)) for each in documents]
     data = [{"kind": each.kind, "key": each.key, "file": each.span.file if each.span else None} for each in documents]
     summary = f"{count_of(len(documents), 'document')} checked"
     report = Report(findings, sources, cases, data, summary, "sightline datadog check")
-    if not documents and not findings:
+    if not documents and not has_errors(findings):
         return emit(report, name, console, ExitCode.NOTHING)
     return emit(report, name, console, ExitCode.NO if has_errors(findings) else ExitCode.OK)

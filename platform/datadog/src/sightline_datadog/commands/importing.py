@@ -1,7 +1,8 @@
 """Import existing objects as documents.
 
-WHAT is a file or directory (exported JSON, a Terraform state, kennel's generated/), a URL of the Datadog app, an ID, or
-KIND:ID. What is left out is named. IDs of objects that are imported together become references.
+WHAT is a file or directory (exported JSON, a Terraform state or plan, manifests of the Datadog Operator, kennel's
+generated/), a URL of the Datadog app, an ID, or KIND:ID. What is left out is named. IDs of objects that are imported
+together become references.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from sightline_core.counts import count_of
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.files import read_text
+from sightline_datadog import tools
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.options import json_option
 
@@ -51,7 +52,7 @@ def command(what: tuple[str, ...], title: str | None, kinds: tuple[str, ...], ou
         found += _read_live(words, "*" if flags["everything"] else title, chosen, console)
     if flags["everything"] and not kinds:
         console.note(f"only these kinds are imported: {', '.join(_KINDS)}")
-    documents = compose(found, console.warn)
+    documents = compose(found, console.warn, strict=True)
     files = _write(out, documents)
     console.note(f"imported {count_of(len(documents), 'document')} to {out}")
     if flags["as_json"]:
@@ -62,21 +63,16 @@ def command(what: tuple[str, ...], title: str | None, kinds: tuple[str, ...], ou
 
 
 def _read_files(what: Sequence[str], console: Console) -> list[ImportedObject]:
-    from sightline_datadog.importing.exported import read_exported
-    from sightline_datadog.importing.kennel import is_kennel, read_kennel
-    from sightline_datadog.importing.terraform import is_state, read_terraform
-
     found: list[ImportedObject] = []
     for given in (Path(each) for each in what if Path(each).exists()):
-        for file in sorted(given.rglob("*.json")) if given.is_dir() else [given]:
-            content = _read_json(file)
-            skipped: list[str] = []
-            if is_state(content):
-                objects, skipped = read_terraform(content)
-            elif is_kennel(content):
-                objects = [read_kennel(content, file.resolve())]
-            else:
-                objects = list(read_exported(content, skipped.append))
+        for file in _list_files(given) if given.is_dir() else [given]:
+            text = tools.read_source(file)
+            if unrendered := tools.explain_unrendered(file.name, text):
+                if file == given:
+                    raise SightlineError(f"cannot import {unrendered[0]}", where=str(file), help=unrendered[1])
+                console.warn(f"{file} is {unrendered[0]}: {unrendered[1]}")
+                continue
+            objects, skipped = _read_objects(_parse(text, file), file)
             for message in skipped:
                 console.warn(f"{file}: {message}")
             if not objects:
@@ -85,14 +81,52 @@ def _read_files(what: Sequence[str], console: Console) -> list[ImportedObject]:
     return found
 
 
-def _read_json(file: Path) -> Any:
-    text = read_text(file)
-    if not text.strip():
-        return []  # it is skipped like others without objects
+def _list_files(directory: Path) -> list[Path]:
+    others = tools.list_below(directory, (".yaml", ".yml", ".tfstate"))
+    files = sorted(
+        [*directory.rglob("*.json"), *(one for one in others if tools.MARKER.search(tools.read_source(one)))]
+    )
+    return files or tools.list_below(directory, tools.CONFIGURATION)[:1]
+
+
+def _read_objects(contents: list[Any], file: Path) -> tuple[list[ImportedObject], list[str]]:
+    from sightline_datadog.importing.exported import read_exported
+    from sightline_datadog.importing.kennel import is_kennel, read_kennel
+    from sightline_datadog.importing.manifests import read_manifest
+    from sightline_datadog.importing.resources import Resource, select_importable, with_distinct_keys
+    from sightline_datadog.importing.terraform import read_resources
+
+    objects, skipped, resources = [], list[str](), list[Resource]()
+    for content in contents:
+        if tools.is_terraform(content):
+            try:
+                resources += read_resources(content, hide=False)
+            except ValueError as error:
+                raise SightlineError(str(error), where=str(file), help=tools.SHOW_PLAN) from error
+        elif tools.is_manifest(content):
+            resources += read_manifest(content)
+        elif is_kennel(content):
+            objects.append(read_kennel(content, file.resolve()))
+        else:
+            objects += read_exported(content, skipped.append)
+    managed, messages = select_importable(with_distinct_keys(resources))
+    if managed:
+        messages.append("its tool still manages these objects: read docs/terraform.md before you push them")
+    return objects + managed, skipped + messages
+
+
+def _parse(text: str, file: Path) -> list[Any]:
+    from sightline_core.located import load_all
+
     try:
-        return json.loads(text)
+        return [json.loads(text)] if text.strip() else []
     except (ValueError, RecursionError) as error:
-        raise SightlineError("invalid JSON", where=str(file), why=str(error), help="export it again") from error
+        if file.suffix not in {".yaml", ".yml"} and "apiVersion:" not in text:
+            raise SightlineError("invalid JSON", where=str(file), why=str(error), help="export it again") from error
+    documents, findings = load_all(text, str(file))
+    if wrong := next((finding for finding in findings if finding.is_error), None):
+        raise SightlineError("invalid YAML", where=str(wrong.span), why=wrong.message, help=wrong.help)
+    return [document.value for document in documents]
 
 
 def _read_live(

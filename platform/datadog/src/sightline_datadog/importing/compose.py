@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import UniqueNames
+from sightline_datadog.checks import find_issues
 from sightline_datadog.documents import ID_FIELDS, NATURAL, Document, Kind
-from sightline_datadog.importing.known import drop_read_only
+from sightline_datadog.importing.known import convert_types, drop_read_only
 from sightline_datadog.importing.links import insert_references
 from sightline_datadog.importing.omissions import find_omitted
 from sightline_datadog.normalise import normalise
 from sightline_datadog.normalise.plain import without
 from sightline_datadog.ownership import TEXT, read_mark, without_mark
+from sightline_datadog.schema.findings import to_finding
 from sightline_datadog.schema.load import schema
 from sightline_datadog.schema.roots import root
 from sightline_datadog.sync.endpoints import ENDPOINTS
@@ -29,11 +32,13 @@ _LOCK = "\N{LOCK}"
 _LONGEST = 80
 
 
-def compose(found: Sequence[ImportedObject], warn: Callable[[str], None] = lambda _text: None) -> list[Document]:
+def compose(
+    found: Sequence[ImportedObject], warn: Callable[[str], None] = lambda _text: None, *, strict: bool = False
+) -> list[Document]:
     """Return one document for each object, with its ID; duplicates, by ID, are dropped.
 
     Objects with an ownership mark keep their key. The key of others is their name in the source, or their title. `warn`
-    is told every field that is left out, by kind.
+    is told every field that is left out, by kind. With `strict`, so are objects whose form `check` would refuse.
     """
     unique: dict[tuple[str, str], ImportedObject] = {}
     for number, each in enumerate(found):
@@ -46,7 +51,13 @@ def compose(found: Sequence[ImportedObject], warn: Callable[[str], None] = lambd
     # Objects with an ownership mark come first, so that no other object gets their key.
     in_order = sorted(unique.values(), key=lambda one: read_mark(one.kind, one.body) is None)
     keyed = [(imported, keys[imported.kind].claim(_key(imported))) for imported in in_order]
-    addresses = {name: (each.kind, key) for each, key in keyed for name in (each.id, *each.names) if name}
+    keyed = [(replace(source, body=convert_types(source.kind, source.body)), key) for source, key in keyed]
+    while True:
+        addresses = {name: (each.kind, key) for each, key in keyed for name in (each.id, *each.names) if name}
+        valid = [(source, key) for source, key in keyed if not strict or _has_valid_form(source, key, addresses, warn)]
+        if len(valid) == len(keyed):
+            break
+        keyed = valid  # references to the others stay IDs
     documents, dropped = [], dict[str, dict[str, None]]()
     for each, key in keyed:
         cleaned = _clean(each.kind, each.body)
@@ -58,6 +69,22 @@ def compose(found: Sequence[ImportedObject], warn: Callable[[str], None] = lambd
         if fields:
             warn(f"{what} not imported: {', '.join(fields)}")
     return sorted(documents, key=lambda each: (each.kind, each.key))
+
+
+def _has_valid_form(
+    source: ImportedObject, key: str, addresses: dict[str, tuple[Kind, str]], warn: Callable[[str], None]
+) -> bool:
+    try:
+        body = _clean(source.kind, source.body)
+    except (AttributeError, TypeError, ValueError):
+        body = dict(source.body)  # it has a value of the wrong type, which is reported below
+    document = Document(
+        source.kind, key, insert_references(source.kind, drop_read_only(source.kind, body)[0], addresses)
+    )
+    errors = [to_finding(document, issue).message for issue in find_issues(document) if not issue.soft]
+    for message in errors:
+        warn(f"not imported, because it is invalid: {message}")
+    return not errors
 
 
 def _find_cleaned(source: ImportedObject, cleaned: dict[str, Any]) -> list[str]:

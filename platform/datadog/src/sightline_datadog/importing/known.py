@@ -1,10 +1,15 @@
-"""Drops fields that Datadog returns but does not accept."""
+"""Drops fields that Datadog returns but does not accept, and converts values to the types that it expects."""
 
 from __future__ import annotations
 
 import re
+from copy import deepcopy
 from typing import TYPE_CHECKING, Any
 
+from sightline_datadog.checks import find_issues
+from sightline_datadog.documents import Document, Kind
+from sightline_datadog.importing.terraform_blocks import parse_number
+from sightline_datadog.schema.issues import Wrong
 from sightline_datadog.schema.load import schema
 from sightline_datadog.schema.roots import root
 from sightline_datadog.sync.endpoints import ENDPOINTS
@@ -12,10 +17,28 @@ from sightline_datadog.sync.endpoints import ENDPOINTS
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from sightline_datadog.documents import Kind
-
 _UNFILTERED = frozenset({"widgets", "group_widget"})
 """Widgets are kept as they are, because Datadog's specification of them is incomplete."""
+
+
+def convert_types(kind: Kind, body: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a body without quotes around its numbers and booleans, and with quotes where a string is expected."""
+    converted = deepcopy(dict(body))
+    for issue in find_issues(Document(kind, "", body)):
+        if issue.wrong is Wrong.TYPE:
+            parent: Any = converted
+            for step in issue.path[:-1]:
+                parent = parent[step]
+            parent[issue.path[-1]] = _convert(parent[issue.path[-1]], issue.expected)
+    return converted
+
+
+def _convert(value: Any, expected: str) -> Any:
+    if not isinstance(value, str):
+        return str(value) if expected == "a string" and type(value) in {int, float} else value
+    if expected == "true or false":
+        return {"true": True, "false": False, "": None}.get(value.lower(), value)
+    return parse_number(value, expected.rsplit(maxsplit=1)[-1]) if value else None
 
 
 def drop_read_only(kind: Kind, body: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:

@@ -5,6 +5,7 @@ Attributes are removed from their block as they are converted, so what remains w
 
 from __future__ import annotations
 
+import math
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.importing.omissions import is_set
@@ -44,10 +45,10 @@ def take(block: Block, reference: Any, *, skip: tuple[str, ...] = ()) -> dict[st
     """Remove the attributes that a schema has from a block, and return them as the API has them."""
     walker = schema().walker
     shape = walker.shape(reference, {_API_NAMES.get(name, name): value for name, value in block.items()}) or {}
-    fields = {_fold(field): field for field in shape.get("has", {})}
+    fields = {fold_name(field): field for field in shape.get("has", {})}
     taken: dict[str, Any] = {}
     for name, value in list(block.items()):
-        field = fields.get(_fold(_API_NAMES.get(name, name)))
+        field = fields.get(fold_name(name))
         if field is None or field in taken or name in skip or value is None:
             continue
         inner, required = shape["has"][field], field in shape.get("needs", ())
@@ -59,7 +60,7 @@ def take(block: Block, reference: Any, *, skip: tuple[str, ...] = ()) -> dict[st
                 taken[field] = converted
         # A state has 0 and false for attributes that are not set.
         elif block.pop(name) or (required and value != []) or (value == 0 and expected.get("unless")):
-            taken[field] = _parse_number(value, expected.get("is"))
+            taken[field] = parse_number(value, expected.get("is"))
     return taken
 
 
@@ -72,15 +73,17 @@ def list_remaining(block: Block, prefix: str = "") -> Iterator[str]:
             yield f"{prefix}{name}"
 
 
-def _fold(name: str) -> str:
-    return name.replace("_", "").lower()
+def fold_name(name: str) -> str:
+    """Return the form in which the name of an attribute equals that of its field in the API."""
+    return _API_NAMES.get(name, name).replace("_", "").lower()
 
 
-def _parse_number(value: Any, expected: str | None) -> Any:
+def parse_number(value: Any, expected: str | None) -> Any:
     """Convert a number that the state has as text. Invalid ones stay, for `check` to report."""
     if not isinstance(value, str) or expected not in {"number", "integer"}:
         return value
     try:
-        return float(value) if expected == "number" else int(value)
+        number = int(value) if expected == "integer" and "." not in value else float(value)
     except ValueError:
         return value
+    return number if abs(number) < math.inf else value

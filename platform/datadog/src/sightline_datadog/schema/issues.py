@@ -36,6 +36,7 @@ class Issue:
         path: the field.
         at_key: whether the key is wrong, not the value.
         soft: whether it is only a warning, because the specification is incomplete there.
+        expected: the right type in words, if the type is wrong.
     """
 
     wrong: Wrong
@@ -44,6 +45,7 @@ class Issue:
     path: Path = ()
     at_key: bool = False
     soft: bool = False
+    expected: str = ""
 
 
 Issues = list[Issue]
@@ -80,7 +82,7 @@ _TYPO = 0.75
 
 def type_issue(wanted: str, value: object) -> Issues:
     """Return the issue that a value has the wrong type."""
-    return [Issue(Wrong.TYPE, f"must be {wanted}, not {_type_name(value)}", f"use {wanted}")]
+    return [Issue(Wrong.TYPE, f"must be {wanted}, not {_type_name(value)}", f"use {wanted}", expected=wanted)]
 
 
 def _type_name(value: object) -> str:

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 import datetime as dt
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field, fields, replace
 from typing import TYPE_CHECKING, assert_never
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.files import read_text
+from sightline_core.indexes import group_by
 from sightline_core.located import load_all
 from sightline_core.spec import ParseError, Spec, read_spec
 from sightline_core.suggest import KnownNames, suggestion
-from sightline_datadog import directory, reading
+from sightline_datadog import reading
+from sightline_datadog.checking import read_paths
 from sightline_datadog.checks import find_issues
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.states import State
+from sightline_datadog.external import NOT_CHECKED, ExternalDocument
 from sightline_datadog.places import Within
+from sightline_datadog.references import DUPLICATE_KEY
 from sightline_datadog.schema.findings import to_finding
 from sightline_datadog.schema.issues import Wrong
 from sightline_datadog.testing import codes, notation
@@ -31,6 +35,7 @@ from sightline_datadog.testing.model import (
     TestFile,
 )
 from sightline_datadog.testing.spec import CODES, CheckSpec, EventsSpec, FileSpec, MetricSpec, several
+from sightline_datadog.tools import is_manifest, is_terraform
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -41,7 +46,6 @@ if TYPE_CHECKING:
 
 BEGINS = int(dt.datetime(2026, 1, 5, tzinfo=dt.UTC).timestamp())
 """The default start of a test: midnight of a Monday, so that hours, days and weeks begin with the test."""
-_TESTS = (".test.yaml", ".test.yml")
 
 
 def read(path: Path) -> tuple[TestFile, list[Diagnostic], dict[str, str]]:
@@ -56,6 +60,10 @@ def read(path: Path) -> tuple[TestFile, list[Diagnostic], dict[str, str]]:
     text = read_text(path)
     sources = {str(path): text}
     bodies, findings = load_all(text, str(path))
+    if bodies and (is_terraform(bodies[0].value) or is_manifest(bodies[0].value)):
+        message, help_text = f"{path} is not a test file", "list it under `documents:` in one"
+        found = Diagnostic(codes.BAD_FORM, Severity.ERROR, message, help=help_text, url=page(codes.BAD_FORM))
+        return TestFile(str(path), (), ()), [found], {}
     if bodies and (other := _find_document(text, path, bodies[0].value)) is not None:
         message, help_text = f"this is a {other.kind}, not a test file", "use `sightline datadog check`"
         found = Diagnostic(
@@ -68,9 +76,28 @@ def read(path: Path) -> tuple[TestFile, list[Diagnostic], dict[str, str]]:
     reader = _Reader(spec)
     documents = [*reader.read_documents(path.parent, sources), *reader.inline()]
     findings += _misshapen(documents)
-    known = KnownNames(each.key for each in documents if each.kind is Kind.MONITOR)
+    reader.monitors.update((name, document) for document in documents for name in _list_names(document))
+    known = KnownNames(reader.monitors)
     cases = tuple(reader.case(each, known) for each in spec.value.tests)
-    return TestFile(str(path), tuple(documents), cases), findings, sources
+    findings += _find_duplicates(documents)
+    # An empty body is NOT EVALUATED, and so is what depends on it.
+    usable = (replace(one, body={}) if isinstance(one, ExternalDocument) and one.lacks else one for one in documents)
+    return TestFile(str(path), tuple(usable), cases), findings, sources
+
+
+def _list_names(document: Document) -> list[str]:
+    """Return what a test may call a monitor: its key, and its address in Terraform or Kubernetes."""
+    if document.kind is not Kind.MONITOR:
+        return []
+    return [document.key, document.resource] if isinstance(document, ExternalDocument) else [document.key]
+
+
+def _find_duplicates(documents: Sequence[Document]) -> Iterator[Diagnostic]:
+    for same in group_by(documents, lambda document: document.address).values():
+        if len({one.span for one in same}) > 1 and any(isinstance(one, ExternalDocument) for one in same):
+            message = f"{same[-1].name} has the same key as {same[0].name} at {same[0].span}"
+            fix = "list only one of the files under `documents`"
+            yield Diagnostic(DUPLICATE_KEY, Severity.ERROR, message, same[-1].span, help=fix, url=page(DUPLICATE_KEY))
 
 
 def _find_document(text: str, path: Path, body: object) -> Document | None:
@@ -98,6 +125,7 @@ class _Reader:
     """Converts a parsed file into the data model, and reports unknown names."""
 
     spec: Spec[FileSpec]
+    monitors: dict[str, Document] = field(default_factory=dict)
 
     def read_documents(self, folder: Path, sources: dict[str, str]) -> Iterator[Document]:
         """Yield the documents from the files under `documents`."""
@@ -107,7 +135,7 @@ class _Reader:
                 span = self.spec.span(self.spec.value, "documents")
                 self.spec.report(codes.NO_DOCUMENTS, f"no documents found at `{name}`", span)
                 continue
-            documents, found, texts = directory.read(_documents(path))
+            documents, found, texts = read_paths([path], guess=False)
             sources |= texts
             self.spec.findings.extend(found)
             yield from documents
@@ -125,7 +153,12 @@ class _Reader:
     def case(self, case: CaseSpec, known: KnownNames) -> Case:
         """Convert one test."""
         downtimes = [
-            PlannedDowntime(each.monitor, each.scope, *each.during, first_recovery=each.first_recovery)
+            PlannedDowntime(
+                each.monitor and self.monitors[each.monitor].key,
+                each.scope,
+                *each.during,
+                first_recovery=each.first_recovery,
+            )
             for each in case.downtimes
             if each.monitor is None or self._knows(each, each.monitor, known)
         ]
@@ -172,7 +205,13 @@ class _Reader:
             notifications = tuple(map(self._notification, wanted))
         never = frozenset([written.never] if isinstance(written.never, State) else written.never)
         states, span = tuple(self._states(written)), self.spec.span(written)
-        return Expectation(written.monitor, tags, states, notifications, never, written.not_evaluated, span)
+        monitor = self.monitors[written.monitor]
+        if isinstance(monitor, ExternalDocument) and monitor.lacks and not written.not_evaluated:
+            message = f"{monitor.name} cannot be tested: unknown or sensitive: {monitor.lacks}"
+            self.spec.report(
+                NOT_CHECKED, message, span, help="test it once that is known, or set `not_evaluated: true`"
+            )
+        return Expectation(monitor.key, tags, states, notifications, never, written.not_evaluated, span)
 
     def _notification(self, written: NotificationSpec) -> ExpectedNotification:
         contains, handles = several(written.contains), several(written.handles)
@@ -185,14 +224,3 @@ class _Reader:
                 yield ExpectedState(*notation.span(time), state, span)
             except ParseError as error:
                 self.spec.report(codes.BAD_TIME, str(error), span, help="write `5m`, or `5m..10m` for a range")
-
-
-def _documents(path: Path) -> list[Path]:
-    """Return the file, or the documents of a directory without its test files."""
-    if not path.is_dir():
-        return [path]
-    return sorted(
-        each
-        for each in path.iterdir()
-        if each.name.endswith(reading.ENDINGS) and not each.name.endswith(_TESTS) and each.is_file()
-    )

@@ -25,6 +25,7 @@ class Subjects:
         self.slos = {document.key: document.body for document in documents if document.kind is Kind.SLO}
         self.corrections = [document.body for document in documents if document.kind is Kind.SLO_CORRECTION]
         self.ids = {str(body["id"]): key for key, body in (self.monitors | self.slos).items() if "id" in body}
+        self.ids |= {document.id: document.key for document in documents if document.id}
         self.queries = {
             key: list(tree.queries(query.expression))
             for key, document in monitors.items()
