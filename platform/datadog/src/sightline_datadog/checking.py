@@ -108,7 +108,7 @@ class _Reader:
             try:
                 text = read_text(file)
             except SightlineError as error:
-                self.findings.append(not_checked(f"not checked: {error}", None))
+                self.findings.append(not_checked(f"{file}: not checked: {error.message}", None, error.help))
                 continue
             if tools.MARKER.search(text) and has_own:
                 self.findings.append(not_checked(f"{file}: not checked", None, "name the file itself"))
