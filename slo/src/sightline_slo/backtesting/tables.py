@@ -28,7 +28,7 @@ class Table:
 
     Attributes:
         names: the columns, in lower case.
-        rows: the line of each row in the file, and its cells. Empty rows are left out.
+        rows: the line of each row in the file, and its cells. Blank rows are left out.
         separator: the character between the cells. Files with others than the comma may have decimal commas.
     """
 
@@ -131,7 +131,7 @@ def _rows(path: Path, before: int, lines: Iterator[str], separator: str) -> Iter
     reader = csv.reader(lines, delimiter=separator)
     try:
         for row in reader:
-            if any(row):
+            if any(map(str.strip, row)):
                 yield before + reader.line_num, row
     except csv.Error as error:
         where = f"{path}:{before + reader.line_num}"

@@ -118,18 +118,23 @@ def _replay_all(
 ) -> list[Replay]:
     """Replay the history of each SLO, and warn about those without one; `missing` is the reason."""
     from sightline_slo.backtesting.replay import replay
+    from sightline_slo.backtesting.resolution import list_warnings
     from sightline_slo.backtesting.sources import BatchSource
 
     replays = []
+    warnings: list[str] = []
     if isinstance(source, BatchSource):
         source.prepare([slo for slo, _ in selected])
     for slo, backends in selected:
         history = source.history(slo)
+        warnings += list_warnings(slo, history, backends) if history else ()
         for backend in backends:
             if history is None:
                 console.warn(f"no history for {slo.key} ({backend}): {missing}")
             else:
                 replays.append(replay(slo, history, backend, incidents))
+    for warning in dict.fromkeys(warnings):
+        console.warn(warning)
     return replays
 
 

@@ -33,6 +33,7 @@ class History:
             counter separately, which changes the first minutes after a counter appears.
         of_good: whether the query counts good events, so that bad events are the difference to the total.
         sampled: whether Prometheus averages samples, as for time slices, instead of computing rates of counters.
+        resolution_s: the interval of the source's rows, if they were spread over several steps; else 0.
     """
 
     start: int
@@ -42,6 +43,7 @@ class History:
     split: bool = False
     of_good: bool = False
     sampled: bool = False
+    resolution_s: int = 0
 
     def __post_init__(self) -> None:
         """Check the lengths and the start."""

@@ -19,6 +19,7 @@ from sightline_core.atomic import write_text
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.formula import NotEvaluatedError, compute_on_sums
 from sightline_datadog.query import canonical, parse_metric_query, tree
+from sightline_slo.backtesting.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Backend, Events
 
@@ -71,7 +72,12 @@ class Datadog:
         else:
             assert sli.good is not None  # noqa: S101 - `Events` has one of the two
             bad = np.maximum(total - self._read(sli.good), 0)
-        return History(self.start, np.minimum(bad, total), total) if total.any() else None
+        if not total.any():
+            return None
+        history = History(self.start, np.minimum(bad, total), total)
+        if ".rollup(" in sli.total.text:  # the query's own interval may be longer than a step
+            return spread_rows(history, self.start + STEP_S * np.flatnonzero(total).astype(np.float64))
+        return history
 
     def _read(self, query: Query) -> NDArray[np.float64]:
         expression, problems = parse_metric_query(query.text)

@@ -1,17 +1,21 @@
 """Histories from a file with a response of Prometheus' `query_range`.
 
 One series has the label `count="total"`, another one `count="bad"` or `count="good"`. The optional label `slo` is the
-key of an SLO. Each value is the number of events in the minute before its time.
+key of an SLO. Each value is the number of events in the step before its time.
 """
 
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
+
+import numpy as np
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.indexes import TermIndex
+from sightline_slo.backtesting.resolution import spread_rows
 from sightline_slo.evaluate.history import STEP_S, from_rows
 
 if TYPE_CHECKING:
@@ -55,6 +59,8 @@ class QueryRangeFile:
             for second, number in total.items()
         ]
         try:
-            return from_rows(rows)
+            history = spread_rows(from_rows(rows), np.array(rows)[:, 0])
         except ValueError as error:
             raise SightlineError("invalid history", where=f"{self._path}, {slo.key}", why=str(error)) from error
+        # A value's time is the end of its step.
+        return replace(history, start=history.start - max(history.resolution_s // STEP_S - 1, 0) * STEP_S)

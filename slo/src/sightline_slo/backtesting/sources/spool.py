@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from sightline_core.errors import SightlineError
+from sightline_slo.backtesting.resolution import spread_rows
 from sightline_slo.evaluate.history import History, from_columns
 
 if TYPE_CHECKING:
@@ -69,7 +70,7 @@ class Spool:
             return None
         seconds, bad, total = (np.concatenate(parts, dtype=np.float64) for parts in zip(*chunks, strict=True))
         try:
-            return from_columns(seconds, bad, total)
+            return spread_rows(from_columns(seconds, bad, total), seconds)
         except ValueError as error:
             raise SightlineError("invalid history", where=f"{self._source}, {key}", why=str(error)) from error
 
