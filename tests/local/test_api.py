@@ -224,3 +224,23 @@ def test_what_check_refuses_is_refused(backend: Running, path: str, body: dict[s
     answer = backend.send("api", "POST", path, json.dumps(body))
     assert answer.status == 400, answer.body
     assert backend.send("api", "POST", path, json.dumps({**body, "unknown": 1})).status == 400
+
+
+def test_an_slo_and_its_alerts_take_only_some_monitors(backend: Running, vendor: Any) -> None:
+    """Log monitors and unknown IDs are refused; service checks are taken, but get no alerts on the SLO."""
+    logs, service_check = (
+        backend.api("POST", "/api/v1/monitor", {"name": "Measured", "type": kind, "query": query})["id"]
+        for kind, query in (
+            ("log alert", 'logs("a").index("*").rollup("count").last("5m") > 1'),
+            ("service check", '"up".over("*").by("host").last(2).count_by_status()'),
+        )
+    )
+    body = {"name": "Up", "type": "monitor", "thresholds": [{"timeframe": "30d", "target": 99.0}]}
+    slo_id = backend.api("POST", "/api/v1/slo", body | {"monitor_ids": [service_check]})["data"][0]["id"]
+    api = family("ServiceLevelObjectivesApi")(vendor)
+    for wrong in (logs, 7):
+        errors = [f"Invalid payload: invalid monitor ids: {wrong}, monitors not found or not supported SLO"]
+        assert refused(400, api.create_slo, body | {"monitor_ids": [wrong]}) == errors
+        assert refused(400, api.update_slo, slo_id, body | {"monitor_ids": [wrong]}) == errors
+    alert = {"name": "Budget", "type": "slo alert", "query": f'error_budget("{slo_id}").over("30d") > 75'}
+    assert "metric monitors only" in refused(400, family("MonitorsApi")(vendor).create_monitor, alert)[0]

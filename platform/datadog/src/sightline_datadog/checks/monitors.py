@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
+from sightline_datadog.checks.slos import METRIC_MONITORS, list_monitors
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.inspection import monitor_query, options, read_query
 from sightline_datadog.query import tree
@@ -56,7 +58,8 @@ _QUERY = ("query",)
     "burn-rate alert that cannot trigger",
     "The alert can never trigger, or Datadog refuses its windows. A burn rate is at most 1/(1 - "
     "target). Long windows are 1 to 48 hours, the short window is shorter, and the SLO must have the "
-    "timeframe.",
+    "timeframe. An SLO of monitors can only have alerts if all are metric monitors. A long window that is not whole "
+    "hours, or a short one that is not whole minutes, is a warning.",
     fix="Use a lower threshold, a higher target, or another window.",
 )
 def check_burn_rate(document: Document, among: Among) -> Iterator[Fault]:
@@ -75,6 +78,10 @@ def check_burn_rate(document: Document, among: Among) -> Iterator[Fault]:
     slo = _slo(query.slo_id, among)
     if slo is None:
         return
+    for _, key, monitor_type in list_monitors(slo, among):
+        if monitor_type not in METRIC_MONITORS:
+            message = f"alerts need an SLO of metric monitors only, but the type of `{key}` is `{monitor_type}`"
+            yield Fault(message, "let that monitor notify, or use a metric or time-slice SLO", _QUERY)
     targets = {each.get("timeframe"): float(each.get("target") or 0) for each in slo.body.get("thresholds") or []}
     if query.over not in targets:
         yield Fault(f"the SLO has no timeframe {query.over}", f"use one of {', '.join(map(str, targets))}", _QUERY)
@@ -92,6 +99,10 @@ def _windows(query: tree.BurnRate) -> Iterator[Fault]:
     if not HOUR <= query.long_window_s <= LONGEST_H * HOUR:
         message = f"unsupported long window {format_duration(query.long_window_s)}"
         yield Fault(message, "choose one from 1h to 48h", _QUERY)
+    elif query.long_window_s % HOUR or query.short_window_s % 60:
+        pair = f"{format_duration(query.long_window_s)}/{format_duration(query.short_window_s)}"
+        fix = "use whole hours for the long window, and whole minutes for the short"
+        yield Fault(f"Datadog may refuse the windows {pair}", fix, _QUERY, severity=Severity.WARNING)
     if query.short_window_s >= query.long_window_s:
         yield Fault("the short window must be shorter than the long one", "use a twelfth of the long window", _QUERY)
     if query.threshold <= 0:

@@ -8,6 +8,7 @@ from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.query import parse_metric_query, tree
+from sightline_datadog.references import references
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -84,16 +85,29 @@ def _query_of(specification: dict[str, Any]) -> dict[str, Any] | None:
 
 MOST_MONITORS = 20
 _DECIMALS_OF_MONITORS = 2
+METRIC_MONITORS = frozenset({"metric alert", "query alert"})
+"""The types of metric, integration, APM metric, anomaly, forecast and outlier monitors."""
+UPTIME_MONITORS = METRIC_MONITORS | {"synthetics alert", "service check"}
+"""The types of monitors that an SLO can measure."""
+
+
+def list_monitors(slo: Document, among: Among) -> Iterator[tuple[int, str, str]]:
+    """Yield the position, the key and the type of each monitor of an SLO that is among the documents."""
+    for index, reference in enumerate(slo.body.get("monitor_ids") or [] if slo.body.get("type") == "monitor" else []):
+        for kind, key in references(reference):
+            if kind is Kind.MONITOR and (monitor := among.get((kind, key))) and monitor.body.get("type"):
+                yield index, key, str(monitor.body["type"])
 
 
 @rule(
     "DDC015",
     "inconsistent SLO",
     "Parts of the SLO contradict each other: a duplicate timeframe, a primary timeframe or target "
-    "without a matching threshold, or a wrong number of monitors.",
+    "without a matching threshold, a wrong number of monitors, or a monitor that is not a metric, synthetic or "
+    "service check monitor.",
     fix="Follow the help.",
 )
-def check_slo_agrees(document: Document, _among: Among) -> Iterator[Fault]:
+def check_slo_agrees(document: Document, among: Among) -> Iterator[Fault]:
     """Compare the thresholds with each other, with the primary one, and with the limits of monitor-based SLOs.
 
     https://docs.datadoghq.com/service_level_objectives/monitor/
@@ -124,6 +138,10 @@ def check_slo_agrees(document: Document, _among: Among) -> Iterator[Fault]:
     if body.get("type") == "monitor" and not 1 <= len(body.get("monitor_ids") or []) <= MOST_MONITORS:
         count = len(body.get("monitor_ids") or [])
         yield Fault(f"an SLO of {count} monitors is not supported", f"use 1 to {MOST_MONITORS}", ("monitor_ids",))
+    for index, key, monitor_type in list_monitors(document, among):
+        if monitor_type not in UPTIME_MONITORS:
+            message = f"an SLO cannot measure the monitor `{key}`, whose type is `{monitor_type}`"
+            yield Fault(message, "use a metric, synthetic or service check monitor", ("monitor_ids", index))
 
 
 RULES = ("FREQ", "INTERVAL", "COUNT", "UNTIL", "BYDAY")

@@ -13,10 +13,11 @@ if TYPE_CHECKING:
 
 Result = TypeVar("Result")
 
-_KEYS = "check DD_API_KEY, DD_APP_KEY and the scopes of the application key"
+CHECK_KEYS = "check DD_API_KEY, DD_APP_KEY and the scopes of the application key"
+RESTRICTED = "this object may be restricted to other roles or teams, or the application key lacks the permission"
 _HINTS = {
     401: "check DD_API_KEY",
-    403: _KEYS,
+    403: CHECK_KEYS,
     404: "check DD_HOST: it does not look like the Datadog API",
     429: "wait, then push again; finished changes are detected",
 }
@@ -35,6 +36,19 @@ def require_available(answer: Answer, what: str) -> Answer:
     if answer.status in {401, 403, 408, 429} or answer.status >= 500 or 300 <= answer.status < 400:
         raise _failure(answer, what)
     return answer
+
+
+def require_object_answer(answer: Answer, what: str) -> Answer:
+    """As `require_available`, for a request about single objects after their list was read with the same keys.
+
+    A 403 is then a refusal of these objects, because Datadog restricts access to each one separately.
+    """
+    return answer if answer.status == 403 else require_available(answer, what)
+
+
+def describe_refusal(answer: Answer) -> str:
+    """Return why Datadog refused to change an object."""
+    return f"{_why(answer)}: {RESTRICTED}" if answer.status == 403 else answer.errors
 
 
 def extract(answer: Answer, read: Callable[[object], Result], what: str) -> Result:

@@ -13,6 +13,7 @@ from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import Mark
 from sightline_datadog.references import references, resolve
+from sightline_datadog.sync.answers import CHECK_KEYS, RESTRICTED, describe_refusal
 from sightline_datadog.sync.create import Writer
 from sightline_datadog.sync.deletable import find_undeletable
 from sightline_datadog.sync.endpoints import ENDPOINTS, Call, metric_path
@@ -52,7 +53,13 @@ def apply(
     if plan.blocked:
         raise SightlineError("the plan has problems and cannot be applied", help="print the plan and fix them")
     run = _Run(plan, transport, Writer(transport, pause), dict(plan.ids))
-    return apply_levels(run.levels(), run.attempt, observe, workers=workers)
+    outcomes = apply_levels(run.levels(), run.attempt, observe, workers=workers)
+    # A new object has no restrictions yet, so if nothing else worked either, the keys are the cause.
+    for outcome in outcomes if all(outcome.error for outcome in outcomes) else ():
+        if outcome.change.action is Action.CREATE and outcome.error.endswith(RESTRICTED):
+            why = outcome.error.removesuffix(f": {RESTRICTED}")
+            raise SightlineError(f"cannot {_what(outcome.change)}", why=why, help=CHECK_KEYS)
+    return outcomes
 
 
 @dataclass(slots=True)
@@ -91,7 +98,7 @@ class _Run:
             return Outcome(change, reason, identity)
         answer = self.writer.send(ENDPOINTS[change.kind].delete(identity, change.body), _what(change))
         done = answer.ok or answer.status == 404
-        return Outcome(change, "" if done else answer.errors, identity)
+        return Outcome(change, "" if done else describe_refusal(answer), identity)
 
     def _write(self, change: Change) -> Outcome[Change]:
         body = resolve(change.body, self.ids)
@@ -102,7 +109,7 @@ class _Run:
             return self._metric(change, body)
         if change.id is not None:
             answer = self.writer.send(ENDPOINTS[change.kind].update(change.id, body), _what(change))
-            return Outcome(change, "" if answer.ok else answer.errors, change.id)
+            return Outcome(change, "" if answer.ok else describe_refusal(answer), change.id)
         created_id, refusal = self.writer.create(Mark(self.plan.project, change.kind, change.key), body)
         return Outcome(change, refusal, created_id or None)
 
@@ -112,7 +119,7 @@ class _Run:
         document = {"data": {"type": "manage_tags", "id": change.key, "attributes": attributes}}
         answer = self.writer.send(Call(method, metric_path(change.key), body=document), _what(change))
         done = answer.ok or (answer.status == 409 and change.id is None)
-        return Outcome(change, "" if done else answer.errors, change.key)
+        return Outcome(change, "" if done else describe_refusal(answer), change.key)
 
 
 def _what(change: Change) -> str:

@@ -9,7 +9,7 @@ from sightline_core.http_client.answers import NoAnswerError
 from sightline_core.http_client.retry_policy import BROKEN, IDEMPOTENT, RetryPolicy
 from sightline_datadog.documents import NATURAL
 from sightline_datadog.ownership import Mark, read_mark
-from sightline_datadog.sync.answers import extract, require_available
+from sightline_datadog.sync.answers import describe_refusal, extract, require_available, require_object_answer
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.remote import list_entries
 
@@ -54,7 +54,7 @@ class Writer:
                 if answer.ok:
                     return extract(answer, lambda body: str(endpoint.unwrap(body)["id"]), what), ""
                 found = self._find(mark, title) if _duplicate(answer) else None
-                return (found, "") if found else ("", require_available(answer, what).errors)
+                return (found, "") if found else ("", describe_refusal(require_object_answer(answer, what)))
             self._pause(self._retry.backoff(attempt))
             found = self._find(mark, title)
             if found:
@@ -79,7 +79,7 @@ class Writer:
         for attempt in range(1, attempts + 1):
             answer, failure = self._try(call)
             if answer is not None and (not _inconclusive(answer) or attempt == attempts):
-                return require_available(answer, what)
+                return require_object_answer(answer, what)
             if failure is not None and attempt == attempts:
                 raise failure
             self._pause(self._retry.backoff(attempt))

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
-from sightline_datadog.sync.answers import require_available
+from sightline_datadog.sync.answers import require_object_answer
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -30,7 +30,7 @@ def find_undeletable(transport: Transport, changes: Sequence[Change]) -> dict[st
         ids = [str(each.id) for each in changes if each.action is Action.DELETE and each.kind is kind]
         for start in range(0, len(ids), _MOST):
             batch = ids[start : start + _MOST]
-            answer = require_available(
+            answer = require_object_answer(
                 transport.request("GET", path, query=[(name, ",".join(batch))]),
                 f"check which {kind.plural} can be deleted",
             )

@@ -11,7 +11,7 @@ from sightline_core.progress import Progress
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import TEXT, Mark, read_mark
 from sightline_datadog.references import references
-from sightline_datadog.sync.answers import extract
+from sightline_datadog.sync.answers import RESTRICTED, extract
 from sightline_datadog.sync.cache import Cache, no_cache
 from sightline_datadog.sync.endpoints import ENDPOINTS, metric_path
 
@@ -140,6 +140,10 @@ class _Reader:
             endpoint = ENDPOINTS[kind]
             call = endpoint.read(entry["id"], entry)
             answer = self.transport.request(call.method, call.path, query=call.query)
+            if answer.status == 403:
+                # A plan without it would create a copy, or overwrite fields that it cannot show.
+                what = f"cannot read {kind} {entry['id']} ({endpoint.titled(entry)})"
+                raise SightlineError(what, where=answer.where, why=answer.errors, help=RESTRICTED)
             if answer.status != 404:
                 body = extract(answer, endpoint.unwrap, f"read {kind} {entry['id']}")
                 self.cache.put(kind, entry["id"], body.get("modified_at"), body)

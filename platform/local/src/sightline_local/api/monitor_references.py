@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Collection, Iterable
 
-    from sightline_local.config.objects import Objects
+    from sightline_local.config.objects import Body, Objects
 
 _NUMBER = re.compile(r"\d+")
 _USERS = {
@@ -33,6 +33,12 @@ def references(objects: Objects, ids: Iterable[str]) -> dict[str, list[str]]:
             if users := [f"[{user['id']},{user['name']}]" for user in objects.find(index, monitor_id)]:
                 reasons.setdefault(monitor_id, []).append(_reason(objects, monitor_id, kind, users))
     return reasons
+
+
+def find_unsupported(objects: Objects, slo: Body, types: Collection[str]) -> list[str]:
+    """Return the IDs of an SLO's monitors that do not exist, or have none of the types."""
+    ids = map(str, slo["monitor_ids"] if slo["type"] == "monitor" else ())
+    return [monitor_id for monitor_id in ids if (objects.get("monitor", monitor_id) or {}).get("type") not in types]
 
 
 def _reason(objects: Objects, monitor_id: str, kind: str, who: list[str]) -> str:

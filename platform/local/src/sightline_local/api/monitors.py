@@ -7,13 +7,14 @@ from typing import TYPE_CHECKING, Any
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
+from sightline_datadog.checks.slos import METRIC_MONITORS
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.api import downtime_match, monitor_search, people
 from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object, names
 from sightline_local.api.envelope import iso
 from sightline_local.api.monitor_body import check_slo_alert, checked, grouped
 from sightline_local.api.monitor_groups import add_overall_state, shown_groups
-from sightline_local.api.monitor_references import references
+from sightline_local.api.monitor_references import find_unsupported, references
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -186,6 +187,9 @@ class Monitors:
         if isinstance(query, tree.BurnRate | tree.ErrorBudget):
             slo = await run_in_threadpool(self._objects.get, "slo", query.slo_id)
             check_slo_alert(query, slo)
+            if slo and await run_in_threadpool(find_unsupported, self._objects, slo, METRIC_MONITORS):
+                why = "alerts need an SLO of metric monitors only"
+                raise Refusal(400, f"The value provided for parameter 'query' is invalid: {why}")
         return made
 
 

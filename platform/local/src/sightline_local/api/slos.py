@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
+from sightline_datadog.checks.slos import UPTIME_MONITORS
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.slo import TIMEFRAMES, parse_slo
@@ -18,6 +19,7 @@ from sightline_datadog.query import parse_metric_query
 from sightline_local.api import fields, people
 from sightline_local.api.agreement import refuse_invalid
 from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object, names
+from sightline_local.api.monitor_references import find_unsupported
 from sightline_local.api.overall import overall
 from sightline_local.api.slo_count import shown
 from sightline_local.api.slo_history import history
@@ -67,7 +69,7 @@ class Slos:
 
     async def create(self, request: Request) -> Response:
         """Create, with the vendor's defaults."""
-        body = checked(await json_body(request))
+        body = await self._checked(await json_body(request))
         now = self._backend.now_s()
         slo_id = uuid.uuid4().hex
         added = {"id": slo_id, "type_id": TYPES[body["type"]], "monitor_tags": [], "creator": people.AUTHOR}
@@ -137,7 +139,7 @@ class Slos:
         given = await json_body(request)
         _name(given)
         old = await self._load(request)
-        body = checked({**given, "type": old["type"]})
+        body = await self._checked({**given, "type": old["type"]})
         kept = {key: old[key] for key in ("id", "type_id", "monitor_tags", "creator", "created_at")}
         made = {**body, **kept, "modified_at": self._backend.now_s()}
         await run_in_threadpool(self._objects.put, KIND, old["id"], made)
@@ -187,6 +189,14 @@ class Slos:
                 deleted.append(slo_id)
                 self._objects.delete(KIND, slo_id)
         return {"data": {"deleted": deleted, "updated": updated or None, "deleted_monitors": []}, "errors": errors}
+
+    async def _checked(self, body: Mapping[str, Any]) -> dict[str, Any]:
+        made = checked(body)
+        if ids := await run_in_threadpool(find_unsupported, self._objects, made, UPTIME_MONITORS):
+            # The vendor's words, as in DataDog/terraform-provider-datadog#579.
+            why = "monitors not found or not supported SLO"
+            raise Refusal(400, f"Invalid payload: invalid monitor ids: {', '.join(ids)}, {why}")
+        return made
 
     async def _load(self, request: Request, otherwise: str = "SLO not found: {id} not found") -> dict[str, Any]:
         slo_id = request.path_params["id"]
