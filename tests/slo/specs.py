@@ -8,12 +8,14 @@ SHOP = Path(__file__).resolve().parents[2] / "slo" / "specs" / "shop"
 
 BAD = "sum:pay.failed{*}.as_count()"
 TOTAL = "sum:pay.attempted{*}.as_count()"
+NOTIFY = '    alerting: {notify: ["@pagerduty-pay"]}\n'
 
 
 def spec(
     name: str = "success", *, objective: object = 99.5, period: str = "30d", bad: str = BAD, more: str = ""
 ) -> str:
     """Return one SLO of the service `pay`; `more` are lines of the SLO, at its indentation."""
+    more += "" if "alerting:" in more else NOTIFY
     return (
         f"version: datadog/v1\nservice: pay\nslos:\n  - name: {name}\n    objective: {objective}\n"
         f"    period: {period}\n    sli:\n      events:\n        error_query: {bad}\n"

@@ -25,7 +25,7 @@ def sli(error, total, part="error_query"):
 )
 def test_equal_queries_are_an_error(part, one, same):
     """They would make every event bad, or none."""
-    assert codes(slo(sli(one, ALL, part))) == (["SLO039"] if same else [])
+    assert codes(slo(sli(one, ALL, part))) == (["SLO039"] if same else ["SLO047"])
 
 
 def test_equal_metrics_are_an_error_too():

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from sightline_slo.compile import Options, compile_specs
 from sightline_slo.model import Backend, Events
 
-from .specs import BAD, FULL, TOTAL, spec
+from .specs import BAD, FULL, NOTIFY, TOTAL, spec
 
 KEYS = [
     (number, found[2])
@@ -87,8 +87,8 @@ def test_all_errors_are_reported_together() -> None:
         (spec(bad="1 + 2"), [("SLO015", 9, 22)]),
         (spec(bad=f"'{BAD[:-1]}'"), [("SLO014", 9, 21 + len(BAD))]),
         (spec(more="    alerting:\n      notify: [someone]\n"), [("SLO008", 12, 16)]),
-        (spec(more="    alerting:\n      labels: {severity: high}\n"), [("SLO017", 12, 16)]),
-        (spec(more="    alerting:\n      page_alert: {labels: {Team: X}}\n"), [("SLO017", 12, 29)]),
+        (spec(more="    alerting:\n      labels: {severity: high}\n"), [("SLO017", 12, 16), ("SLO048", 4, 11)]),
+        (spec(more="    alerting:\n      page_alert: {labels: {Team: X}}\n"), [("SLO017", 12, 29), ("SLO048", 4, 11)]),
         ("a: [x]\n" * 2, [("CORE002", 2, 1), ("SLO001", 1, 1)]),
     ],
 )  # fmt: skip
@@ -111,8 +111,8 @@ def test_the_suggested_objective_is_valid() -> None:
 def test_anchors_and_aliases_are_supported() -> None:
     """Only merge keys are errors."""
     events = f"events: {{error_query: '{BAD}', total_query: '{TOTAL}'}}"
-    text = spec(more=f"  - name: other\n    objective: 99\n    sli: &sli\n      {events}\n")
-    text += "  - name: third\n    objective: 99\n    sli: *sli\n"
+    text = spec(more=f"{NOTIFY}  - name: other\n    objective: 99\n    sli: &sli\n      {events}\n{NOTIFY}")
+    text += "  - name: third\n    objective: 99\n    sli: *sli\n" + NOTIFY
     compiled = compile_specs({"a.yaml": text})
     assert compiled.findings == ()
     assert [slo.key for slo in compiled.slos] == ["pay-success", "pay-other", "pay-third"]
@@ -122,7 +122,7 @@ def test_all_documents_of_a_file_are_read() -> None:
     """The second one is checked, too."""
     compiled = compile_specs({"a.yaml": f"---\n{spec('one')}---\n# empty\n---\n{spec('two')}..."})
     assert [slo.key for slo in compiled.slos] == ["pay-one", "pay-two"]
-    assert places(f"{spec('one')}---\n{spec('one')}") == [("SLO013", 15, 11)]
+    assert places(f"{spec('one')}---\n{spec('one')}") == [("SLO013", 16, 11)]
 
 
 def test_windows_line_ends_do_not_change_locations() -> None:

@@ -9,6 +9,7 @@ slos:
     runbook: https://runbooks.example/shop/cart-errors
     sli:
       http: {}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: CartErrors
     tests:
@@ -49,6 +50,7 @@ slos:
     runbook: https://runbooks.example/shop/cart-slow
     sli:
       http: {measure: latency, within: 300ms}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: CartSlow
     tests:

@@ -9,6 +9,7 @@ slos:
     runbook: https://runbooks.example/shop/catalog-errors
     sli:
       http: {}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: CatalogErrors
     tests:
@@ -49,6 +50,7 @@ slos:
     runbook: https://runbooks.example/shop/catalog-slow
     sli:
       http: {measure: latency, within: 300ms}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: CatalogSlow
     tests:

@@ -9,6 +9,7 @@ slos:
     runbook: https://runbooks.example/shop/checkout-errors
     sli:
       http: {method: POST}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: CheckoutErrors
     tests:
@@ -49,6 +50,7 @@ slos:
     runbook: https://runbooks.example/shop/checkout-slow
     sli:
       http: {measure: latency, within: 300ms, method: POST}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       # 20 is the fastest that 95 % can burn, so that 14.4 needs three checkouts of four to be slow.
       name: CheckoutSlow

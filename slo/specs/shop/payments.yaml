@@ -12,6 +12,7 @@ slos:
       kpi:
         bad: {metric: shop.payments.failed, where: {failure_class: system}}
         total: {metric: shop.payments.attempted}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: PaymentFailures
     tests:
@@ -76,6 +77,7 @@ slos:
     runbook: https://runbooks.example/shop/payments-slow
     sli:
       http: {measure: latency, within: 300ms}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: PaymentsSlow
     tests:

@@ -9,6 +9,7 @@ slos:
     runbook: https://runbooks.example/shop/storefront-errors
     sli:
       http: {}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: StorefrontErrors
     tests:
@@ -49,6 +50,7 @@ slos:
     runbook: https://runbooks.example/shop/storefront-slow
     sli:
       http: {measure: latency, within: 500ms}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
     alerting:
       name: StorefrontSlow
     tests:

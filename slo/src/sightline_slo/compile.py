@@ -107,9 +107,20 @@ def compile_specs(sources: Mapping[str, str], options: Options | None = None) ->
     found = [*checks.run(slos), *losses.of_backends(slos, options.backends, rewrites=options.rewrites)]
     if options.output is not None:
         found += losses.of_output(slos, options.output, rewrites=options.rewrites)
+    elif not options.backends:
+        found += losses.of_windows(slos)
     findings += suppressions.apply(slos, found, options.today, losses.possible_codes)
+    findings = _drop_irrelevant(findings, options.backends)
     mappings = tuple(support.verdict(slo, backend) for slo in slos for backend in options.backends)
     return Compiled(specs, tuple(ordered(findings)), sources, mappings)
+
+
+def _drop_irrelevant(findings: list[Diagnostic], backends: tuple[Backend, ...]) -> list[Diagnostic]:
+    """Drop warnings about Datadog's monitors if none are made, and those that follow from an undefined variable."""
+    irrelevant = {"SLO048", "SLO049"} if backends and Backend.DATADOG not in backends else set()
+    if any(finding.code == "SLO007" for finding in findings):
+        irrelevant.add("SLO047")
+    return [finding for finding in findings if finding.code not in irrelevant]
 
 
 def _read(sources: Mapping[str, str], options: Options, findings: list[Diagnostic]) -> list[Spec]:

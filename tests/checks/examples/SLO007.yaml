@@ -9,3 +9,4 @@ slos:
       events:
         error_query: sum:payments.failed{env:${enf}}.as_count()
         total_query: sum:payments.attempted{env:${env}}.as_count()
+    alerting: {notify: ["@pagerduty-shop"]}

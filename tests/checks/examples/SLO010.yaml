@@ -7,3 +7,4 @@ slos:
       events:
         error_query: sum:payments.failed{env:prod}.as_count()
         total_query: sum:payments.attempted{env:prod}.as_count()
+    alerting: {notify: ["@pagerduty-shop"]}

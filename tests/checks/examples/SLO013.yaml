@@ -7,9 +7,11 @@ slos:
       events:
         error_query: sum:payments.failed{env:prod}.as_count()
         total_query: sum:payments.attempted{env:prod}.as_count()
+    alerting: {notify: ["@pagerduty-shop"]}
   - name: success
     objective: 99.9
     sli:
       events:
         error_query: sum:payments.failed{env:prod}.as_count()
         total_query: sum:payments.attempted{env:prod}.as_count()
+    alerting: {notify: ["@pagerduty-shop"]}

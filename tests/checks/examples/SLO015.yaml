@@ -7,3 +7,4 @@ slos:
       events:
         error_query: sum:payments.failed{env:prod}.as_count()
         total_query: sum:payments.attempted{env:prod}
+    alerting: {notify: ["@pagerduty-shop"]}

@@ -7,3 +7,4 @@ slos:
       - {start: "2026-01-04T02:00", duration: 2h, timezone: Europa/Rom}
     sli:
       http: {method: POST}
+    alerting: {notify: ["@pagerduty-shop"]}

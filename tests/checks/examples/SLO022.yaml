@@ -6,3 +6,4 @@ slos:
     windows: google
     sli:
       http: {method: POST}
+    alerting: {notify: ["@pagerduty-shop"]}

@@ -7,3 +7,4 @@ slos:
       - {code: SLO016, reason: it was a report once}
     sli:
       http: {method: POST}
+    alerting: {notify: ["@pagerduty-shop"]}

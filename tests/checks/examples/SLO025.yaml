@@ -5,3 +5,4 @@ slos:
     objective: 94
     sli:
       http: {method: POST}
+    alerting: {notify: ["@pagerduty-shop"]}

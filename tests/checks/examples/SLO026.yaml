@@ -8,3 +8,4 @@ slos:
       - {name: slow, severity: ticket, long: 1d, short: 2h, burn_rate: 3}
     sli:
       http: {method: POST}
+    alerting: {notify: ["@pagerduty-shop"]}

@@ -8,3 +8,4 @@ slos:
       events:
         error_query: sum:payments.failed{team:${team}}.as_count()
         total_query: sum:payments.attempted{*}.as_count()
+    alerting: {notify: ["@pagerduty-shop"]}

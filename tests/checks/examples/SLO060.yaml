@@ -13,3 +13,4 @@ slos:
         errors: 0x1h 100% for 10m
         expect:
           page: 0m..5m
+    alerting: {notify: ["@pagerduty-shop"]}

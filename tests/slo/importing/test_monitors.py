@@ -73,7 +73,7 @@ def test_an_escalation_is_named():
 
 def test_each_object_has_the_id_that_it_was_imported_from():
     """So that `push --adopt` finds it whatever its name is. Two monitors with the same windows are two."""
-    one = imported((FAST, ""), (FAST, ""), (BUDGET.format(75), ""))
+    one = imported((FAST, "@a"), (FAST, ""), (BUDGET.format(75), ""))
     assert one.slo["datadog_ids"] == {"slo": "abc", "page-fast": "1", "page-window-2": "2", "budget": "3"}
     result = compile_specs(documents([one]))
     assert result.findings == ()
@@ -88,7 +88,7 @@ def test_each_object_has_the_id_that_it_was_imported_from():
 
 def test_the_id_of_a_renamed_window_is_an_error():
     """Otherwise its monitor would be left in Datadog, and alert a second time."""
-    text = documents([imported((FAST, ""))])["web"].replace("name: fast", "name: quick")
+    text = documents([imported((FAST, "@a"))])["web"].replace("name: fast", "name: quick")
     (finding,) = compile_specs({"web.yaml": text}).findings
     assert (finding.code, finding.message) == ("SLO002", "`home` has no object `page-fast`")
 

@@ -32,9 +32,9 @@ SCHEMA = json_schema(FileSpec, f"SLOs of a service, {VERSION}", version=VERSION)
 
 
 def test_a_spec_with_every_field_is_read() -> None:
-    """With each kind of SLI and backend, and one unused suppression."""
+    """With each kind of SLI and backend, and one unused suppression. Only the first SLO names recipients."""
     answer = compiled(FULL)
-    assert [each.code for each in answer.findings] == ["SLO023"]
+    assert [each.code for each in answer.findings] == ["SLO023", *["SLO048"] * 5]
     kinds = {each.kind: {backend: type(sli) for backend, sli in each.sli.items()} for each in answer.slos}
     both = dict.fromkeys(Backend, Events)
     assert kinds == {

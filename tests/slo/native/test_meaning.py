@@ -187,7 +187,7 @@ def test_suppressions_of_other_outputs_are_not_unused(code: str, form: str, back
 @pytest.mark.parametrize("label", ["service", "slo", "severity", "window", "long_window", "short_window"])
 def test_reserved_labels_cannot_be_overridden(label: str) -> None:
     """An own label `window` would hide which alert fired."""
-    assert codes(slo(more=f"    alerting: {{page_alert: {{labels: {{{label}: x}}}}}}\n")) == ["SLO017"]
+    assert codes(slo(more=f"    alerting: {{notify: ['@a'], page_alert: {{labels: {{{label}: x}}}}}}\n")) == ["SLO017"]
 
 
 @pytest.mark.parametrize("objective", [0, 100, 100.5])

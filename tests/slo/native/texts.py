@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from sightline_slo.compile import Compiled, Options, compile_specs
 from sightline_slo.model import Backend
+from tests.slo.specs import NOTIFY
 
 BOTH = tuple(Backend)
 
@@ -114,6 +115,7 @@ slos:
 
 def slo(sli: str = "http: {}", *, more: str = "", objective: object = 99.5) -> str:
     """Return one SLO of the service `pay`; `more` are lines of the SLO, at its indentation."""
+    more += "" if "alerting:" in more else NOTIFY
     return (
         f"version: sightline/v1\nservice: pay\nslos:\n  - name: success\n    objective: {objective}\n"
         f"    sli:\n      {sli}\n{more}"

@@ -40,6 +40,6 @@ def test_templates_of_the_user_stay_templates_if_they_are_valid(where):
 
 def test_templates_of_datadog_only_matter_to_prometheus():
     """Without it, they are fine."""
-    text = slo(more="    alerting: {annotations: {summary: '{{#is_alert}}x{{/is_alert}}'}}\n")
+    text = slo(more="    alerting: {notify: ['@a'], annotations: {summary: '{{#is_alert}}x{{/is_alert}}'}}\n")
     assert compiled(text, Backend.DATADOG).findings == ()
     assert compiled(text, Backend.PROMETHEUS).broken

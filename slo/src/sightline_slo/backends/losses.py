@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_slo.backends.output import FORMATS, output
-from sightline_slo.backends.support import verdict
+from sightline_slo.backends.support import datadog_windows, find_unsupported_windows, has_seconds, verdict
 from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ def of_backends(slos: Sequence[Slo], backends: Sequence[Backend], *, rewrites: b
     for slo in slos:
         for backend in backends:
             for reason in verdict(slo, backend).reasons:
-                span = slo.places.sli or slo.places.name
+                span = (slo.places.windows if reason.in_windows else slo.places.sli) or slo.places.name
                 if not reason.equivalence:
                     message = f"`{slo.key}` is not supported by {backend}: {reason.what}"
                     yield Diagnostic(UNSUPPORTED, Severity.ERROR, message, span, help=reason.fix, url=page(UNSUPPORTED))
@@ -54,6 +54,18 @@ def of_backends(slos: Sequence[Slo], backends: Sequence[Backend], *, rewrites: b
                 severity = severity if rewrites else Severity.ERROR
                 note = reason.equivalence
                 yield Diagnostic(REWRITTEN, severity, message, span, "", reason.fix, note, url=page(REWRITTEN))
+
+
+def of_windows(slos: Sequence[Slo]) -> Iterator[Diagnostic]:
+    """Yield the windows that Datadog does not support, for a run without a target backend.
+
+    They are errors if the SLO cannot even be tested on any of its backends, else warnings.
+    """
+    for slo in slos:
+        for reason in find_unsupported_windows(slo) if Backend.DATADOG in slo.sli else ():
+            unusable = len(slo.sli) == 1 and any(map(has_seconds, datadog_windows(slo)))
+            severity, span = Severity.ERROR if unusable else Severity.WARNING, slo.places.windows or slo.places.name
+            yield Diagnostic(UNSUPPORTED, severity, reason.what, span, help=reason.fix, url=page(UNSUPPORTED))
 
 
 def of_output(slos: Sequence[Slo], name: str, *, rewrites: bool) -> Iterator[Diagnostic]:

@@ -38,12 +38,14 @@ class Reason:
         equivalence: what is used instead, and why it is equivalent; empty if there is no equivalent.
         fix: how to change the SLO so that it is supported exactly.
         alerts_change: whether alerts fire at other times than those of the spec.
+        in_windows: whether it is about the alert windows instead of the SLI.
     """
 
     what: str
     equivalence: str
     fix: str
     alerts_change: bool = False
+    in_windows: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,6 +107,7 @@ def _datadog(slo: Slo) -> Iterator[Reason]:
         yield Reason(
             f"Datadog does not support the period {slo.period}, only {periods}", "", f"use {format_duration(nearest)}"
         )
+    yield from find_unsupported_windows(slo)
     yield from _windows(slo)
     sli = slo.sli[Backend.DATADOG]
     if isinstance(sli, Monitors) and slo.alerting_windows and any("$" not in monitor for monitor in sli.ids):
@@ -116,9 +119,14 @@ def _datadog(slo: Slo) -> Iterator[Reason]:
         equal = "the SLO shows each group, and its monitors alert on all groups together"
         rate = max(window.burn_rate for window in slo.alerting_windows)
         what = (
-            "the API does not support burn-rate monitors per group:"
+            "Sightline does not write burn-rate monitors per group:"
             f" one of two equal groups must burn at {2 * rate:g} instead of {rate:g}"
         )
+        # Datadog has such alerts, but documents no form for them in its API.
+        fix = "use one SLO per group, or add an alert by group to the SLO in Datadog's UI"
+        yield Reason(what, equal, fix, alerts_change=True)
+    elif slo.by and slo.budget_alert is not None:
+        what, equal = "Sightline does not write budget monitors per group", "the monitor alerts on all groups together"
         yield Reason(what, equal, "use one SLO per group", alerts_change=True)
     if slo.guard.min_events is not None or slo.guard.min_failures is not None:
         yield from _guard(slo)
@@ -133,13 +141,29 @@ def _datadog(slo: Slo) -> Iterator[Reason]:
         )
 
 
+def has_seconds(window: Window) -> bool:
+    """Whether the long or the short window is not a whole number of minutes."""
+    return bool(window.long_s % 60 or window.short_s % 60)
+
+
+def find_unsupported_windows(slo: Slo) -> Iterator[Reason]:
+    """Yield a reason for each pair of windows that Datadog's burn-rate monitors cannot have."""
+    for window in datadog_windows(slo):
+        if has_seconds(window):
+            what, fix = "windows with seconds", "use whole hours for the long window, and whole minutes for the short"
+        elif window.long_s < MIN_DATADOG_S:
+            what, fix = "long windows below 1h", "use a long window of 1h or more"
+        elif window.short_s >= window.long_s:
+            what, fix = "a short window that is not shorter than the long one", "use a twelfth of the long window"
+        else:
+            continue
+        yield Reason(f"Datadog does not support {what}: {_pair(window)} (`{window.name}`)", "", fix, in_windows=True)
+
+
 def _windows(slo: Slo) -> Iterator[Reason]:
     for window in slo.alerting_windows:
         made = _shorten(slo, window)
-        if window.long_s < MIN_DATADOG_S:
-            what = f"Datadog does not support long windows below 1h: {spelled(window.long_s)}"
-            yield Reason(what, "", "use a long window of 1h or more")
-        elif made is not window:
+        if made is not window:
             lost = min(made.burn_rate, slo.highest_burn_rate)
             what = f"a steady burn rate from {window.burn_rate:g} to {lost:.4g} never alerts"
             equal = f"{_pair(window)} → {_pair(made)}: both use {window.budget_percent:g} % of the budget"

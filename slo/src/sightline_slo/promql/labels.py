@@ -33,11 +33,16 @@ def find_label(node: Any, label: str) -> Carried:
 
 def find_selected(node: Any) -> frozenset[str]:
     """Return the labels by which the selectors in a parsed query select."""
+    return frozenset(matcher.name for selector in find_selectors(node) for matcher in selector.matchers.matchers)
+
+
+def find_selectors(node: Any) -> list[Any]:
+    """Return the vector selectors in a parsed query."""
     match type(node).__name__:
         case "VectorSelector":
-            return frozenset(matcher.name for matcher in node.matchers.matchers)
+            return [node]
         case "MatrixSelector":
-            return find_selected(node.vector_selector)
+            parts = [node.vector_selector]
         case "Call":
             parts = list(node.args)
         case "BinaryExpr":
@@ -46,7 +51,7 @@ def find_selected(node: Any) -> frozenset[str]:
             parts = [node.expr]
         case _:
             parts = []
-    return frozenset(name for part in parts for name in find_selected(part))
+    return [selector for part in parts for selector in find_selectors(part)]
 
 
 def _of_selector(node: Any, label: str) -> Carried:

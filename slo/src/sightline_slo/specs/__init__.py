@@ -80,20 +80,36 @@ def read(document: Located, context: Context, findings: list[Diagnostic]) -> Spe
         reader = cast("Reader", import_module(f"{__name__}.{FORMATS[value]}"))
         return reader.read(document, context, findings)
     near = did_you_mean(value, list(FORMATS)) if value else None
+    message = f"unsupported version `{value}`" if value else "missing field `version`"
     fix = f"did you mean `{near}`?" if near else "begin with `version: sightline/v1`"
     if value.startswith("pyrra.dev/"):
         fix = "convert it with `sightline slo import pyrra`"
-    findings.append(
-        Diagnostic(
-            codes.UNKNOWN_VERSION,
-            Severity.ERROR,
-            f"unsupported version `{value}`" if value else "missing field `version`",
-            document.span_of((key,)) if value else document.span.narrowed(0, 1),
-            help=fix,
-            url=page(codes.UNKNOWN_VERSION),
-        )
-    )
+    elif isinstance(document.value, dict) and key != "version":
+        message, fix = _explain_header(document.value) or (message, fix)
+    span = document.span_of((key,)) if value else document.span.narrowed(0, 1)
+    code = codes.UNKNOWN_VERSION
+    findings.append(Diagnostic(code, Severity.ERROR, message, span, help=fix, url=page(code)))
     return None
+
+
+def _explain_header(value: Mapping[str, object]) -> tuple[str, str] | None:
+    """Return the message and the help for an object of which only `apiVersion` or only `kind` is known."""
+    version, kind, spec = value.get("apiVersion"), value.get("kind"), value.get("spec")
+    headers = [name.rsplit("/", 1) for name in FORMATS if name.count("/") == 2]
+    if not version:
+        lines = [f"`apiVersion: {known}`" for known, its_kind in headers if its_kind == kind]
+        return ("missing field `apiVersion`", f"add {' or '.join(lines)}") if lines else None
+    kinds = [its_kind for known, its_kind in headers if known == version]
+    if version == "sloth.slok.dev/v1":
+        has_windows = isinstance(spec, dict) and spec.keys() & {"sloPeriod", "page", "ticket"}
+        kinds = ["AlertWindows" if has_windows else "PrometheusServiceLevel"]
+    if not kinds:
+        return None
+    others = f", or one of {', '.join(kinds[1:])}" if kinds[1:] else ""
+    if kind:
+        return f"unsupported kind `{kind}` of `{version}`", f"write `kind: {kinds[0]}`{others}"
+    message = "missing field `kind`" if others else f"`kind: {kinds[0]}` is missing"
+    return message, f"add `kind: {kinds[0]}`{others}"
 
 
 def _find_version(value: object) -> tuple[str, str]:

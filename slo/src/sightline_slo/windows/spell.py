@@ -15,4 +15,4 @@ def prometheus(seconds: int) -> str:
 
 def datadog(seconds: int) -> str:
     """Format a burn-rate window as Datadog's documentation does: `5m`, `1h`, `24h`, but two hours as `120m`."""
-    return "120m" if seconds == 7200 else format_duration(seconds, "hm")
+    return "120m" if seconds == 7200 else format_duration(seconds, "hms")
