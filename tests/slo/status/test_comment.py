@@ -54,6 +54,7 @@ def test_the_riskiest_comes_first(repository: Path, capsys: pytest.CaptureFixtur
     text = commented(capsys)
     titles = re.findall(r"^### ([A-Za-z ,]+)", text, re.MULTILINE)
     assert [each.strip() for each in titles] == [
+        "Effect",
         "Deletes",
         "Paging and notifications",
         "Objectives and what is measured",
@@ -61,7 +62,7 @@ def test_the_riskiest_comes_first(repository: Path, capsys: pytest.CaptureFixtur
     ]
     assert text.startswith(MARK + "\n")
     assert "**4 to delete, 4 to update, 4 to create** against `main`" in text
-    assert "5 of them are about paging and notifications." in text
+    assert "6 of them are about paging and notifications." in text
     assert "- delete slo `pay-gone`" in text
     assert "@@ thresholds[0].target @@\n- 99.5\n+ 99.9" in text
     assert "- @everybody\n+ @somebody" in text
@@ -208,3 +209,33 @@ def test_the_largest_pull_request_fits() -> None:
         r"Shortened: 1\d\d\d more left out\. See the output of `sightline slo comment --limit 0` for everything", text
     )
     assert "pay-1999" in comment(plan, [], "main")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "effect"),
+    [
+        (spec(), spec(objective=99), "objective: 99.5 % in 30d → **99 % in 30d**"),
+        (spec(), spec(objective=99), "page `fast`: 7.2 % errors over 1h/5m → **14.4 % errors over 1h/5m**"),
+        (spec(), spec(objective=90), "page `fast`: 7.2 % errors over 1h/5m → **none**"),
+        (spec(), spec(period="7d"), "→ **8.4 % errors over 1h/5m**"),
+        (spec(), spec(more="    alerting: {}\n"), "a page notifies: `@pagerduty-pay` → **none**"),
+        (BOTH, BOTH + "    guard: {min_events: 50}\n", "minimum of events for an alert: none → **50**"),
+        (SPEC, SPEC.replace("99.9", "99"), "1.44 % errors over 1h/5m → **14.4 % errors over 1h/5m**"),
+    ],
+    ids=["objective", "ratio", "unreachable", "period", "recipients", "guard", "prometheus"],
+)
+def test_the_effect_comes_first(repository, capsys, old, new, effect):
+    """Unfolded, and only for the SLO that changes."""
+    commit(repository, old)
+    (repository / "specs" / "p.yaml").write_text(new)
+    first = commented(capsys).split("\n### ")[1]
+    assert effect in first
+    assert "<details>" not in first
+    assert "pay-kept" not in first
+
+
+def test_new_wording_comes_after_the_objective(repository, capsys):
+    """The messages of the monitors repeat the objective, and still notify the same people."""
+    (repository / "specs" / "b.yaml").write_text(spec("moved", objective=99))
+    titles = re.findall("### (.*)", commented(capsys))
+    assert titles == ["Effect", "Objectives and what is measured (1)", "Other changes (3)"]

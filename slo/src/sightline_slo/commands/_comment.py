@@ -22,7 +22,13 @@ _MAX_LINE = 300
 
 
 def comment(
-    plan: Plan | None, findings: Sequence[Diagnostic], against: str, backtest: Sequence[str] = (), limit: int = 0
+    plan: Plan | None,
+    findings: Sequence[Diagnostic],
+    against: str,
+    backtest: Sequence[str] = (),
+    limit: int = 0,
+    *,
+    effects: Sequence[Block] = (),
 ) -> str:
     """Return the comment as Markdown.
 
@@ -32,8 +38,11 @@ def comment(
         against: the Git revision that the specs are compared with.
         backtest: lines about changed pages and tickets, from `report.difference_lines`.
         limit: the maximum number of characters, within GitHub's limit in bytes; 0 for no limit.
+        effects: the result of `list_effects`.
     """
     about = About(_COMMAND, "SLOs", MARK, code(against), f"the output of {code(f'{_COMMAND} --limit 0')}")
     lines = tuple(Block(f"{'  ' * line.startswith(' ')}- {code(line, _MAX_LINE)}\n") for line in backtest)
     more = [Group("\n### Backtest\n\n", lines)] if lines else []
-    return planned(plan, about, findings, more, limit=Size(limit, GITHUB.octets) if limit else UNLIMITED)
+    return planned(
+        plan, about, findings, more, limit=Size(limit, GITHUB.octets) if limit else UNLIMITED, effects=effects
+    )

@@ -45,13 +45,15 @@ def command(
     """Compile both revisions, compare them and print Markdown."""
     from sightline_slo.commands._changes import find_changes
     from sightline_slo.commands._comment import comment
+    from sightline_slo.commands._effects import list_effects
 
     result = read_and_compile(specs, variables, include, exclude)
-    plan = (
-        None if result.broken else find_changes(result, _compile_revision(specs, variables, include, exclude, against))
-    )
+    plan, effects = None, []
+    if not result.broken:
+        before = _compile_revision(specs, variables, include, exclude, against)
+        plan, effects = find_changes(result, before), list_effects(result.slos, before.slos)
     lines = _read_backtest(Path(backtest), against) if backtest else []
-    text = comment(plan, result.findings, against, lines, limit)
+    text = comment(plan, result.findings, against, lines, limit, effects=effects)
     Console.detect().out(text, end="")
     return 0
 

@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 
 MOST_ERRORS = 20
 """The most errors before the changes; the others follow after them, so that deletions are always visible."""
+MAX_EFFECTS = 20
+"""The same for effects."""
 _LEGEND = "`-` is the current state, `+` the documents."
 _LONGEST = 300
 """The longest message of a finding, in characters."""
@@ -31,10 +33,12 @@ def comment(
     findings: Sequence[Diagnostic] = (),
     more: Sequence[Group] = (),
     limit: Size = GITHUB,
+    *,
+    effects: Sequence[Block] = (),
 ) -> str:
     """Return the Markdown, which begins with the marker.
 
-    Errors come first, then the changes by risk, then `more`, then warnings.
+    Errors come first, then the effects, then the changes by risk, then `more`, then warnings.
 
     Args:
         plan: the plan; None if there is none.
@@ -42,13 +46,16 @@ def comment(
         findings: all findings, including those of the plan.
         more: further groups.
         limit: the longest size. If the report is longer, the least important parts are left out.
+        effects: what the changes mean for those who are alerted.
     """
     errors = [each for each in findings if each.is_error]
     others = [each for each in findings if not each.is_error]
     changes = () if plan is None else plan.pending
     groups = [
         _group("Problems", [_finding(each) for each in errors[:MOST_ERRORS]]),
+        _group("Effect", effects[:MAX_EFFECTS]),
         *_by_risk(changes, about),
+        _group("Further effects", effects[MAX_EFFECTS:]),
         _group("Left alone", [_left(each) for each in (plan.of(Action.UNMANAGED) if plan else ())]),
         *more,
         _group("Findings", [_finding(each) for each in [*errors[MOST_ERRORS:], *others]]),

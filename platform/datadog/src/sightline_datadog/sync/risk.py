@@ -28,6 +28,7 @@ class Risk(StrEnum):
 
 
 _HANDLE = re.compile(r"(?<![\w.])@[\w.-]+")
+_ROUTING = re.compile(r"@\S+|\{\{[^{}]*\}\}")
 _PAGE = "severity:page"
 # `alert` is an alert of Prometheus, in a comment on SLOs.
 _ROUTED = frozenset({"alert", Kind.MONITOR, Kind.SYNTHETICS, Kind.DOWNTIME, Kind.NOTIFICATION_RULE})
@@ -38,17 +39,26 @@ def risk(change: Change) -> Risk:
     """Return the risk of a change.
 
     `PAGING`: it affects notifications, because the object has a handle such as `@pagerduty` or the tag `severity:page`,
-    or mutes or routes notifications. `BUDGET`: it changes an SLO or a correction.
+    or mutes or routes notifications. `BUDGET`: it changes an SLO or a correction. New wording of a message, with the
+    same handles, conditions and variables, is a plain `CHANGE`.
     """
     if change.action is Action.KEEP:
         return Risk.NONE
     if change.action is Action.DELETE:
         return Risk.DELETE
+    if change.action is Action.UPDATE and _is_reworded(change):
+        return Risk.CHANGE
     if change.kind in _ROUTED and (_notifies(change.kind, change.body or {}) or _notified(change)):
         return Risk.PAGING
     if change.kind in _MEASURED and change.action is Action.UPDATE:
         return Risk.BUDGET
     return Risk.CHANGE if change.action is Action.UPDATE else Risk.NEW
+
+
+def _is_reworded(change: Change) -> bool:
+    if [field.path for field in change.fields] != ["message"] or change.fields[0].note:
+        return False
+    return _ROUTING.findall(str(change.fields[0].before)) == _ROUTING.findall(str(change.fields[0].after))
 
 
 def _notifies(kind: Kind, body: Mapping[str, Any]) -> bool:
