@@ -187,7 +187,8 @@ class Monitors:
         if isinstance(query, tree.BurnRate | tree.ErrorBudget):
             slo = await run_in_threadpool(self._objects.get, "slo", query.slo_id)
             check_slo_alert(query, slo)
-            if slo and await run_in_threadpool(find_unsupported, self._objects, slo, METRIC_MONITORS):
+            others = await run_in_threadpool(find_unsupported, self._objects, slo, METRIC_MONITORS) if slo else []
+            if others:
                 why = "alerts need an SLO of metric monitors only"
                 raise Refusal(400, f"The value provided for parameter 'query' is invalid: {why}")
         return made
