@@ -90,7 +90,7 @@ def test_a_counter_that_never_ticked_is_zero_not_a_gap() -> None:
         ({"type": "slo alert", "query": "burn_rate("}, "invalid query"),
         ({"type": "query alert", "query": 'formula("a").last("5m") > 1'}, "unknown query `a`"),
         ({"type": "query alert", "query": "avg(next_1h):avg:a{*} > 1"}, "`avg(next_1h)`"),
-        ({"type": "query alert", "query": "percentile(last_5m):p95:a{*} > 1"}, "`percentile(last_5m)`"),
+        ({"type": "query alert", "query": "max(next_1w):avg:a{*} > 1"}, "`max(next_1w)`"),
         ({"type": "query alert", "query": "avg(last_5m):top(avg:a{*} by {host}, 5, 'mean', 'desc') > 1"}, "`top`"),
         ({"type": "query alert", "query": "avg(last_5m):sum:a{*}.as_count() > 1"}, "use `sum`"),
         ({"type": "composite", "query": "1 && 2"}, "states of other monitors"),

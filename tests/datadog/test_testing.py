@@ -494,7 +494,7 @@ def test_a_faulty_file_is_refused_with_a_place(write: Write, change: dict[str, A
 
 def test_a_monitor_that_is_not_evaluated_uses_its_metric(tmp_path: Path) -> None:
     """The test says why there is no evaluation, and not that the series is unused."""
-    body = {"type": "metric alert", "query": "percentile(last_10m):p95:web.duration{*} > 1.5"}
+    body = {"type": "metric alert", "query": "max(next_1w):forecast(p95:web.duration{*}, 'linear', 1) > 1.5"}
     series = [{"metric": "web.duration", "type": "distribution", "interval": "1m", "values": "0.2x20"}]
     case = {"name": "slow", "lasts": "1h", "series": series, "expect": [{"monitor": "slow", "not_evaluated": True}]}
     path = tmp_path / "slow.test.yaml"

@@ -33,8 +33,8 @@ def aggregate(method: str, values: Sequence[float]) -> float:
     level = percentile_of(method)
     if level is None:
         raise NotEvaluatedError(f"unsupported aggregator `{method}` over several series")
-    # The nearest-rank percentile; Datadog's sketches are within 1 % of it.
-    return sorted(values)[max(math.ceil(level * len(values)), 1) - 1]
+    # The nearest-rank percentile; Datadog's sketches are within 1 % of it. Unrounded, 99.9 % of 1,000 exceeds 999.
+    return sorted(values)[max(math.ceil(round(level * len(values), 6)), 1) - 1]
 
 
 def _mean(values: Sequence[float]) -> float:

@@ -42,8 +42,8 @@ def compute_on_sums(expression: tree.Expression, sums: Mapping[tree.MetricQuery,
 on_sums = compute_on_sums  # the old name
 
 
-def refuse_functions(expression: tree.Expression) -> None:
-    """Check that an expression can be computed on sums.
+def refuse_functions(expression: tree.Expression, context: str = "as_count") -> None:
+    """Check that an expression can be computed on one value for each query; errors name `context` as the cause.
 
     Raises:
         NotEvaluatedError: it contains an unsupported function.
@@ -51,13 +51,13 @@ def refuse_functions(expression: tree.Expression) -> None:
     refuse_unknown(expression)
     match expression:
         case tree.Arithmetic(left=left, right=right):
-            refuse_functions(left)
-            refuse_functions(right)
+            refuse_functions(left, context)
+            refuse_functions(right, context)
         case tree.Function(name=name, arguments=arguments):
             if name not in POINTWISE and name not in FILLING:
-                raise NotEvaluatedError(f"unsupported function `{name}` with `as_count`")
+                raise NotEvaluatedError(f"unsupported function `{name}` with `{context}`")
             for each in arguments:
-                refuse_functions(each)
+                refuse_functions(each, context)
         case _:
             pass
 

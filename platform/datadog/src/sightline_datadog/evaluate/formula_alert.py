@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.evaluate import counted, functions, pointwise, search_alert
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.lines import Lines, Value, aggregate_window, combine, resolve_shifts
+from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.evaluate.thresholds import Thresholds, read_thresholds
 from sightline_datadog.evaluate.windows import Window, bounds
 from sightline_datadog.query import alerts, parse_metric_query, tree
@@ -101,6 +102,8 @@ def _of_metric(
     if any(each.has("as_count") for each in tree.queries(ready)):
         return counted.sums(ready, span, sources.metrics)
     aggregator = str(variable.get("aggregator") or "avg")
+    if aggregator == "percentile":
+        return compute_percentiles(ready, span, sources.metrics)
     if aggregator not in {"avg", "sum", "min", "max"}:
         raise NotEvaluatedError(f"unsupported aggregator `{aggregator}` over a window")
     lines = pointwise.lines(ready, span, sources.metrics)

@@ -36,8 +36,11 @@ POINTWISE: dict[str, Callable[[float, float], float | None]] = {
 PER = {"per_second": 1, "per_minute": 60, "per_hour": 3600, "derivative": 1}
 FILLING = frozenset({"default_zero", "default"})
 COUNTS = frozenset({"count_nonzero", "count_not_null"})
-KNOWN = frozenset({*POINTWISE, *PER, *FILLING, *COUNTS, "diff", "cumsum", "moving_rollup", "timeshift"})
+CHANGES = frozenset({*PER, "diff", "monotonic_diff"})
+EWMA_SPANS = {f"ewma_{span}": span for span in (1, 3, 5, 7, 10, 20)}
+KNOWN = frozenset({*POINTWISE, *CHANGES, *EWMA_SPANS, *FILLING, *COUNTS, "cumsum", "moving_rollup", "timeshift"})
 RATE_LOOKBACK_S = 300
+_EWMA_LOOKBACK_SPANS = 4  # older points weigh less than 0.04 % together
 _ROLLUPS = ("avg", "sum", "min", "max")
 
 
@@ -68,16 +71,17 @@ def refuse_unknown(expression: tree.Expression) -> None:
             pass
 
 
-def lookback_s(expression: tree.Expression) -> int:
-    """Return how many seconds of data before the window the functions of an expression need."""
+def lookback_s(expression: tree.Expression, step_s: int = 60) -> int:
+    """Return how many seconds of data before the window an expression needs, with points `step_s` apart."""
     match expression:
         case tree.Arithmetic(left=left, right=right):
-            return max(lookback_s(left), lookback_s(right))
+            return max(lookback_s(left, step_s), lookback_s(right, step_s))
         case tree.Function(name="moving_rollup", arguments=(inner, tree.Number(value=seconds), *_)):
-            return lookback_s(inner) + round(seconds)
+            return lookback_s(inner, step_s) + round(seconds)
         case tree.Function(name=name, arguments=arguments):
-            own = RATE_LOOKBACK_S if name in PER or name == "diff" else 0
-            return own + max((lookback_s(each) for each in arguments), default=0)
+            own = max(RATE_LOOKBACK_S, step_s) if name in CHANGES else 0
+            own += _EWMA_LOOKBACK_SPANS * EWMA_SPANS.get(name, 0) * step_s
+            return own + max((lookback_s(argument, step_s) for argument in arguments), default=0)
         case _:
             return 0
 
@@ -111,6 +115,10 @@ def _along(name: str, line: Line, number: float, texts: Sequence[str], grid: Seq
         return {moment: line.get(moment, number) for moment in sorted({*line, *grid})}
     if name == "moving_rollup":
         return _moving(line, round(number), texts[0] if texts else "avg")
+    if name in EWMA_SPANS:
+        return _smooth(line, EWMA_SPANS[name])
+    if name == "monotonic_diff":
+        return {moment: change for moment, change in _changes(line, None).items() if change >= 0}
     return _added_up(line) if name == "cumsum" else _changes(line, PER.get(name))
 
 
@@ -133,6 +141,14 @@ def _moving(line: Line, width_s: int, method: str) -> Line:
         value = float(len(inside)) if method == "count" else aggregate_window(method, inside)
         if value is not None:
             result[moment] = value
+    return result
+
+
+def _smooth(line: Line, span: int) -> Line:
+    average, result = None, {}
+    for moment, value in sorted(line.items()):
+        average = value if average is None else average + (value - average) * 2 / (span + 1)
+        result[moment] = average
     return result
 
 

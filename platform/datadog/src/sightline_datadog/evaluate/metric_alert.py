@@ -17,6 +17,7 @@ from sightline_datadog.evaluate.functions import refuse_unknown
 from sightline_datadog.evaluate.interface import MonitorResult
 from sightline_datadog.evaluate.lines import aggregate_window, resolve_shifts
 from sightline_datadog.evaluate.missing import missing, no_data_delay_s
+from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.evaluate.pointwise import Span
 from sightline_datadog.evaluate.states import Evaluation
 from sightline_datadog.evaluate.thresholds import Thresholds, judge, read_thresholds
@@ -104,6 +105,8 @@ def evaluate_metric(watch: MetricWatch, now: int, source: MetricSource) -> Monit
 def _values(watch: MetricWatch, span: Span, source: MetricSource) -> dict[Group, float]:
     if watch.counts:
         return counted.sums(watch.expression, span, source)
+    if watch.window.aggregator == "percentile":
+        return compute_percentiles(watch.expression, span, source)
     lines = pointwise.lines(watch.expression, span, source)
     values = {group: aggregate_window(watch.window.aggregator, line) for group, line in lines.items()}
     return {group: value for group, value in values.items() if value is not None}

@@ -5,6 +5,7 @@ https://docs.datadoghq.com/monitors/guide/as-count-in-monitor-evaluations/
 
 from __future__ import annotations
 
+import sys
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -72,11 +73,12 @@ def lines(expression: tree.Expression, span: Span, source: MetricSource) -> Line
         NotEvaluatedError: it contains something that is not supported, or no query.
     """
     leaves = list(dict.fromkeys(tree.queries(expression)))
-    lookback = functions.lookback_s(expression)
+    # Many metrics report once a minute, whatever interval is requested.
+    lookback = functions.lookback_s(expression, max(60, span.interval, *map(rollup_s, leaves)))
     asked = {leaf: _ask(leaf, span, source, lookback, alone=len(leaves) == 1) for leaf in leaves}
     starts = {leaf: bucketed(leaf, span)[0] for leaf in leaves}
     start = min(starts.values(), default=span.start)
-    moments = _moments(asked, expression, start, span)
+    moments = _moments(asked, expression, start - lookback, span)
     union = sorted({moment for found in asked.values() for line in _tagged(found).values() for moment in line})
     values: dict[tree.MetricQuery, Lines] = {}
     for leaf, found in asked.items():
@@ -89,7 +91,7 @@ def lines(expression: tree.Expression, span: Span, source: MetricSource) -> Line
                 line = filling.fill_gaps(line, union, Fill("linear"))  # noqa: PLW2901 - as above
             ready[group] = line if lookback else filling.crop(line, starts[leaf], _end(leaf, span))
         values[leaf] = ready
-    result = _value(expression, values, moments)
+    result = compute(expression, values, moments, start)
     if not isinstance(result, dict):
         raise NotEvaluatedError("the formula has no query")
     return {group: filling.crop(line, start, max(span.end, span.known)) for group, line in result.items()}
@@ -144,20 +146,25 @@ def fills(expression: tree.Expression) -> bool:
             return False
 
 
-def _value(node: tree.Expression, values: Mapping[tree.MetricQuery, Lines], moments: Sequence[int]) -> Value:
+def compute(
+    node: tree.Expression, values: Mapping[tree.MetricQuery, Lines], moments: Sequence[int], start: int
+) -> Value:
+    """Compute an expression from the lines of its queries. Gaps are filled at `moments`; `cumsum` begins at `start`."""
     match node:
         case tree.Number(value=value):
             return value
         case tree.MetricQuery():
             return values[tree.queries(node)[0]]
         case tree.Arithmetic(operator=operator, left=left, right=right):
-            return combine(operator, _value(left, values, moments), _value(right, values, moments))
+            return combine(operator, compute(left, values, moments, start), compute(right, values, moments, start))
         case tree.Function(name=name, arguments=arguments):
-            inner = [_value(each, values, moments) for each in arguments if not isinstance(each, tree.Text)]
+            inner = [compute(each, values, moments, start) for each in arguments if not isinstance(each, tree.Text)]
             texts = [each.value for each in arguments if isinstance(each, tree.Text)]
             if name in functions.FILLING and inner and inner[0] == {} and not grouped(arguments[0]):
                 empty: Group = ()
                 inner[0] = {empty: {}}
+            if name == "cumsum" and inner and isinstance(inner[0], dict):
+                inner[0] = {group: filling.crop(line, start, sys.maxsize) for group, line in inner[0].items()}
             return functions.apply(name, inner, texts, moments)
         case _:
             raise NotEvaluatedError("unexpected string in a formula")

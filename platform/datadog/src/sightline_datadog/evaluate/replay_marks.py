@@ -70,7 +70,7 @@ def changes(monitor: Monitor, sources: Sources, moments: Sequence[int]) -> list[
 
 def _of_metric(watch: MetricWatch, sources: Sources, clock: Moments) -> Iterable[Flags]:
     window = watch.window
-    if window.cumulative or watch.options.get("require_full_window") is True:
+    if window.cumulative or window.aggregator == "percentile" or watch.options.get("require_full_window") is True:
         raise NotAtOnceError
     delay = watch.options.get("evaluation_delay")
     ends = clock - (int(delay) if isinstance(delay, int | float) else 0)

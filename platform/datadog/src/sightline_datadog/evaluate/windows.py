@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 Cumulative = Literal["", "1h", "1d", "1mo"]
 _HOUR, _DAY, _MONTH = 3600, 86400, 30 * 86400
 _CUMULATIVE = re.compile(r"(avg|sum|min|max)\(current_(1h|1d|1mo)\)$")
+_PERCENTILE = re.compile(r"percentile\(last_(\w+)\)$")
 _CHANGE = re.compile(r"(pct_)?change\((avg|sum|min|max)\(last_(\w+)\),(?:last_(\w+)|(\w+)_ago)\)$")
 
 
@@ -59,6 +60,9 @@ def read_window(query: MetricAlert) -> Window:
     found = _CUMULATIVE.match(query.other)
     if found:
         return cumulative_window(found[1], found[2])
+    found = _PERCENTILE.match(query.other)
+    if found and (length_s := window_seconds(found[1])):
+        return Window("percentile", length_s)
     found = _CHANGE.match(query.other)
     if found:
         length_s, shift_s = window_seconds(found[3]), window_seconds(found[4] or found[5])

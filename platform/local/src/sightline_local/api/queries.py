@@ -12,6 +12,7 @@ from sightline_datadog.query import canonical, tree
 from sightline_local.api import fields
 from sightline_local.api.answers import Refusal, answer, integer, json_body
 from sightline_local.api.query_lines import (
+    SCALAR_GRID,
     QueryWindow,
     computed,
     default_interval,
@@ -137,11 +138,14 @@ class Queries:
             name: {group: {0: value} for group, value in each.items()} for name, each in values.items()
         }
         rows: list[Group] | None = None
+        is_limited = False
         columns = []
         for formula, limit in _formulas(given, queries):
-            result = {group: line[0] for group, line in computed(formula, lines, [0]).items() if 0 in line}
+            result = {group: line[0] for group, line in computed(formula, lines, SCALAR_GRID).items() if 0 in line}
             if rows is None:
-                rows = _limited(result, limit)
+                rows, is_limited = _limited(result, limit), bool(limit)
+            elif not is_limited:
+                rows = sorted({*rows, *result})
             columns.append((formula, result))
         groups = rows or []
         keys = sorted({tag.partition(":")[0] for group in groups for tag in group})

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.evaluate import functions, pointwise
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.lines import Line, Lines, Value, combine, resolve_shifts
+from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.query import alerts, parse_formula, parse_metric_query, tree
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
@@ -28,6 +29,8 @@ https://docs.datadoghq.com/dashboards/functions/rollup/ shows a point in 20 s fo
 """
 MOST_BUCKETS = 750
 """What is measured bucket by bucket has no more of them: each is a search of its own."""
+SCALAR_GRID = (0,)
+"""The grid of formulas over queries that are already reduced to one value."""
 _STEPS = (
     10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 28_800, 43_200, 86_400,
     2 * 86_400, 4 * 86_400, 7 * 86_400, 14 * 86_400, 28 * 86_400, 364 * 86_400,
@@ -75,9 +78,7 @@ def metric_lines(text: str, window: QueryWindow, sources: Sources) -> list[tuple
     Raises:
         NotEvaluatedError: one cannot be read, or is not computed here; the message says which.
     """
-    expression, problems = parse_metric_query(text)
-    if expression is None or problems:
-        raise NotEvaluatedError(problems[0].message if problems else "it is empty")
+    expression = _parse_query(text)
     span = pointwise.Span(window.start, window.end, window.interval, window.now)
 
     def compute(part: tree.Expression, given: Sources) -> Lines:
@@ -90,6 +91,13 @@ def metric_lines(text: str, window: QueryWindow, sources: Sources) -> list[tuple
         return [(expression, compute(expression, sources))]
     batched = replace(sources, metrics=batch_queries(sources, expression.parts, compute))
     return [(part, compute(part, batched)) for part in expression.parts]
+
+
+def _parse_query(text: str) -> tree.Expression:
+    expression, problems = parse_metric_query(text)
+    if expression is None or problems:
+        raise NotEvaluatedError(problems[0].message if problems else "it is empty")
+    return expression
 
 
 def _compute_single(query: Mapping[str, Any], window: QueryWindow, sources: Sources) -> Lines:
@@ -136,6 +144,9 @@ def query_values(query: Mapping[str, Any], window: QueryWindow, sources: Sources
         NotEvaluatedError: it is not computed here.
     """
     kind = str(query.get("data_source"))
+    if kind == "metrics" and query.get("aggregator") == "percentile":
+        span = pointwise.Span(window.start, window.end, window.interval, window.now)
+        return compute_percentiles(resolve_shifts(_parse_query(str(query.get("query") or ""))), span, sources.metrics)
     if kind == "metrics":
         lines = _compute_single(query, window, sources)
         reduce = _aggregator(str(query.get("aggregator") or "avg"))
@@ -168,6 +179,8 @@ def _value(node: tree.Expression, values: Mapping[str, Lines], grid: Sequence[in
             return combine(operator, _value(left, values, grid), _value(right, values, grid))
         case tree.Function(name="top", arguments=(first, *_)):
             return _select_top(node, _value(first, values, grid))
+        case tree.Function(name=name) if grid is SCALAR_GRID and name in {"monotonic_diff", *functions.EWMA_SPANS}:
+            raise NotEvaluatedError(f"unsupported function `{name}` in the formula of a single value")
         case tree.Function(name=name, arguments=arguments, calls=()) if name in _FORMULA_FUNCTIONS:
             inner = [_value(each, values, grid) for each in arguments if not isinstance(each, tree.Text)]
             texts = [each.value for each in arguments if isinstance(each, tree.Text)]

@@ -19,7 +19,7 @@ def compute_quantile(bins: Sequence[tuple[float, float, float]], level: float) -
     total = math.fsum(count for _, _, count in bins)
     if total <= 0:
         return None
-    rank = level * total
+    rank = round(level * total, 6)  # unrounded, 99.9 % of 1,000 exceeds 999
     seen = 0.0
     for low, high, count in bins:
         if seen + count >= rank:

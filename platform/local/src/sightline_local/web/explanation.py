@@ -102,10 +102,13 @@ class Explanation:
         if not isinstance(watch, _ThresholdWatch) or self.state is None or self.state.state == "NOT EVALUATED":
             return None
         value, missing = self.state.values.get("value"), self.state.missing is not None
+        aggregator = watch.method if isinstance(watch, SearchWatch) else watch.window.aggregator
+        if isinstance(watch, MetricWatch) and aggregator == "percentile":
+            aggregator = ", ".join(dict.fromkeys(query.aggregator for query in tree.queries(watch.expression)))
         return {
             **asdict(watch.thresholds),
             "window": asdict(watch.window),
-            "aggregator": watch.method if isinstance(watch, SearchWatch) else watch.window.aggregator,
+            "aggregator": aggregator,
             "value": None if missing else value,
             "counted_as_zero": missing and value == 0,
             "unit": asdict(self._find_unit()),
