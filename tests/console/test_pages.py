@@ -44,7 +44,7 @@ PAGES = {
     "events": ("events", "[Triggered] PaymentFailures"),
     "dashboards": ("dashboards", "Every widget once"),
     "dashboard": ("dashboards/{board}", "Failed payments by reason"),
-    "odd dashboard": ("dashboards/{odd}", "Unsupported widget type: sunburst"),
+    "odd dashboard": ("dashboards/{odd}", "Unsupported widget type: iframe"),
     "intake": ("intake", "dogstatsd.udp"),
     "nowhere": ("nowhere", "Page not found"),
 }

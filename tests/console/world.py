@@ -38,6 +38,11 @@ LOG_REQUEST = {
     "queries": [{"data_source": "logs", "name": "lines", **LOG_QUERY}],
     "formulas": [{"formula": "abs(lines) * 1e0", "alias": "lines"}],
 }
+LIST_REQUEST = {
+    "response_format": "event_list",
+    "columns": [],
+    "query": {"data_source": "logs_stream", "query_string": "status:error"},
+}
 BOARD = {
     "title": "Every widget once",
     "layout_type": "ordered",
@@ -45,7 +50,9 @@ BOARD = {
     "widgets": [
         {"definition": {"type": "note", "content": "Who pages: **checkout**. <b>not bold</b>"}},
         {"definition": {"type": "query_table", "title": "Errors in logs", "requests": [LOG_REQUEST]}},
-        {"definition": {"type": "sunburst", "title": "A kind nobody draws", "requests": []}},
+        {"definition": {"type": "iframe", "url": "https://example.com"}},
+        {"definition": {"type": "sunburst", "title": "Shares", "requests": [LOG_REQUEST]}},
+        {"definition": {"type": "list_stream", "title": "Errors", "requests": [LIST_REQUEST]}},
     ],
 }
 

@@ -35,7 +35,7 @@ from sightline_local.api.answers import Refusal, answer
 from sightline_local.api.faults import Faults
 from sightline_local.api.limits import Limits
 from sightline_local.guard import Guard, Rules
-from sightline_local.web import journeys, security, static, status, telemetry
+from sightline_local.web import journeys, security, static, status, telemetry, widgets
 from sightline_local.web import metrics as metric_pages
 from sightline_local.web import monitors as monitor_pages
 from sightline_local.web import slos as slo_pages
@@ -79,6 +79,7 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
             *monitor_pages.routes(backend),
             *slo_pages.routes(backend),
             *telemetry.routes(backend),
+            *widgets.routes(backend),
             *journeys.routes(backend),
             *security.routes(backend),
             *status.routes(backend),

@@ -64,7 +64,8 @@ def _holds(key: str, value: str, event: Mapping[str, Any]) -> bool:
     found = attribute_of(key, event)
     if found is None:
         return False
-    if value == "*":
+    # The local backend stores Datadog's status `warn` as `warning`.
+    if value == "*" or (key, value.lower(), found) == ("status", "warn", "warning"):
         return True
     between, compared = _RANGE.match(value), _COMPARED.match(value)
     if not between and not compared:

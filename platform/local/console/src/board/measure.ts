@@ -38,8 +38,20 @@ export function fillVariables(text: string, variables: Variables): string {
   });
 }
 
+/** Split a `q` at the commas that are outside brackets. */
+function splitQueries(text: string): string[] {
+  const queries = [""];
+  let depth = 0;
+  for (const character of text) {
+    depth += Number("({[".includes(character)) - Number(")}]".includes(character));
+    if (character === "," && depth === 0) queries.push("");
+    else queries[queries.length - 1] += character;
+  }
+  return queries.map((query) => query.trim()).filter(Boolean);
+}
+
 function buildQuestion(request: BoardRequest, { variables, from, to }: Selection): Question {
-  const legacy: BoardQuery[] = request.q ? [{ query: request.q, aggregator: request.aggregator ?? "avg" }] : [];
+  const legacy: BoardQuery[] = splitQueries(request.q ?? "").map((query) => ({ query, aggregator: request.aggregator ?? "avg" }));
   const queries = (request.queries ?? legacy).map((query, at) => ({
     name: `query${at + 1}`,
     data_source: "metrics",
@@ -48,7 +60,8 @@ function buildQuestion(request: BoardRequest, { variables, from, to }: Selection
     ...(query.search && { search: { query: fillVariables(query.search.query, variables) } }),
   }));
   if (queries.length === 0) throw new Error("This widget has no supported query.");
-  const formulas = request.formulas?.length ? request.formulas : queries.map((query) => ({ formula: query.name }));
+  const findAlias = (at: number) => request.metadata?.find((entry) => entry.expression.trim() === legacy[at]?.query)?.alias_name;
+  const formulas = request.formulas?.length ? request.formulas : queries.map((query, at) => ({ formula: query.name, alias: findAlias(at) || query.query || query.name }));
   return { queries, formulas: formulas.map((formula) => ({ ...formula, formula: fillVariables(formula.formula, variables) })), from, to };
 }
 
@@ -68,10 +81,28 @@ function describeAll(question: Question, definition: Definition, signal: AbortSi
   return Promise.all(question.formulas.map((formula) => describe(formula, question, definition, signal)));
 }
 
+/** The tags that a query is grouped by, in its own order. */
+function listGroupKeys(query: BoardQuery): string[] {
+  if (Array.isArray(query.group_by)) return query.group_by.map((group) => group.facet);
+  return /\bby\s*\{([^}]*)/.exec(query.query ?? "")?.[1]?.split(",").map((key) => key.trim()) ?? [];
+}
+
 export async function measureValues(definition: Definition, selection: Selection, signal: AbortSignal): Promise<Values> {
-  const question = buildQuestion(definition.requests?.[0] ?? {}, selection);
+  const request = definition.requests?.[0] ?? {};
+  const question = buildQuestion(request, selection);
+  // A top list or a sunburst has the groups of all queries of a `q` as its rows.
+  if (!request.queries && question.queries.length > 1 && ["toplist", "sunburst"].includes(definition.type)) {
+    const parts = await Promise.all(splitQueries(request.q ?? "").map((q) => measureValues({ ...definition, requests: [{ ...request, q }] }, selection, signal)));
+    const sameUnit = new Set(parts.map((part) => JSON.stringify(part.columns[0]?.unit))).size === 1;
+    return {
+      columns: [(sameUnit && parts[0]?.columns[0]) || { label: "", unit: NO_UNIT, suffix: "" }],
+      rows: parts.flatMap((part) => part.rows.map((row) => ({ ...row, tags: [`query:${part.columns[0]?.label}`, ...row.tags] }))),
+    };
+  }
   const [columns, rows] = await Promise.all([describeAll(question, definition, signal), queryValues(question, signal)]);
-  return { columns, rows };
+  const keys = listGroupKeys(question.queries[0] ?? {});
+  const position = (tag: string) => keys.indexOf(tag.slice(0, tag.indexOf(":")));
+  return { columns, rows: rows.map((row) => ({ ...row, tags: row.tags.toSorted((one, other) => position(one) - position(other)) })) };
 }
 
 export async function measureSeries(definition: Definition, selection: Selection, signal: AbortSignal): Promise<Timeseries> {

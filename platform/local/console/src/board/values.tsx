@@ -7,7 +7,7 @@ import { quantity } from "../data/units.ts";
 import { Scroll } from "../ui/scroll.tsx";
 import type { Values } from "./measure.ts";
 
-interface Props {
+export interface Props {
   data: Values;
   definition: Definition;
 }
@@ -15,16 +15,16 @@ interface Props {
 const TOP_ROWS = 10;
 const TABLE_ROWS = 100;
 
-function format(value: number | null | undefined, column: Values["columns"][number] | undefined, digits?: number): string {
+export function format(value: number | null | undefined, column: Values["columns"][number] | undefined, digits?: number): string {
   if (value === null || value === undefined || !column) return NONE;
   return `${quantity(value, column.unit, digits)} ${column.suffix}`.trim();
 }
 
-function NoData(): JSX.Element {
+export function NoData(): JSX.Element {
   return <p class="muted">No data in this time range.</p>;
 }
 
-function selectRows({ data, definition }: Props, usual: number): Values["rows"] {
+export function selectRows({ data, definition }: Props, usual: number): Values["rows"] {
   const request = definition.requests?.[0];
   const limit = request?.formulas?.[0]?.limit;
   const sign = (limit?.order ?? request?.sort?.order_by?.[0]?.order) === "asc" ? 1 : -1;

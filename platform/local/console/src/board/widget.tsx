@@ -10,6 +10,9 @@ import type { Definition, SloRow, Widget } from "../data/types.ts";
 import { GroupChart, type Timeseries } from "../ui/groups.tsx";
 import { Badge, budgetTone, Meter } from "../ui/parts.tsx";
 import { type Selection, type Variables, fillVariables, measureSeries, measureValues } from "./measure.ts";
+import { ImageLink, Note } from "./note.tsx";
+import { ListStream, measureStream } from "./stream.tsx";
+import { Sunburst } from "./sunburst.tsx";
 import { QueryTable, QueryValue, Toplist } from "./values.tsx";
 
 export interface Frame {
@@ -43,7 +46,13 @@ export function WidgetView({ widget, frame }: { widget: Widget; frame: Frame }):
 function Inside({ definition, frame }: { definition: Definition; frame: Frame }): JSX.Element {
   switch (definition.type) {
     case "note":
-      return <p class="note">{definition.content}</p>;
+      return <Note content={fillVariables(definition.content ?? "", frame.variables)} />;
+    case "image":
+      return <ImageLink url={definition.url?.trim() ?? ""} />;
+    case "sunburst":
+      return <Measured definition={definition} frame={frame} measure={measureValues} View={Sunburst} />;
+    case "list_stream":
+      return <Measured definition={definition} frame={frame} measure={measureStream} View={ListStream} />;
     case "slo":
       return <SloWidget id={definition.slo_id ?? ""} />;
     case "query_value":

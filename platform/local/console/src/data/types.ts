@@ -304,6 +304,7 @@ export interface BoardQuery {
   data_source?: string;
   aggregator?: string;
   search?: { query: string };
+  group_by?: { facet: string }[];
 }
 
 export interface BoardFormula {
@@ -320,12 +321,17 @@ export interface BoardRequest {
   aggregator?: string;
   display_type?: string;
   q?: string;
+  metadata?: { expression: string; alias_name?: string }[];
+  columns?: { field: string }[];
+  query?: { data_source: string; query_string: string; sort?: { column: string; order: string } };
 }
 
 export interface Definition {
   type: string;
   title?: string;
   content?: string;
+  url?: string;
+  hide_total?: boolean;
   slo_id?: string;
   precision?: number;
   custom_unit?: string;

@@ -20,6 +20,14 @@ Record = dict[str, Any]
 SERVICE_CHECK = "service check"
 MAX_RECORDS = 200_000
 """A window with more records is not evaluated: it would delay all other monitors."""
+_RESERVED = {
+    "ddsource": "source",
+    "hostname": "host",
+    "event.source_type_name": "source",
+    "event.host": "host",
+    "event.priority": "priority",
+}
+"""Fields of the intake that have another name in searches."""
 
 
 class Records:
@@ -59,6 +67,8 @@ class _CachedRecords(Records):
 
 def _read_attribute(record: Record, key: str) -> list[str]:
     value = attribute_of(key, record)
+    if (key, value) == ("status", "warning"):
+        return ["warn", "warning"]
     return [] if value is None else [str(value).lower()]
 
 
@@ -82,6 +92,9 @@ def _read(rows: Rows, window: tuple[int, int], kind: str | None) -> Iterator[Rec
         if event.get("dogstatsd") != kind:
             continue
         event |= {"service": service, "status": level, "message": message, "at": at_ns // 10**9}
+        for field, name in _RESERVED.items():
+            if field in event:
+                event.setdefault(name, event[field])
         if env is not None:
             event["env"] = env
         yield event
