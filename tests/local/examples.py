@@ -377,6 +377,7 @@ def bodies() -> dict[tuple[str, str], list[Body]]:
         ("api", "/api/v2/deployment_gates/{gate_id}/rules/{id}"): [Body(gate_rule())],
         **written.bodies(Body, _attributes),
         ("api", "/api/local/v1/faults"): [Body({"faults": [{"kind": "429", "path": "/none", "times": 2}]})],
+        ("api", "/api/local/v1/note"): [Body({"content": "See **the runbook**."})],
         ("api", "/api/local/v1/security/incidents"): [Body(orjson.loads(orjson.dumps(delivery({}))))],
         ("api", "/api/local/v1/security/incidents/{id}/triage"): [Body(EXPECTED)],
         ("api", "/api/local/v1/security/feedback/{id}/revoke"): [Body(SIGNED)],

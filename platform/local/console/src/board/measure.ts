@@ -57,7 +57,7 @@ function buildQuestion(request: BoardRequest, { variables, from, to }: Selection
     data_source: "metrics",
     ...query,
     ...(query.query && { query: fillVariables(query.query, variables) }),
-    ...(query.search && { search: { query: fillVariables(query.search.query, variables) } }),
+    ...(query.search && { search: { query: fillVariables(query.search.query ?? "", variables) } }),
   }));
   if (queries.length === 0) throw new Error("This widget has no supported query.");
   const findAlias = (at: number) => request.metadata?.find((entry) => entry.expression.trim() === legacy[at]?.query)?.alias_name;

@@ -303,7 +303,7 @@ export interface BoardQuery {
   query?: string;
   data_source?: string;
   aggregator?: string;
-  search?: { query: string };
+  search?: { query?: string };
   group_by?: { facet: string }[];
 }
 
