@@ -3,10 +3,10 @@ name: datadog
 # planned against what the last push kept, on the branch `datadog-snapshot`: it sees no key. Drift is looked for on work days.
 on:
   pull_request:
-    paths: ["slo/**", "dashboards/**", "platform/core/**", "platform/datadog/**", "requirements.lock", ".ci/documents", ".github/workflows/datadog.yml"]
+    paths: ["slo/**", "dashboards/**", "platform/core/**", "platform/datadog/**", "platform/project/**", "requirements.lock", ".sightline.yaml", ".github/workflows/datadog.yml"]
   push:
     branches: [main]
-    paths: ["slo/**", "dashboards/**", "platform/core/**", "platform/datadog/**", "requirements.lock", ".ci/documents", ".github/workflows/datadog.yml"]
+    paths: ["slo/**", "dashboards/**", "platform/core/**", "platform/datadog/**", "platform/project/**", "requirements.lock", ".sightline.yaml", ".github/workflows/datadog.yml"]
   schedule:
     - cron: "17 6 * * 1-5"
   workflow_dispatch:
@@ -34,14 +34,14 @@ jobs:
           path: kept
           persist-credentials: false
       - run: make --no-print-directory .venv/.installed
-      - run: .ci/documents build
+      - run: .venv/bin/sightline check
       # The log has the whole plan; what is wrong with it fails the job, what it changes does not.
       - if: hashFiles('kept/snapshot.json') != ''
         run: |
           code=0
-          .venv/bin/sightline datadog plan build --project shop --snapshot kept/snapshot.json --allow-changes || code=$?
-          .venv/bin/sightline datadog plan build --project shop --snapshot kept/snapshot.json --allow-changes --format junit > plan.xml || true
-          .venv/bin/sightline datadog plan build --project shop --snapshot kept/snapshot.json --allow-changes --format markdown > plan.md || true
+          .venv/bin/sightline plan --project shop --snapshot kept/snapshot.json --allow-changes || code=$?
+          .venv/bin/sightline plan --project shop --snapshot kept/snapshot.json --allow-changes --format junit > plan.xml || true
+          .venv/bin/sightline plan --project shop --snapshot kept/snapshot.json --allow-changes --format markdown > plan.md || true
           cat plan.md >> "$GITHUB_STEP_SUMMARY"
           exit "$code"
       - if: ${{ !cancelled() && hashFiles('plan.md') != '' }}
@@ -87,12 +87,12 @@ jobs:
         with:
           persist-credentials: false
       - run: make --no-print-directory .venv/.installed
-      - run: .ci/documents build
+      - run: .venv/bin/sightline check
       # What is applied is what the log shows: a saved plan is refused where anything moved since.
       - run: |
-          .venv/bin/sightline datadog plan build --project shop --allow-changes --out plan.json
+          .venv/bin/sightline plan --project shop --allow-changes --out plan.json
           .venv/bin/sightline datadog apply plan.json --yes
-          .venv/bin/sightline datadog snapshot build --project shop --out snapshot.json
+          .venv/bin/sightline datadog snapshot --project shop --out snapshot.json
         env:
           DD_SITE: ${{ vars.DD_SITE }}
           DD_API_KEY: ${{ secrets.DD_API_KEY }}
@@ -133,11 +133,10 @@ jobs:
         with:
           persist-credentials: false
       - run: make --no-print-directory .venv/.installed
-      - run: .ci/documents build
       - id: look
         run: |
           code=0
-          .venv/bin/sightline datadog drift build --project shop --format markdown > drift.md || code=$?
+          .venv/bin/sightline drift --project shop --format markdown > drift.md || code=$?
           cat drift.md >> "$GITHUB_STEP_SUMMARY"
           echo "code=$code" >> "$GITHUB_OUTPUT"
           exit "$code"

@@ -45,9 +45,9 @@ def calls(script: str) -> list[tuple[str, ...]]:
 
 
 def test_every_call_of_ours_exists() -> None:
-    """Sub-commands and options of every step, and of the script that makes the documents."""
+    """Sub-commands and options of every step."""
     scripts = [step.get("run", "") for job in JOBS for step in job.values[2]["steps"]]  # type: ignore[index]
-    ours = [words for script in [*scripts, (ROOT / ".ci/documents").read_text()] for words in calls(script)]
+    ours = [words for script in scripts for words in calls(script)]
     assert len(ours) > 12
     assert [wrong_call(words) for words in ours if wrong_call(words)] == []
     (wrong,) = calls("code=0\n.venv/bin/sightline datadog plan build --project a --fromat junit > x || code=$?")
@@ -72,7 +72,7 @@ def test_a_job_may_do_what_it_must(file: str, name: str, job: dict[str, Any]) ->
 def test_a_fork_needs_nothing_and_gets_nothing() -> None:
     """A pull request is planned against a snapshot; what posts is skipped for a fork, and the summary has its plan."""
     jobs = WORKFLOWS["datadog.yml"]["jobs"]
-    planning = [step["run"] for step in jobs["plan"]["steps"] if "datadog plan" in step.get("run", "")]
+    planning = [step["run"] for step in jobs["plan"]["steps"] if "sightline plan" in step.get("run", "")]
     for words in calls("\n".join(planning)):
         assert "--snapshot" in words
     assert "GITHUB_STEP_SUMMARY" in planning[0]

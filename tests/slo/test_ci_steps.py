@@ -28,7 +28,7 @@ JOBS: dict[str, Any] = yaml.safe_load((ROOT / ".github/workflows/datadog.yml").r
 
 @dataclass
 class Runner:
-    """Runs steps in `folder`, a clone of a repository whose documents lie in `build/` already."""
+    """Runs steps in `folder`, a clone of a repository."""
 
     folder: Path
     variables: dict[str, str]
@@ -45,13 +45,10 @@ class Runner:
         return done.stdout
 
     def documents(self, text: str) -> None:
-        """Make the documents of specs."""
+        """Write a project with these specs."""
         (self.folder / "specs.yaml").write_text(text)
-        sightline = str(self.folder / ".venv/bin/sightline")
-        for words in (["compile", "specs.yaml"], ["gates", "specs.yaml", "--env", "production"]):
-            subprocess.run(
-                [sightline, "slo", *words, "--out", "build"], cwd=self.folder, check=True, capture_output=True
-            )
+        project = "version: sightline/project/v1\nname: shop\nslos: specs.yaml\ngates: {env: production}\n"
+        (self.folder / "sightline.yaml").write_text(project)
 
     def git(self, *words: str) -> str:
         """Ask git."""
@@ -79,7 +76,7 @@ def runner(backend: Backend, github: GitHubServer, tmp_path: Path) -> Runner:
     (folder / ".venv/bin").symlink_to(Path(sys.executable).parent)
     files = {f"GITHUB_{name}": str(folder / name.lower()) for name in ("STEP_SUMMARY", "OUTPUT")}
     ci = {"GITHUB_ACTIONS": "true", "GITHUB_SHA": "abc", **files, **github.environ, "DD_HOST": backend.address}
-    return Runner(folder, ci)
+    return Runner(folder, ci | {"SIGHTLINE_NO_PROJECT": ""})
 
 
 @pytest.mark.extended
@@ -96,16 +93,15 @@ def test_apply_keep_plan_comment(runner: Runner, github: GitHubServer) -> None:
     (runner.folder / "kept/snapshot.json").write_text(runner.git("show", "FETCH_HEAD:snapshot.json"))
     runner.documents(spec("ci", objective=99.9))
     # A pull request has no key and, here, nobody to ask.
-    log = runner.step("plan", "datadog plan", DD_HOST="http://127.0.0.1:9")
+    log = runner.step("plan", "sightline plan", DD_HOST="http://127.0.0.1:9")
     assert "thresholds[0].target: 99.5 → 99.9" in log
     assert runner.read("step_summary") == runner.read("plan.md")
     assert 'failures="0"' in runner.read("plan.xml")
     for _ in range(2):
         runner.step("comment", "datadog comment", NUMBER="5")
     assert [(each["issue"], each["body"]) for each in github.comments.values()] == [(5, runner.read("plan.md"))]
-    for number in range(9):
-        (runner.folder / f"build/slo.more{number}.json").write_text("{}")
-    runner.step("plan", "datadog plan", code=1)
+    runner.documents(spec("ci", objective=101))
+    runner.step("plan", "sightline plan", code=1)
     assert "fix them to get the plan" in runner.read("plan.md")
 
 
@@ -115,14 +111,14 @@ def test_drift_fails_and_has_one_issue(runner: Runner, github: GitHubServer) -> 
     runner.documents(spec("ci-drift"))
     runner.step("apply", "datadog apply")
     runner.documents(spec("ci-drift", objective=99.9))
-    runner.step("drift", "datadog drift", code=1)
+    runner.step("drift", "sightline drift", code=1)
     assert runner.read("output") == "code=1\n"
     runner.step("issue", "datadog issue", CODE="1")
     assert "### Objectives and what is measured (1)" in github.issues[1]["body"]
     runner.documents(spec("ci-drift"))
-    runner.step("drift", "datadog drift")
+    runner.step("drift", "sightline drift")
     runner.step("issue", "datadog issue", CODE="0")
     assert github.issues[1]["state"] == "closed"
-    runner.step("drift", "datadog drift", code=2, DD_HOST="http://127.0.0.1:9")
+    runner.step("drift", "sightline drift", code=2, DD_HOST="http://127.0.0.1:9")
     assert runner.read("output") == "code=1\ncode=0\ncode=2\n"
     assert "no response to GET" in runner.read("drift.md")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -10,8 +9,10 @@ from sightline_core.diagnostics import Diagnostic, Severity, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.indexes import group_by
+from sightline_core.project.discovery import find_part
 from sightline_datadog import reading, tools
 from sightline_datadog.checks import check
+from sightline_datadog.directory import TEST_ENDINGS, list_documents
 from sightline_datadog.external import ExternalDocument, mask, not_checked, read_external
 from sightline_datadog.references import check_references
 
@@ -21,9 +22,6 @@ if TYPE_CHECKING:
 
     from sightline_datadog.documents import Document
     from sightline_datadog.places import Places
-
-_TESTS = (".test.yaml", ".test.yml")
-_TEST_FIELD = re.compile(r"""\btests["']?\s*:""")
 
 
 def check_paths(
@@ -39,6 +37,8 @@ def check_paths(
         SightlineError: a file cannot be read.
     """
     documents, findings, texts = read_paths(paths, guess=True)
+    variables = find_part(paths)[1]
+    documents = [document.with_variables(variables) for document in documents]
     if sources is not None:
         sources |= texts
     # Each file of another tool stands alone: the plans of two environments have the same addresses.
@@ -53,7 +53,7 @@ def check_paths(
 
 def read_paths(paths: Sequence[Path], *, guess: bool) -> tuple[list[Document], list[Diagnostic], dict[str, str]]:
     """Do what `directory.read` does, but read the files of other tools too, and skip tests in directories."""
-    listed = {path: _list_files(path) if path.is_dir() else [path] for path in paths}
+    listed = {path: list_documents(path) if path.is_dir() else [path] for path in paths}
     # All are read before any is parsed, so that one that is too large is refused at once.
     texts = {str(file): tools.read_source(file) for files in listed.values() for file in files}
     documents, findings = [], []
@@ -67,11 +67,6 @@ def read_paths(paths: Sequence[Path], *, guess: bool) -> tuple[list[Document], l
         documents += reader.documents
         findings += reader.findings
     return documents, findings, sources
-
-
-def _list_files(directory: Path) -> list[Path]:
-    files = sorted(file for file in directory.iterdir() if file.name.endswith(reading.ENDINGS) and file.is_file())
-    return [file for file in files if not (file.name.endswith(_TESTS) and _TEST_FIELD.search(read_text(file)))]
 
 
 @dataclass
@@ -103,7 +98,7 @@ class _Reader:
         files = tools.list_below(directory, (*reading.ENDINGS, ".tfstate", *tools.CONFIGURATION))
         has_own = not all(isinstance(document, ExternalDocument) for document in self.documents)
         for file in files:
-            if str(file) in named or file.name.endswith(_TESTS + tools.CONFIGURATION):
+            if str(file) in named or file.name.endswith(TEST_ENDINGS + tools.CONFIGURATION):
                 continue
             try:
                 text = read_text(file)

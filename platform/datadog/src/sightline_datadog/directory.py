@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_core.project.discovery import is_project_file
 from sightline_datadog.documents import Kind
 from sightline_datadog.reading import ENDINGS
 from sightline_datadog.reading import read_text as read_documents
@@ -19,6 +21,9 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_datadog.documents import Document
+
+TEST_ENDINGS = (".test.yaml", ".test.yml")
+_TEST_FIELD = re.compile(r"""\btests["']?\s*:""")
 
 
 def file_name(document: Document) -> str:
@@ -86,10 +91,20 @@ def read(paths: Sequence[Path], *, guess: bool = False) -> tuple[list[Document],
 
 
 def _files(paths: Sequence[Path]) -> list[Path]:
-    return [file for path in paths for file in (_inside(path) if path.is_dir() else [path])]
+    return [file for path in paths for file in (list_documents(path) if path.is_dir() else [path])]
 
 
-def _inside(directory: Path) -> list[Path]:
+def list_documents(directory: Path) -> list[Path]:
+    """Return the JSON and YAML files of a directory, without tests and the project file."""
     with os.scandir(directory) as entries:
         names = sorted(entry.name for entry in entries if entry.name.endswith(ENDINGS))
-    return [path for name in names if (path := directory / name).is_file()]
+    return [
+        path
+        for name in names
+        if (path := directory / name).is_file() and not is_test(path) and not is_project_file(path)
+    ]
+
+
+def is_test(file: Path) -> bool:
+    """Whether a file has tests of monitors. Its name does not tell: `monitor.test.yaml` has the key `test`."""
+    return file.name.endswith(TEST_ENDINGS) and bool(_TEST_FIELD.search(read_text(file)))

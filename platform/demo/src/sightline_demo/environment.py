@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.loopback import require_loopback, without_vendor_env
+from sightline_core.project.discovery import DISABLE_VARIABLE
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -35,6 +36,7 @@ def build_environment(environ: Mapping[str, str], run_id: str) -> dict[str, str]
         "NO_PROXY": "*",
         "no_proxy": "*",
         "PYTHONUNBUFFERED": "1",
+        DISABLE_VARIABLE: "1",  # the demo shows the shop, also in the folder of a project
         RUN_MARK: run_id,
     }
 

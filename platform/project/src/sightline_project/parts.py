@@ -15,6 +15,7 @@ from sightline_core.project.discovery import is_project_file
 from sightline_core.project.spec import DashboardsSpec, JourneysSpec, SlosSpec
 from sightline_core.suggest import suggestion
 from sightline_datadog import directory
+from sightline_datadog.checking import check_paths
 from sightline_datadog.documents import Kind
 from sightline_slo.commands._pushing import KINDS as SLO_KINDS
 from sightline_slo.compile import Options, compile_specs
@@ -29,8 +30,6 @@ if TYPE_CHECKING:
     from sightline_core.project.model import Part
     from sightline_datadog.documents import Document
     from sightline_slo.model import Slo
-
-TEST_SUFFIXES = (".test.yaml", ".test.yml")
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +90,7 @@ def report_failure(part: Part, error: SightlineError) -> Diagnostic:
 def list_files(path: Path, *, tests: bool) -> list[Path]:
     """Return the tests of monitors, or the other YAML and JSON files, at or below a path."""
     files = list_below(path, YAML_AND_JSON) if path.is_dir() else [path]
-    return [file for file in files if file.name.endswith(TEST_SUFFIXES) == tests and not is_project_file(file)]
+    return [file for file in files if directory.is_test(file) == tests and not is_project_file(file)]
 
 
 def read_external(part: Part) -> tuple[list[Document], list[Diagnostic], dict[str, str]]:
@@ -100,7 +99,8 @@ def read_external(part: Part) -> tuple[list[Document], list[Diagnostic], dict[st
     Raises:
         SightlineError: a file cannot be read.
     """
-    return directory.read([] if part.path.name.endswith(TEST_SUFFIXES) else [part.path], guess=True)
+    sources: dict[str, str] = {}
+    return (*check_paths([] if directory.is_test(part.path) else [part.path], sources), sources)
 
 
 def _compile_slos(part: Part, spec: SlosSpec, variables: Mapping[str, str], root: Path) -> CompiledPart:
@@ -123,7 +123,9 @@ def _compile_slos(part: Part, spec: SlosSpec, variables: Mapping[str, str], root
     result = compile_specs(read_texts([str(part.path)], YAML, is_selected), options)
     documents, kinds = (result.documents, SLO_KINDS) if spec.backend == "datadog" else ((), ())
     slos = () if result.broken else result.slos
-    return CompiledPart(part, [*findings, *result.findings], {**sources, **result.sources}, documents, kinds, slos)
+    # `sightline slo validate` also says how each SLO is converted.
+    findings += [finding for finding in result.findings if finding.severity is not Severity.INFO]
+    return CompiledPart(part, findings, {**sources, **result.sources}, documents, kinds, slos)
 
 
 def _read_monitors(part: Part, variables: Mapping[str, str]) -> CompiledPart:

@@ -65,14 +65,19 @@ def command(
         console.out(dumps(envelope({**asdict(result), "written": written})).rstrip("\n"))
     elif out is None:
         console.out("---\n".join(spec.text for spec in result.specs), end="")
-    _report(result, console)
+    print_summary(result, console)
     if result.specs and not notify:
         console.warn("the alerts notify nobody; set `notify` in the specs, or use --notify")
+    return find_exit_code(result, named=bool(services))
+
+
+def find_exit_code(result: Suggestions, *, named: bool) -> ExitCode:
+    """Return the exit code; skipping a service is a failure only if the user has `named` it."""
     if any(skipped.failed for skipped in result.skipped):
         return ExitCode.UNANSWERED
     if not result.specs:
         return ExitCode.NOTHING
-    return ExitCode.NO if services and result.skipped else ExitCode.OK
+    return ExitCode.NO if named and result.skipped else ExitCode.OK
 
 
 def _write_new(spec: Suggestion, directory: Path, console: Console) -> Path | None:
@@ -90,7 +95,8 @@ def _write_new(spec: Suggestion, directory: Path, console: Console) -> Path | No
     return path
 
 
-def _report(result: Suggestions, console: Console) -> None:
+def print_summary(result: Suggestions, console: Console) -> None:
+    """Say what was found, and what was skipped."""
     for spec in result.specs:
         console.note(f"{spec.service}: {spec.operation} in env:{spec.env}{', provisional' if spec.provisional else ''}")
         for warning in spec.warnings:

@@ -10,6 +10,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
+from sightline_core.project.discovery import find_part
 from sightline_datadog.documents import NATURAL, Kind
 
 if TYPE_CHECKING:
@@ -32,6 +33,8 @@ def with_documents(
     documents, findings, sources = read(paths)
     if has_errors(findings):
         return reject_documents(findings, sources, project, flags, console)
+    variables = find_part(paths, project)[1]
+    documents = [document.with_variables(variables) for document in documents]
     # Only kinds that are among the documents: a directory of SLOs must not delete the project's dashboards.
     kinds = tuple(kind for kind in Kind if flags["allow_empty"] or any(each.kind is kind for each in documents))
     request = PushRequest.of(documents, kinds, project, sources, flags, findings=findings)

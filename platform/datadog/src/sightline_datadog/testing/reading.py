@@ -10,8 +10,10 @@ from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.files import read_text
 from sightline_core.indexes import group_by
 from sightline_core.located import load_all
+from sightline_core.project.discovery import find_part
 from sightline_core.spec import ParseError, Spec, read_spec
 from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.variables import substitute
 from sightline_datadog import reading
 from sightline_datadog.checking import read_paths
 from sightline_datadog.checks import find_issues
@@ -38,7 +40,7 @@ from sightline_datadog.testing.spec import CODES, CheckSpec, EventsSpec, FileSpe
 from sightline_datadog.tools import is_manifest, is_terraform
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
     from pathlib import Path
 
     from sightline_datadog.testing.model import Fixture
@@ -48,8 +50,8 @@ BEGINS = int(dt.datetime(2026, 1, 5, tzinfo=dt.UTC).timestamp())
 """The default start of a test: midnight of a Monday, so that hours, days and weeks begin with the test."""
 
 
-def read(path: Path) -> tuple[TestFile, list[Diagnostic], dict[str, str]]:
-    """Read a test file and its documents.
+def read(path: Path, variables: Mapping[str, str] | None = None) -> tuple[TestFile, list[Diagnostic], dict[str, str]]:
+    """Read a test file and its documents; the default of `variables` are those of its project.
 
     Returns:
         The file, the findings, and the text of every file by its name, to show findings in context.
@@ -70,11 +72,14 @@ def read(path: Path) -> tuple[TestFile, list[Diagnostic], dict[str, str]]:
             codes.BAD_FORM, Severity.ERROR, message, other.span, help=help_text, url=page(codes.BAD_FORM)
         )
         return TestFile(str(path), (), ()), [found], sources
+    variables = find_part([path])[1] if variables is None else variables
+    bodies = [body.changed(substitute(body.value, variables), ()) for body in bodies] if variables else bodies
     spec = read_spec(FileSpec, bodies[0], findings, CODES) if bodies else None
     if spec is None:
         return TestFile(str(path), (), ()), findings, sources
     reader = _Reader(spec)
-    documents = [*reader.read_documents(path.parent, sources), *reader.inline()]
+    documents = [document.with_variables(variables) for document in reader.read_documents(path.parent, sources)]
+    documents += reader.inline()
     findings += _misshapen(documents)
     reader.monitors.update((name, document) for document in documents for name in _list_names(document))
     known = KnownNames(reader.monitors)

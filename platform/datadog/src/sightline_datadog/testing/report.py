@@ -88,7 +88,7 @@ def _indented(run: MonitorRun, result: Result, unmet: Sequence[Problem]) -> Iter
     return (f"  {line}" for line in timeline.lines(run, result.outcome.case.begins, unmet))
 
 
-def run_files(paths: Sequence[Path], pattern: str = "*") -> Report:
+def run_files(paths: Sequence[Path], pattern: str = "*", variables: Mapping[str, str] | None = None) -> Report:
     """Run the tests of some files. Tests of an invalid file are reported but not run.
 
     Raises:
@@ -99,7 +99,7 @@ def run_files(paths: Sequence[Path], pattern: str = "*") -> Report:
     sources: dict[str, str] = {}
     never: list[tuple[str, str]] = []
     # All are read before any is run, so that one that is too large is refused early.
-    for file, found, texts in [read(path) for path in paths]:
+    for file, found, texts in [read(path, variables) for path in paths]:
         findings += found
         sources |= texts
         if has_errors(found):

@@ -1,4 +1,4 @@
-"""`/api/v1/metrics`: the list of active metrics, and the metadata of each."""
+"""`/api/v1/metrics`: the list of active metrics, and the metadata and tags of each."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_local.backend import Backend
 
+_TAG_WINDOW_S = 4 * 3600
 _EDITABLE = ("description", "short_name", "unit", "per_unit")
 
 
@@ -29,6 +30,7 @@ def routes(backend: Backend) -> list[Route]:
         Route("/api/v1/metrics", family.list_active, methods=["GET"]),
         Route("/api/v1/metrics/{name}", family.get, methods=["GET"]),
         Route("/api/v1/metrics/{name}", family.update, methods=["PUT"]),
+        Route("/api/v2/metrics/{name}/all-tags", family.list_tags, methods=["GET"]),
     ]
 
 
@@ -44,6 +46,14 @@ class MetricNames:
         store, where = self._backend.store, _read_filter(request)
         names = await run_in_threadpool(reads.find_active_metrics, store, floor_to_slice(since), where)
         return answer({"from": str(since), "metrics": names})
+
+    async def list_tags(self, request: Request) -> Response:
+        """Return the tags of a metric's series that have data within `window[seconds]`, four hours or more."""
+        name, store = request.path_params["name"], self._backend.store
+        window = max(integer(request, "window[seconds]", _TAG_WINDOW_S, highest=fields.LAST_EPOCH), _TAG_WINDOW_S)
+        await run_in_threadpool(self._describe, name)
+        tags = await run_in_threadpool(reads.find_active_tags, store, name, int(self._backend.now_s()) - window)
+        return answer({"data": {"id": name, "type": "metrics", "attributes": {"tags": tags}}})
 
     async def get(self, request: Request) -> Response:
         """Return the metadata of a metric."""

@@ -38,13 +38,23 @@ def find_contents(store: Store, now_ms: int) -> dict[str, Any]:
 
 def find_active_metrics(store: Store, since_s: int, where: tree.Filter) -> list[str]:
     """Return the sorted names of the metrics with a point since a Unix second, in a series that matches the filter."""
-    rows = store.rows(f"SELECT DISTINCT series FROM {_POINTS} WHERE ts >= ?", (since_s,))  # noqa: S608 - only constants
-    active = {identity for (identity,) in rows}
+    active = _find_active_series(store, since_s)
     return [
         name
         for name in store.index.names()
         if any(series.id in active and matches(where, series.values) for series in store.index.find(name))
     ]
+
+
+def find_active_tags(store: Store, name: str, since_s: int) -> list[str]:
+    """Return the sorted tags of a metric's series that have a point since a Unix second."""
+    active = _find_active_series(store, since_s)
+    return sorted({tag for series in store.index.find(name) if series.id in active for tag in series.tags})
+
+
+def _find_active_series(store: Store, since_s: int) -> set[int]:
+    rows = store.rows(f"SELECT DISTINCT series FROM {_POINTS} WHERE ts >= ?", (since_s,))  # noqa: S608 - only constants
+    return {identity for (identity,) in rows}
 
 
 def find_metric_tags(store: Store, name: str) -> list[dict[str, Any]]:

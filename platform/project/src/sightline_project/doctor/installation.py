@@ -35,7 +35,7 @@ def check_installation(areas: Collection[str]) -> Iterator[Verdict]:
             yield Verdict("ok", "extra", extra)
         else:
             yield Verdict("failed", "extra", f"{extra} is not installed, for {user}", install_command(extra))
-    for program, area in {program: area for area in areas for program in _PROGRAMS.get(area, ())}.items():
+    for program, area in {name: user for user in areas for name in _PROGRAMS.get(user, ())}.items():
         if find_program(program):
             yield Verdict("ok", "program", program)
         else:

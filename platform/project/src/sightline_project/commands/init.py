@@ -1,0 +1,137 @@
+"""Start a project: sightline.yaml, an SLO with tests, a dashboard and a GitHub workflow.
+
+Inside a project, add the SLOs and dashboards of further services. No file is overwritten. Exit code 3 if --discover
+finds no service.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+import time
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_project.loading import find_file, load_project
+from sightline_project.scaffold import build_workflow, list_service_files, start_project, write_new
+from sightline_project.templating import Service, describe_service, to_name
+
+if TYPE_CHECKING:
+    from sightline_core.project.model import Project
+
+DEFAULT_OPERATION = "http.request"
+_TAG = (r"[A-Za-z0-9][A-Za-z0-9_./:-]{0,99}", "use up to 100 letters, digits and _ . / : -")
+_FORMS = {
+    "service": _TAG,
+    "env": _TAG,
+    "operation": _TAG,
+    "notify": (r"@[\w.+/@#-]+", "use a handle such as @slack-ops"),
+}
+
+
+@click.command("init", help=__doc__)
+@click.option(
+    "--service", multiple=True, metavar="NAME", help="A service in APM. Repeatable. Default: the folder's name."
+)
+@click.option(
+    "--discover", is_flag=True, help="Find the services and their objectives in Datadog or the local backend."
+)
+@click.option(
+    "--env", multiple=True, metavar="NAME", help="An environment. Repeatable. Default: prod, or as discovered."
+)
+@click.option("--notify", multiple=True, metavar="@HANDLE", help="Whom the alerts notify. Repeatable.")
+@click.option(
+    "--operation", metavar="NAME", help=f"The name of the entry spans. Default: {DEFAULT_OPERATION}, or as discovered."
+)
+@click.option("--name", help="The project's name. Default: that of its only service, or of the folder.")
+@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+def command(name: str | None, *, discover: bool, as_json: bool, **answers: Any) -> int:
+    """Write the files."""
+    console, project = Console.detect(), _load_existing()
+    folder, code = to_name(Path.cwd().name) or "service", ExitCode.OK
+    if project is not None and not (discover or answers["service"]):
+        console.note(f"{project.file} exists; to add a service, use --service or --discover")
+        return _write({project.file: project.text}, console, as_json=as_json)
+    if not (discover or answers["service"] or as_json) and sys.stdin and sys.stdin.isatty() and console.interactive:
+        answers["service"] = (click.prompt("Service", default=folder, err=True),)
+        answers["notify"] = answers["notify"] or click.prompt("Notify (@handle)", default="", err=True).split()
+    _validate(answers)
+    environments = list(dict.fromkeys(answers["env"]))
+    if project is not None:
+        environments = [project.select(next(iter(environments), None))[0].variables.get("env", "")]
+    if discover:
+        services, found, code = _discover(answers, next(iter(environments), None), console)
+        environments = environments or [found]
+    else:
+        operation = answers["operation"] or DEFAULT_OPERATION
+        services = [
+            describe_service(service, operation, answers["notify"]) for service in answers["service"] or (folder,)
+        ]
+    files: dict[Path, str] = {}
+    if services:
+        if project is None:
+            project = start_project(name or (folder if services[1:] else services[0].name), environments or ["prod"])
+            files = dict([(project.file, project.text), build_workflow(project)])
+        files |= list_service_files(project, services)
+    _write(files, console, as_json=as_json)
+    if services:
+        console.note("next: `sightline check`, then `sightline doctor` to see that the queries have data")
+    return code
+
+
+def _load_existing() -> Project | None:
+    if (file := find_file()) is None:
+        return None
+    project, findings, _ = load_project()
+    if project is None:
+        raise SightlineError(
+            "invalid project file", where=str(file), why=findings[0].message, help="correct or rename it"
+        )
+    return project
+
+
+def _validate(answers: dict[str, Any]) -> None:
+    for option, (pattern, fix) in _FORMS.items():
+        given = answers[option]
+        for value in (given,) if isinstance(given, str) else given or ():
+            if not re.fullmatch(pattern, value):
+                raise click.BadParameter(f"{value!r}: {fix}", param_hint=f"--{option}")
+
+
+def _discover(answers: dict[str, Any], env: str | None, console: Console) -> tuple[list[Service], str, ExitCode]:
+    """Return the services with their suggested specs, their environment, and the exit code."""
+    from sightline_datadog.session import open_session
+    from sightline_slo.commands.suggest import find_exit_code, print_summary
+    from sightline_slo.suggesting.services import suggest
+
+    session = open_session(console, project="", cache=False)
+    result = suggest(
+        session.transport,
+        now=int(time.time()),
+        env=env or None,
+        services=answers["service"],
+        notify=answers["notify"],
+        operation=answers["operation"],
+        env_variable=True,
+        tell=session.tell,
+    )
+    print_summary(result, console)
+    services = [Service(spec.service, spec.name, spec.operation, spec.text) for spec in result.specs]
+    return services, result.env or "", find_exit_code(result, named=bool(answers["service"]))
+
+
+def _write(files: dict[Path, str], console: Console, *, as_json: bool) -> int:
+    data: dict[str, list[str]] = {"written": [], "kept": []}
+    for path, text in files.items():
+        written = write_new(path, text)
+        data["written" if written else "kept"].append(str(path))
+        console.note(f"wrote {path}" if written else f"kept {path}, which exists")
+    if as_json:
+        console.out(dumps(envelope(data)), end="")
+    return ExitCode.OK
