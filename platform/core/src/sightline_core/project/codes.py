@@ -8,7 +8,8 @@ from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 INVALID = Code(
     "PRJ001",
     "invalid project file",
-    "A field of `sightline.yaml` is missing or unknown, or has a wrong value.",
+    "A field of `sightline.yaml` is missing or unknown, or has a wrong value. It is a warning if the monitors of "
+    "journeys notify nobody.",
     fix="Correct the marked place. `sightline schema` prints the JSON Schema for editors.",
 )
 SHARED_NAME = Code(

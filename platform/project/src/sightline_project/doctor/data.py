@@ -94,7 +94,7 @@ class DataCheck:
         tags = self._tags(query.metric)
         if not tags:
             if not (names := self._metrics("")) or query.metric in names:
-                return "check that it is sent; finding a near name needs the permission metrics_read"
+                return "no names to compare it with: nothing is sent, or the key lacks metrics_read"
             return suggestion(query.metric, names, "no metric has this or a similar name")
         for tag in wanted:
             if not any(fnmatchcase(known, tag) for known in tags):
