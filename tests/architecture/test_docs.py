@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -50,14 +48,9 @@ def test_make_targets_of_the_documents_exist() -> None:
         assert mentioned <= targets, page.name
 
 
-def test_commands_of_the_readme_exist() -> None:
-    """Each `sightline …` line of the README names a command whose help works."""
-    lines = re.findall(r"^sightline ((?:[a-z]+ ?)+)", (ROOT / "README.md").read_text(), re.MULTILINE)
-    assert lines
-    for words in {tuple(line.split()[:2]) for line in lines}:
-        command = [str(Path(sys.executable).parent / "sightline"), *words, "--help"]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stderr
+def test_the_readme_is_short() -> None:
+    """Its commands are run by tests/installed/test_from_git.py."""
+    assert len((ROOT / "README.md").read_text().split()) <= 700
 
 
 def test_codes_and_examples_are_one_set() -> None:

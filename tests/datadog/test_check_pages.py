@@ -96,7 +96,9 @@ def findings_of_a_plan(folder: Path) -> list[Diagnostic]:
     return list(build_plan(request, session).problems)
 
 
-@pytest.mark.parametrize("code", examples("DDP"))
+@pytest.mark.parametrize(
+    "code", [code for code in examples("DDP") if not (EXAMPLES / code / "sightline.yaml").exists()]
+)
 def test_a_plan_that_must_not_be_done_says_this_and_the_answer_of_the_page(
     code: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -88,6 +88,15 @@ def test_a_command_works_or_names_its_extra(extra: str, arguments: tuple[str, ..
     assert extra in INSTALLED or f"sightline-toolkit[{extra}]" in done.stderr
 
 
+@pytest.mark.skipif(EXTRA != "base", reason="optional: only for the base installation")
+def test_what_init_writes_passes_check(tmp_path):
+    """`doctor` names the extra that a push needs."""
+    for command, code in (("init", 0), ("check", 0), ("doctor", 1)):
+        done = sightline(command, cwd=tmp_path)
+        assert done.returncode == code, done.stderr
+    assert "sightline-toolkit[datadog]" in done.stdout
+
+
 @pytest.mark.skipif(EXTRA != "compliance", reason="optional: only where the extra `compliance` is alone")
 def test_a_report_is_written_with_the_catalogues_and_templates_of_the_wheel(tmp_path: Path) -> None:
     """From nothing to HTML and OSCAL."""

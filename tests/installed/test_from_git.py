@@ -14,10 +14,12 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.slo.backend import Backend
+
 ROOT = Path(__file__).resolve().parents[2]
 ADDRESS = "https://git.example.com/sightline"
 SPEC = (ROOT / "slo/specs/shop/payments.yaml").read_text()
-COMMANDS = re.findall(rf"^(?:uv|pip|uvx) [^\[\n]*{ADDRESS}.*$", (ROOT / "README.md").read_text(), re.MULTILINE)
+COMMANDS = re.findall(rf"^(?:uv|pip|uvx) [^\[\n]*{ADDRESS}.*$", (ROOT / "docs/install.md").read_text(), re.MULTILINE)
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 
@@ -58,12 +60,29 @@ def machine(tmp_path: Path) -> Machine:
     return Machine(tmp_path)
 
 
-@pytest.mark.parametrize(
-    "command",
-    [pytest.param(line, marks=() if line.startswith("pip") else pytest.mark.extended) for line in COMMANDS],
-    ids=lambda line: " ".join(shlex.split(line)[:2]),
-)
-def test_a_command_of_the_readme_installs_what_compiles(command: str, machine: Machine) -> None:
+def test_the_readme_shows_what_its_commands_print(machine, tmp_path):
+    """The install line as typed in a clone; then, in an empty folder, from `init` to an empty plan."""
+    readme = (ROOT / "README.md").read_text()
+    (install,) = re.findall(r"^python3 -m venv .*$", readme, re.MULTILINE)
+    done = machine.run(f"cd {machine.clone}; {install}")
+    assert done.returncode == 0, done.stderr
+    (machine.folder / "payments.yaml").unlink()
+    shown = re.findall(r"^\$ (.*)\n((?:[^$`].*\n)*)", readme, re.MULTILINE)
+    assert [line.split()[1] for line, _ in shown] == ["init", "check", "plan"]
+    steps = [*shown, ("sightline push --yes", "created dashboard"), ("sightline plan", "0 to delete, 5 unchanged")]
+    backend = Backend.start(tmp_path / "data")
+    try:
+        for (line, output), code in zip(steps, (0, 0, 1, 0, 0), strict=True):
+            done = machine.run(f"{install.split(' && ')[1]}; {line} 2>&1", DD_HOST=backend.address)
+            assert output.replace("http://127.0.0.1:4280", backend.address) in done.stdout
+            assert done.returncode == code
+    finally:
+        backend.stop()
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("command", COMMANDS, ids=lambda line: " ".join(shlex.split(line)[:2]))
+def test_a_command_of_the_manual_installs_what_compiles(command: str, machine: Machine) -> None:
     """Outside the checkout, with pip and with uv; a spec is then compiled and tested."""
     assert len(COMMANDS) == 3
     done = machine.run(command)

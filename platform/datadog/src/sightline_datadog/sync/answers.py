@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from sightline_core.errors import SightlineError
 
@@ -51,7 +51,7 @@ def describe_refusal(answer: Answer) -> str:
     return f"{_why(answer)}: {RESTRICTED}" if answer.status == 403 else answer.errors
 
 
-def extract(answer: Answer, read: Callable[[object], Result], what: str) -> Result:
+def extract(answer: Answer, read: Callable[[Any], Result], what: str) -> Result:
     """Return what `read` finds in the body of a successful answer.
 
     Raises:

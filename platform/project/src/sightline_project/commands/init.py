@@ -30,7 +30,7 @@ _TAG = (r"[A-Za-z0-9][A-Za-z0-9_./:-]{0,99}", "use up to 100 letters, digits and
 _FORMS = {
     "service": _TAG,
     "env": _TAG,
-    "operation": _TAG,
+    "operation": (rf"(?!trace\.){_TAG[0]}", "use the name of the spans, such as flask.request"),
     "notify": (r"@[\w.+/@#-]+", "use a handle such as @slack-ops"),
 }
 

@@ -1,0 +1,4 @@
+name: Both
+type: composite
+query: 41 && 42
+message: "@ops"

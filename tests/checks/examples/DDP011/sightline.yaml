@@ -1,0 +1,3 @@
+version: sightline/project/v1
+name: billing
+slos: slo.yaml

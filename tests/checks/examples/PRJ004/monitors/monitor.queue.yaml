@@ -1,0 +1,4 @@
+name: Queue
+type: query alert
+query: avg(last_5m):avg:queue.depth{*} > 5
+message: "@ops"

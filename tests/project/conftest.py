@@ -1,0 +1,49 @@
+"""An empty working directory, and the local backend behind a proxy that records requests."""
+
+import json
+from types import SimpleNamespace
+
+import pytest
+
+from sightline_core.cli import run
+from tests.slo.backend import Backend, Proxy
+
+
+@pytest.fixture
+def cli(tmp_path, monkeypatch, capsys):
+    """Return a function that runs a command line in an empty repository, and asserts its exit code."""
+    (tmp_path / "repo/.git").mkdir(parents=True)
+    monkeypatch.chdir(tmp_path / "repo")
+    monkeypatch.delenv("SIGHTLINE_NO_PROJECT")
+    monkeypatch.delenv("GITHUB_ACTIONS", raising=False)
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    monkeypatch.setenv("SIGHTLINE_DEBUG", "1")
+
+    def call(line, code=0):
+        result = run(line.split())
+        out, err = capsys.readouterr()
+        assert code in {None, result}, out + err
+        answer = json.loads(out) if "--json" in line else {"data": None, "diagnostics": []}
+        codes = [finding["code"] for finding in answer["diagnostics"]]
+        return SimpleNamespace(out=out, text=out + err, data=answer["data"], codes=codes)
+
+    return call
+
+
+@pytest.fixture(scope="package")
+def backend(tmp_path_factory):
+    started = Backend.start(tmp_path_factory.mktemp("backend"))
+    yield started
+    started.stop()
+
+
+@pytest.fixture
+def api(backend, monkeypatch):
+    """Return the proxy that commands use. Afterwards, the backend's objects are deleted."""
+    with Proxy(backend.address) as proxy:
+        monkeypatch.setenv("DD_HOST", proxy.address)
+        yield proxy
+    boards = backend.call("GET", "/api/v1/dashboard")["dashboards"]
+    for kind, objects in (("dashboard", boards), ("monitor", backend.monitors()), ("slo", backend.slos())):
+        for found in objects:
+            backend.call("DELETE", f"/api/v1/{kind}/{found['id']}?force=true")

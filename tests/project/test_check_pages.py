@@ -1,0 +1,29 @@
+"""The examples of the codes of projects, and of Datadog's validation, are right."""
+
+import re
+import shutil
+
+import pytest
+
+from tests.project.files import (
+    write,
+)
+from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
+
+
+@pytest.mark.usefixtures("api")
+@pytest.mark.parametrize("code", [*examples("PRJ"), "DDP010", "DDP011"])
+def test_the_bad_example_gives_the_finding_and_the_good_one_none(cli, code):
+    shutil.copytree(EXAMPLES / code, ".", dirs_exist_ok=True)
+    if code == "PRJ006":
+        cli("datadog push monitors --project alerts")
+    command = "check" if "PRJ" < code < "PRJ006" else "plan --allow-changes"
+    (finding,) = re.findall(r"^\w+\[.*?= see: .*?$", cli(command, None).text, re.DOTALL | re.MULTILINE)
+    assert f"[{code}]" in finding
+    hold_answer(code, finding)
+    for _, name, text in good(code):
+        if name:
+            write(name, text)
+        else:
+            cli(text.removeprefix("sightline"))
+    assert cli(f"{command} --json").codes == []

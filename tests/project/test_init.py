@@ -1,0 +1,99 @@
+"""`sightline init`."""
+
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+import yaml
+
+from sightline_core import installation
+from tests.project.files import (
+    write,
+)
+from tests.support.servers.program import need
+from tests.support.service import wait_for
+
+
+def read_files():
+    return {path: path.read_text() for path in Path().rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize("options", ["", "--service 2024 --service My_API.v2 --env no --env eu/prod"])
+def test_what_it_writes_passes_without_a_warning(cli, options):
+    cli(f"init --notify @ops {options}")
+    assert all(part["passed"] and part["counts"] for part in cli("check --strict --json").data)
+
+
+def test_existing_files_are_neither_changed_nor_taken_in(cli):
+    write("dashboards/views.py", "raise SystemExit")
+    write(".github/workflows/sightline.yml", "theirs")
+    before = read_files()
+    assert cli("init --json").data["kept"] == [".github/workflows/sightline.yml"]
+    write("sightline/slos/repo.yaml", Path("sightline/slos/repo.yaml").read_text() + "# edited")
+    after = read_files()
+    assert before.items() < after.items()
+    cli("init")
+    cli("init --service repo")
+    assert read_files() == after
+    cli("check")
+
+
+def test_inside_a_project_it_adds_a_service(cli, monkeypatch):
+    cli("init --service billing")
+    monkeypatch.chdir("slos")
+    assert cli("init --service cart --json").data["written"] == ["cart.yaml", "../dashboards/cart_overview.py"]
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        "--service ../up",
+        "--service a}b",
+        "--notify ops",
+        "--env ${{x}}",
+        "--name a/b",
+        "--operation trace.flask.request.hits",
+    ],
+)
+def test_an_invalid_name_writes_nothing(cli, options):
+    cli(f"init {options}", 2)
+    assert read_files() == {}
+
+
+def test_the_workflow_is_at_the_root_and_has_no_credentials(cli, monkeypatch):
+    subprocess.run(["git", "init", "-q"], check=True)
+    Path("team").mkdir()
+    monkeypatch.chdir("team")
+    monkeypatch.setattr(installation, "_source", lambda: " @ git+https://me:secret@example.com/sightline@v1")
+    cli("init")
+    workflow = yaml.safe_load(Path("../.github/workflows/sightline-team.yml").read_text())
+    assert workflow["env"]["SIGHTLINE"] == "sightline-toolkit[datadog] @ git+https://example.com/sightline@v1"
+    assert workflow["defaults"]["run"]["working-directory"] == "team"
+
+
+@pytest.mark.real_servers
+@pytest.mark.usefixtures("api")
+def test_the_workflow_is_valid_and_its_commands_work(cli):
+    cli("init")
+    file = Path(".github/workflows/sightline.yml")
+    subprocess.run([need("actionlint"), file], check=True)
+    for job in yaml.safe_load(file.read_text())["jobs"].values():
+        line = job["steps"][-1]["run"].removeprefix("sightline").partition(">>")[0]
+        output = cli(line.replace('"$ENVIRONMENT"', "prod")).out
+    assert "No drift" in output
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("api")
+def test_a_discovered_service_is_checked_and_pushed(cli, backend):
+    cli("init --discover --env qa", 3)
+    assert read_files() == {}
+    points = [[int(time.time()) - 60 * minute, 100] for minute in range(1, 9)]
+    tags = ["service:library", "env:qa", "resource_name:get_/books"]
+    series = {"metric": "trace.django.request.hits", "type": "count", "points": points, "tags": tags}
+    backend.call("POST", "/api/v1/series", {"series": [series]})
+    wait_for(lambda: cli("init --discover --env qa --notify @ops --json", None).data["written"])
+    cli("check --strict")
+    assert cli("push --json").data["project"] == "library-qa"
+    assert "trace.django.request.errors{env:qa,service:library}" in str(backend.slos())
