@@ -28,7 +28,7 @@ jobs:
       fail-fast: false
       matrix:
         area:
-          - architecture aws console core dashboards datadog kube local released slo support
+          - architecture aws console core dashboards datadog kube local project released slo support
           - cart catalog fulfilment orders payments service storefront telemetry containers
           - compliance secops
           - demo e2e installed

@@ -54,6 +54,7 @@ WRITTEN = {
     "datadog snapshot --out": "build",
     "datadog test --junit": "monitors.test.yaml",
     "journeys run --junit": "--tag none",
+    "plan --out": "",
     "slo explain --svg": "payments-success slo.yaml",
     "slo plan --out": "slo.yaml",
     "slo sloth generate --out": "--input sloth.yaml",
@@ -123,6 +124,7 @@ def inputs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     push(organisation, [slo(key) for key in SHOWN], (Kind.SLO,))
     write(tmp_path / "build", [slo(), monitor()])
     (tmp_path / "slo.yaml").write_text(SPEC)
+    (tmp_path / "sightline.yaml").write_text("{version: sightline/project/v1, name: payments, slos: slo.yaml}")
     (tmp_path / "sloth.yaml").write_text(SLOTH)
     (tmp_path / "monitors.test.yaml").write_text(json.dumps(MONITORS))
     (tmp_path / "audit.log").write_bytes(b"".join(each.line + b"\n" for each in events(3, seed=1)))

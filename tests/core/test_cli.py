@@ -179,7 +179,7 @@ class TestExitCodes:
     def test_of_no_command_is_2_with_help(self, capsys: pytest.CaptureFixture[str]) -> None:
         """`sightline` alone prints its help."""
         assert cli.run([]) == 2
-        assert "Commands:" in capsys.readouterr().out
+        assert "Start:" in capsys.readouterr().out
 
     def test_main_exits(self, register: Callable[..., None]) -> None:
         """The console script ends the process with the code."""

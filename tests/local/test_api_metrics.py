@@ -41,6 +41,10 @@ def vendor(backend):
     client.close()
 
 
+def test_the_tags_of_a_metric_are_listed(vendor):
+    assert "host:a" in vendor("v2", "list_tags_by_metric_name", metric_name="invoices.sent").data.attributes.tags
+
+
 def test_active_metrics_are_listed_by_time_host_and_tags(backend, vendor):
     def list_names(since=0, **filters):
         return vendor("v1", "list_active_metrics", _from=since, **filters).metrics

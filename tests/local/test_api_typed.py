@@ -50,6 +50,7 @@ def test_every_route_is_driven_through_a_typed_call(backend: Running) -> None:
 def test_keys_are_validated(vendor: Client) -> None:
     """The client learns that its keys are good."""
     assert vendor("v1", "validate").valid is True
+    assert str(vendor("v2", "validate_api_key").status) == "ok"
 
 
 def test_monitors_are_validated_and_searched_by_group(backend: Running, vendor: Client) -> None:

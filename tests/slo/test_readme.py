@@ -1,4 +1,4 @@
-"""What the READMEs show of SLOs works as it is printed."""
+"""What the manual of SLOs shows works as it is printed."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from .caller import Caller
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = {"README.md": ("SLOs in CI", "SLOs in CI"), "slo/README.md": ("", "Specs")}
+PAGES = {"slo/README.md": ("", "Specs")}
 """The sections with the commands, and with the spec; the first section has no name."""
 EXPECTED = {"validate": 0, "compile": 0, "plan": 1, "push": 0}
 

@@ -7,4 +7,4 @@ slos:
     sli: {apm: {env: "${env}", operation: flask.request}}
     alerting: {notify: ["@ops"]}
     tests:
-      - {name: an outage, traffic: 200/m, errors: 100%x10m, expect: {page: none}}
+      - {name: an outage, traffic: 200/m, errors: 100%x10m, expect: {page: none, ticket: 0m..20m}}

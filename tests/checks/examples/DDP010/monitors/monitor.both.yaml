@@ -1,4 +1,0 @@
-name: Both
-type: composite
-query: 41 && 42
-message: "@ops"
