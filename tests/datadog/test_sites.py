@@ -8,7 +8,7 @@ from datadog_api_client import Configuration
 from sightline_core.errors import SightlineError
 from sightline_datadog.intake import Connection, Poster
 from sightline_datadog.settings import resolve
-from sightline_datadog.sites import SITES, suggest_site
+from sightline_datadog.sites import SITES, check_site, suggest_site
 
 KEYS = {"DD_API_KEY": "a", "DD_APP_KEY": "b"}
 
@@ -63,3 +63,9 @@ def test_an_address_may_be_a_proxy_but_no_misspelt_site(configure):
 def test_logs_go_to_the_site_of_the_address(host):
     with closing(Connection(resolve({"DD_HOST": host, **KEYS}), lambda: 0)) as connection:
         assert connection.logs_host == f"https://http-intake.logs.{host.removeprefix('api.')}"
+
+
+def test_the_address_for_browsers_is_refused_with_its_site():
+    with pytest.raises(SightlineError) as raised:
+        check_site("app.datadoghq.eu", where="DD_SITE")
+    assert raised.value.help == "did you mean `datadoghq.eu`?"

@@ -8,6 +8,7 @@ from tests.project.files import (
     SLO,
     TWO_ENVIRONMENTS,
     write,
+    write_board,
     write_monitor,
     write_project,
 )
@@ -47,6 +48,31 @@ def test_a_variable_of_another_environment_is_not_left_as_text(cli):
     write_project("environments: {staging: {vars: {pager: '@ops'}}, prod: {}}\nmonitors: monitors")
     write_monitor(message="${pager}")
     assert "PRJ004" in cli("check --json", 1).codes
+
+
+@pytest.mark.parametrize(("text", "code"), [("${pagr}", 1), ("${runbook}", 0)])
+def test_an_unknown_variable_is_named_and_a_misspelt_one_refused(cli, text, code):
+    write_project("vars: {pager: '@ops'}\nmonitors: monitors")
+    write_monitor(message=text)
+    assert "PRJ004" in cli("check --json", code).codes
+
+
+def test_environments_do_not_silently_change_the_env_of_a_spec(cli):
+    write("slos/billing.yaml", SLO)
+    write_project(TWO_ENVIRONMENTS + "slos: slos")
+    assert "env:staging" not in cli("slo compile slos").out
+    write_project("environments: {live: {}}\nslos: slos")
+    for command in ("check", "slo compile slos", "slo push slos --project billing-live"):
+        assert "would replace `env: prod`" in cli(command, 1).text
+    write_project("environments: {live: {vars: {env: live}}}\nslos: slos")
+    assert "env:live" in cli("slo compile slos").out
+
+
+def test_a_dashboard_in_a_subfolder_is_named(cli):
+    write_project("dashboards: boards")
+    write_board()
+    write_board("nested", "boards/team")
+    assert "`boards/team` are not read" in cli("check --strict", 1).text
 
 
 def test_all_parts_are_reported_together(cli):

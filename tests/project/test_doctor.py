@@ -33,7 +33,7 @@ def metrics(backend):
     [
         ("avg:queue.depth{env:prod} by {service}", 0, "1 of 1 metric queries have data"),
         ("sum:trace.flask.request.errors{env:prod}", 0, "no request has failed"),
-        ("default_zero(avg:queue.dept{*})", 1, "did you mean `queue.depth`"),
+        ("default_zero(avg:queue.dept{*})", 1, "the nearest is `queue.depth`"),
         ("avg:queue.depth{env:prd}", 1, "did you mean `env:prod`"),
         ("avg:queue.depth{servce:billing}", 1, "did you mean `service:billing`"),
         ("avg:queue.depth{*} by {servce}", 1, "did you mean `service`"),

@@ -58,6 +58,11 @@ def test_a_file_from_windows_is_found_from_a_subfolder(cli, monkeypatch, encodin
     assert cli("check --json").data[0]["counts"] == {"monitor": 1, "test": 0}
 
 
+def test_a_no_break_space_in_the_first_line_is_named(cli):
+    write("sightline.yaml", HEAD.replace(" ", "\N{NO-BREAK SPACE}", 1))
+    assert "no-break space" in cli("check", 1).text
+
+
 def test_the_search_ends_at_the_repository(cli):
     write("../sightline.yaml", HEAD)
     assert "sightline init" in cli("check", 2).text

@@ -70,7 +70,7 @@ def test_the_push_of_an_area_deletes_only_what_no_part_declares(cli, backend, mo
     cli("push")
     before = read_objects(backend)
     for command in OLD_PUSHES:
-        cli(f"{command} --project billing")
+        assert "destroy" not in cli(f"{command} --project billing").text
     Path("monitors/monitor.old.json").write_text("{")
     assert "nothing is deleted" in cli("slo push slos --project billing").text
     cli("push", 1)

@@ -70,14 +70,15 @@ def list_boards(directory: Path, *, as_json: bool) -> int:
     help="Write files to this directory, for `sightline datadog`.",
 )
 @_DIRECTORY
+@click.option("--env", default="", metavar="NAME", help="Use the variables of this environment of the project.")
 @json_option
-def compile_command(boards: tuple[str, ...], out: Path | None, directory: Path, *, as_json: bool) -> int:
+def compile_command(boards: tuple[str, ...], out: Path | None, directory: Path, *, as_json: bool, env: str = "") -> int:
     """Print dashboards as JSON, or write them to files.
 
     Without names, all of them. Invalid ones are left out. Exit code 1 if one is invalid, 3 if there are none.
     """
     console = Console.detect()
-    documents, findings, sources = compile_boards(boards, directory, find_part([directory])[1])
+    documents, findings, sources = compile_boards(boards, directory, find_part([directory], env=env)[1].variables)
     if not as_json:
         console.findings(findings, sources)
     if out is not None:
@@ -127,9 +128,9 @@ def _build_request(flags: dict[str, Any]) -> PushRequest:
     from sightline_datadog.push_request import PushRequest
 
     directory, project = flags["directory"], flags["project"]
-    part, variables = find_part([directory], project)
+    part, env = find_part([directory], project)
     source = name_source(directory, flags["source"] or getattr(part and part.spec, "source", None))
-    documents, findings, texts = compile_boards(directory=directory, variables=variables)
+    documents, findings, texts = compile_boards(directory=directory, variables=env.variables)
     documents = [add_source(document, source) for document in documents]
     nothing = _describe_empty(directory)
     request = PushRequest.of(documents, (Kind.DASHBOARD,), project, texts, flags, findings=findings, nothing=nothing)

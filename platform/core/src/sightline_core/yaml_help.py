@@ -58,4 +58,8 @@ def explain_syntax_error(text: str, number: int, error: yaml.MarkedYAMLError) ->
     for pattern, help_ in _CAUSES:
         if found := pattern.search(line):
             return help_.format(**found.groupdict()) if "{first}" in help_ else help_
+    # Such a key is read as text, and the parser only fails at the next one.
+    for before, line in enumerate(lines[:number], 1):
+        if re.match(r"\s*[\w-]+:\N{NO-BREAK SPACE}", line):
+            return f"replace the no-break space (U+00A0) after the colon in line {before} by a space"
     return _BY_PROBLEM.get(error.problem or "", _OTHER)

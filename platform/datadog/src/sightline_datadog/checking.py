@@ -37,7 +37,7 @@ def check_paths(
         SightlineError: a file cannot be read.
     """
     documents, findings, texts = read_paths(paths, guess=True)
-    variables = find_part(paths)[1]
+    variables = find_part(paths, any_env=True)[1].variables
     documents = [document.with_variables(variables) for document in documents]
     if sources is not None:
         sources |= texts

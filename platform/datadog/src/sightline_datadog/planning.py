@@ -52,7 +52,7 @@ def find_refusal(request: PushRequest, *, deletes: bool = True) -> PlanReport | 
     empty = next((part for part in request.parts or (request,) if not part.documents), None)
     if empty is not None and not request.allow_empty:
         error = empty.nothing
-        if deletes:
+        if deletes and (request.kinds or not request.complete):
             help_text = "an empty set would delete all objects of this project; use --allow-empty to allow it"
     elif request.targets and not select_documents(request):
         error = f"no document matches --target {' '.join(request.targets)}"
@@ -174,7 +174,15 @@ def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
         allowed = ALL
     # Whoever references objects of another kind knows that they are declared elsewhere.
     referenced = {kind for document in documents for kind, _ in references(document.body)}
-    left = find_left(remote, request.project, set(request.others) - set(request.kinds) - referenced)
+    kinds = set(request.others) - set(request.kinds) - referenced
+    left = find_left(remote, request.project, kinds)
+    if left and not request.complete:
+        declared = find_declared(request.project, request.sources)
+        left = (
+            []
+            if declared is None
+            else find_left(remote, request.project, kinds - {document.kind for document in declared})
+        )
     return _with(planned, [*check_deletions(planned, allowed), *left])
 
 

@@ -50,11 +50,14 @@ def check_site(site: str, *, where: str) -> None:
     """Check a value of `DD_SITE`. An unknown site in Datadog's domains may be new, so it only prints a warning.
 
     Raises:
-        SightlineError: the site is outside of Datadog's domains.
+        SightlineError: the site is outside of Datadog's domains, or the address of its web application.
     """
     url = f"https://api.{site}"
     if not is_datadog(url) and not is_loopback(url):
         why = "the keys would be sent to it; the address of a proxy belongs in DD_HOST"
+        raise SightlineError(f"`{site}` is not a Datadog site", where=where, why=why, help=suggest_site(site))
+    if site.lower().startswith(("app.", "www.")):
+        why = "it is the address for browsers"
         raise SightlineError(f"`{site}` is not a Datadog site", where=where, why=why, help=suggest_site(site))
     if site.lower().removeprefix("api.").rstrip("/.") not in SITES:
         Console.detect().warn(f"{where}: `{site}` is not a known Datadog site; {suggest_site(site)}")

@@ -17,6 +17,7 @@ from sightline_project.parts import CompiledPart, compile_part
 from sightline_slo import model
 from sightline_slo.backends.datadog.gates import Gating, gates
 from sightline_slo.commands.gates import MAX_DURATION_S
+from sightline_slo.specs.variables import check_implied_env
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -87,18 +88,26 @@ def _check_part(compiled: CompiledPart, project: Project, env: Environment) -> I
     part = compiled.part
     if not (compiled.documents or compiled.slos or has_errors(compiled.findings)):
         yield codes.report(codes.UNREADABLE, f"no {part.area} in `{part.path}`", part.span, severity=Severity.WARNING)
-    if part.area not in {"monitors", "dashboards"}:
-        return
-    elsewhere = {name for other in project.environments for name in other.variables}
-    for document in compiled.documents:
-        for path, text in document.contents.texts:
-            for name in VARIABLE.findall(text):
-                # Messages and scripts have `${…}` of their own.
-                if name not in env.variables and (name in elsewhere or path[-1] in {"q", "query"}):
-                    message = f"{document.name}: undefined variable `{name}`"
-                    yield codes.report(
-                        codes.UNDEFINED, message, document.place(path), suggestion(name, env.variables, "")
-                    )
+    if part.area == "slos":
+        yield from check_implied_env(compiled.sources, env)
+    if part.area in {"monitors", "dashboards"}:
+        elsewhere = {name for other in project.environments for name in other.variables}
+        for document in compiled.documents:
+            yield from _find_undefined(document, env.variables, elsewhere)
+
+
+def _find_undefined(document: Document, variables: Mapping[str, str], elsewhere: set[str]) -> Iterator[Diagnostic]:
+    """Messages and scripts have `${…}` of their own, such as `${HOME}`; what looks like ours is an error."""
+    for path, text in document.contents.texts:
+        for name in set(VARIABLE.findall(text)) - variables.keys():
+            certain = name in elsewhere or path[-1] in {"q", "query"}
+            if certain or not (name.isupper() or document.kind is Kind.SYNTHETICS):
+                near = suggestion(name, variables, "")
+                message, severity = (
+                    f"{document.name}: undefined variable `{name}`",
+                    Severity.ERROR if certain or near else Severity.WARNING,
+                )
+                yield codes.report(codes.UNDEFINED, message, document.place(path), near, severity)
 
 
 def _merge_shared(by_owner: Mapping[str, Sequence[CompiledPart]]) -> dict[str, list[Document]]:

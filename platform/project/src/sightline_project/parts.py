@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import os
+import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
 from sightline_core.errors import SightlineError
-from sightline_core.files import YAML, YAML_AND_JSON, list_below, read_texts
+from sightline_core.files import YAML, YAML_AND_JSON, list_below, read_text, read_texts
 from sightline_core.installation import require_extra
 from sightline_core.project import codes
 from sightline_core.project.discovery import is_project_file
@@ -77,8 +78,10 @@ def require_path(part: Part) -> None:
     if not os.path.exists(part.path):  # noqa: PTH110 - `Path.exists` raises for a name that is too long
         neighbours = map(str, part.path.parent.glob("*")) if os.path.isdir(part.path.parent) else ()  # noqa: PTH112 - as above
         raise SightlineError(f"`{part.path}` does not exist", help=suggestion(str(part.path), list(neighbours), ""))
-    if part.area in {"dashboards", "journeys"} and not part.path.is_dir():
+    if part.area in {"dashboards", "eks", "journeys"} and not part.path.is_dir():
         raise SightlineError(f"`{part.path}` is not a folder")
+    if part.area in {"compliance", "signing"} and part.path.is_dir():
+        raise SightlineError(f"`{part.path}` is a folder", help=f"name the file, such as {part.area}.yaml")
 
 
 def report_failure(part: Part, error: SightlineError) -> Diagnostic:
@@ -141,6 +144,7 @@ def _compile_dashboards(part: Part, spec: DashboardsSpec, variables: Mapping[str
 
     source = name_source(part.path, spec.source)
     boards, findings, sources = compile_boards(directory=part.path, variables=variables)
+    findings += _find_nested(part, r"^KEY\b")
     documents = [add_source(board, source) for board in boards]
     return CompiledPart(part, findings, sources, documents, (Kind.DASHBOARD,), source=source)
 
@@ -176,9 +180,25 @@ def _compile_journeys(part: Part, spec: JourneysSpec) -> CompiledPart:
     )
     catalog = load_catalog(part.path)
     alerts, maintenance = compile_alerts(catalog, policy), load_maintenance(part.path, catalog.checks.values())
-    findings = [*alerts.findings, *maintenance.findings]
+    findings = [*alerts.findings, *maintenance.findings, *_find_nested(part, r"^(@journey\b|probes:)")]
     if silent := [check.name for check in alerts.checks if not policy.list_handles(check)]:
         message = f"the monitors of {', '.join(silent)} notify nobody"
         findings.append(codes.report(codes.INVALID, message, part.span, "add `notify:`", Severity.WARNING))
     sources = {**alerts.sources, **maintenance.sources}
     return CompiledPart(part, findings, sources, alerts.documents, (Kind.SLO, Kind.MONITOR))
+
+
+def _find_nested(part: Part, pattern: str) -> list[Diagnostic]:
+    """Warn of declarations in subfolders, which the loaders of dashboards and journeys do not search."""
+    folders = {
+        file.parent
+        for file in list_below(part.path, {".py", *YAML})
+        if file.parent != part.path
+        and not any(name.startswith("_") for name in file.relative_to(part.path).parts)
+        and re.search(pattern, read_text(file), re.MULTILINE)
+    }
+    fix = "move them up, or into a part of their own beside this one"
+    return [
+        codes.report(codes.UNREADABLE, f"the {part.area} in `{folder}` are not read", part.span, fix, Severity.WARNING)
+        for folder in sorted(folders)
+    ]

@@ -53,7 +53,7 @@ def build_request(project: Project, compiled: CompiledEnvironment, flags: Mappin
         )
         requests.append(request)
     if len(requests) < 2:
-        return requests[0] if requests else base
+        return requests[0] if requests else replace(base, complete=True)
     title = ", ".join(request.project for request in requests)
     if base.out or base.snapshot:
         raise SightlineError(

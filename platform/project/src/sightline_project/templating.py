@@ -8,6 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+import yaml
+
 from sightline_core.project.spec import NAME
 from sightline_core.yaml_text import format_string
 from sightline_datadog.naming import normalize_metric, normalize_tag
@@ -59,7 +61,10 @@ def render_dashboard(service: Service, *, with_slo: bool) -> str:
         "scope": f"{{env:${{env}},{normalize_tag(f'service:{service.service}')}}}",
         "title": f"{service.service} (${{env}})",
     }
-    slos = f'        widgets.slo("Availability", "{service.name}-availability", width=4),\n' if with_slo else ""
+    names = [slo["name"] for slo in yaml.safe_load(service.spec)["slos"]] if with_slo else []
+    slos = "".join(
+        f'        widgets.slo("{name.title()}", "{service.name}-{name}", width={12 // len(names)}),\n' for name in names
+    )
     return _render(
         "dashboard", slos=slos, **{key: json.dumps(text, ensure_ascii=False) for key, text in values.items()}
     )

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from sightline_core.diagnostics import Diagnostic
+    from sightline_core.project.model import Environment
     from sightline_slo.compile import Compiled
 
 _SPECS = click.argument("specs", nargs=-1, required=True)
@@ -90,17 +91,28 @@ def read_and_compile(
         if not equals or not name:
             raise click.BadParameter(f"`{variable}` is not NAME=VALUE", param_hint="--var")
         values[name] = value
-    parameters = click.get_current_context().params
-    env = values.get("env") or parameters.get("env") or ""
-    inherited = find_part(map(Path, specs), parameters.get("project") or "", env)[1]
-    if "env" in inherited and not env:
-        Console.detect().note(f"variables of the project, with env={inherited['env']}")
-    values = {**inherited, **values}
+    env = _find_environment(specs, values.get("env", ""))
     reading, findings, sources = reading_options()
-    result = compile_specs(read(specs, include, exclude), Options(variables=values, **reading, **options))
-    if not sources:
+    result = compile_specs(
+        read(specs, include, exclude), Options(variables={**env.variables, **values}, **reading, **options)
+    )
+    if env.expected_envs and "env" not in values:
+        from sightline_slo.specs.variables import check_implied_env
+
+        findings += check_implied_env(result.sources, env)
+    if not sources and not findings:
         return result
     return replace(result, findings=(*findings, *result.findings), sources={**sources, **result.sources})
+
+
+def _find_environment(specs: tuple[str, ...], given: str) -> Environment:
+    """Return the environment of the project whose variables the specs get."""
+    context = click.get_current_context()
+    owner, given = context.params.get("project") or "", given or context.params.get("env") or ""
+    _, env = find_part(map(Path, specs), owner, given, any_env=context.command.name in {"explain", "test", "validate"})
+    if env.name and not (owner or given):
+        Console.detect().note(f"variables of the environment `{env.name}`")
+    return env
 
 
 def reading_options() -> tuple[dict[str, Any], list[Diagnostic], Mapping[str, str]]:

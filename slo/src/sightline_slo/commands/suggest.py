@@ -66,7 +66,7 @@ def command(
     elif out is None:
         console.out("---\n".join(spec.text for spec in result.specs), end="")
     print_summary(result, console)
-    if result.specs and not notify:
+    if (result.specs if out is None else written) and not notify:
         console.warn("the alerts notify nobody; set `notify` in the specs, or use --notify")
     return find_exit_code(result, named=bool(services))
 

@@ -5,14 +5,17 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.located import load_all
+from sightline_core.project.codes import INVALID, report
 from sightline_core.suggest import KnownNames, suggestion
 from sightline_core.variables import VARIABLE
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterator, Mapping
 
     from sightline_core.located import Located, Path
+    from sightline_core.project.model import Environment
 
 
 def literals(value: Any) -> dict[str, str]:
@@ -21,6 +24,17 @@ def literals(value: Any) -> dict[str, str]:
         return {found[1]: found[0] for found in VARIABLE.finditer(value)}
     parts = value.values() if isinstance(value, dict) else value if isinstance(value, list | tuple) else ()
     return {name: text for part in parts for name, text in literals(part).items()}
+
+
+def check_implied_env(sources: Mapping[str, str], env: Environment) -> Iterator[Diagnostic]:
+    """Find specs whose own `env` the mere name of an environment would replace. Their queries would lose their data."""
+    for file, text in sources.items() if env.expected_envs else ():
+        for document in load_all(text, file)[0] if "vars" in text else ():
+            match document.value:
+                case {"vars": {"env": str(own)}} if own not in env.expected_envs:
+                    message = f"the name of the environment `{env.name}` would replace `env: {own}`"
+                    fix = f"in sightline.yaml, give it the tag of its data, such as `vars: {{env: {own}}}`"
+                    yield report(INVALID, message, document.span_of(("vars", "env")), fix)
 
 
 def fill(

@@ -17,7 +17,7 @@ SHARED_NAME = Code(
     "environments share a project name",
     "A push owns all objects of its project names. With a shared name, pushing one environment would overwrite or "
     "delete the objects of the other.",
-    fix="Give each its own name, such as `project: alerts-${env}`, or limit the part with `environments:`.",
+    fix="Use a variable in `project:`, or limit the part with `environments:`. Pushed objects must keep their name.",
 )
 UNREADABLE = Code(
     "PRJ003",
@@ -28,8 +28,8 @@ UNREADABLE = Code(
 UNDEFINED = Code(
     "PRJ004",
     "undefined variable",
-    "`${name}` has no value in this environment. In monitors and dashboards, this is an error in queries, and for "
-    "variables of other environments; other such text is left as it is.",
+    "`${name}` has no value in this environment. In the texts of monitors and dashboards, it is a warning unless it "
+    "resembles a variable of the project. To keep such a text, define the variable as itself.",
     fix="Set it under `vars:` of the project or the environment.",
 )
 FAILED_TEST = Code(

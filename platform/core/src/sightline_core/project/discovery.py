@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_core.project.model import Environment
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterable, Iterator
 
     from sightline_core.project.model import Part, Project
 
@@ -79,17 +80,21 @@ def find_folder(area: str, owner: str = "") -> Path | None:
     return paths.pop()
 
 
-def find_part(paths: Iterable[Path], owner: str = "", env: str = "") -> tuple[Part | None, Mapping[str, str]]:
-    """Return the part that one of the paths is in, and the variables of its environment; else None and no variables.
+def find_part(
+    paths: Iterable[Path], owner: str = "", env: str = "", *, any_env: bool = False
+) -> tuple[Part | None, Environment]:
+    """Return the part that one of the paths is in, and its environment; else None and one without variables.
 
-    The environment is that of the project name `owner`, else that whose `${env}` is `env`, else the part's first.
+    The environment is that of the project name `owner`, else that whose `${env}` is `env`, else the part's only one.
+    `any_env` takes the first of several, which is only safe for a check: compiled files may be pushed anywhere.
     """
     resolved = [Path(os.path.realpath(path)) for path in paths]
     project = find_project(resolved[0]) if resolved else None
-    for environment in project.environments if project else ():
-        if owner in environment.owners if owner else env in {"", environment.variables.get("env", env)}:
-            for part in environment.parts:
-                root = os.path.realpath(part.path)
-                if any(path.is_relative_to(root) for path in resolved):
-                    return part, environment.variables
-    return None, {}
+    found = [
+        (part, environment)
+        for environment in (project.environments if project else ())
+        if (owner in environment.owners if owner else env in {"", environment.variables.get("env", env)})
+        for part in environment.parts
+        if any(path.is_relative_to(os.path.realpath(part.path)) for path in resolved)
+    ]
+    return found[0] if found and (any_env or found[0][1] is found[-1][1]) else (None, Environment("", {}, ()))

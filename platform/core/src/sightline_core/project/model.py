@@ -37,12 +37,17 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Environment:
-    """What one push covers. A project that declares no environment has one with an empty name."""
+    """What one push covers. A project that declares no environment has one with an empty name.
+
+    If `${env}` only follows from its name, `expected_envs` has the `${env}` of all environments. A spec with another
+    default shows that the names may not be the team's tags.
+    """
 
     name: str
     variables: Mapping[str, str]
     parts: tuple[Part, ...]
     gates: tuple[tuple[GateSpec, Span], ...] = ()
+    expected_envs: frozenset[str] = frozenset()
 
     @property
     def owners(self) -> list[str]:

@@ -73,7 +73,11 @@ class _Reader:
             for gate, span in self._list_entries(root, "gates")
             if self._applies(gate, name)
         ]
-        return Environment(name, variables, tuple(parts), tuple(gates))
+        values = frozenset(other.vars.get("env", key) for key, other in root.environments.items())
+        if name and "env" in root.vars:
+            span, fix = self._spec.key_span(root, "vars", "env"), "move it to the `vars:` of an environment"
+            self._spec.report(codes.INVALID, "each environment has its own `env`", span, help=fix)
+        return Environment(name, variables, tuple(parts), tuple(gates), frozenset() if "env" in env.vars else values)
 
     def read_parts(self, parent: object, area: str) -> Iterator[Part]:
         for entry, span in self._list_entries(parent, area):

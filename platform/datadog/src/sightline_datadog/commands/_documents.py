@@ -33,7 +33,7 @@ def with_documents(
     documents, findings, sources = read(paths)
     if has_errors(findings):
         return reject_documents(findings, sources, project, flags, console)
-    variables = find_part(paths, project)[1]
+    variables = find_part(paths, project)[1].variables
     documents = [document.with_variables(variables) for document in documents]
     # Only kinds that are among the documents: a directory of SLOs must not delete the project's dashboards.
     kinds = tuple(kind for kind in Kind if flags["allow_empty"] or any(each.kind is kind for each in documents))

@@ -72,7 +72,7 @@ def read(path: Path, variables: Mapping[str, str] | None = None) -> tuple[TestFi
             codes.BAD_FORM, Severity.ERROR, message, other.span, help=help_text, url=page(codes.BAD_FORM)
         )
         return TestFile(str(path), (), ()), [found], sources
-    variables = find_part([path])[1] if variables is None else variables
+    variables = find_part([path], any_env=True)[1].variables if variables is None else variables
     bodies = [body.changed(substitute(body.value, variables), ()) for body in bodies] if variables else bodies
     spec = read_spec(FileSpec, bodies[0], findings, CODES) if bodies else None
     if spec is None:

@@ -6,6 +6,7 @@ finds no service.
 
 from __future__ import annotations
 
+import os
 import re
 import sys
 import time
@@ -78,6 +79,9 @@ def command(name: str | None, *, discover: bool, as_json: bool, **answers: Any) 
         if project is None:
             project = start_project(name or (folder if services[1:] else services[0].name), environments or ["prod"])
             files = dict([(project.file, project.text), build_workflow(project)])
+            console.note("before you commit the workflow, set the keys and the address that its comments name")
+            for existing in filter(os.path.isdir, ("slos", "monitors", "dashboards", "journeys")):
+                console.note(f"{existing}/ is not checked or pushed until you name it in {project.file}")
         files |= list_service_files(project, services)
     _write(files, console, as_json=as_json)
     if services:

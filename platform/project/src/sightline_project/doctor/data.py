@@ -10,7 +10,7 @@ from urllib.parse import quote
 
 from sightline_core.errors import SightlineError
 from sightline_core.progress import Progress
-from sightline_core.suggest import suggestion
+from sightline_core.suggest import did_you_mean, suggestion
 from sightline_datadog.query import canonical, tree
 from sightline_datadog.sync.answers import extract
 from sightline_project.doctor.queries import list_queries, list_tags
@@ -95,7 +95,8 @@ class DataCheck:
         if not tags:
             if not (names := self._metrics("")) or query.metric in names:
                 return "no names to compare it with: nothing is sent, or the key lacks metrics_read"
-            return suggestion(query.metric, names, "no metric has this or a similar name")
+            near_name = did_you_mean(query.metric, names)
+            return "the metric was not sent in this time" + (f"; the nearest is `{near_name}`" if near_name else "")
         for tag in wanted:
             if not any(fnmatchcase(known, tag) for known in tags):
                 key = tag.partition(":")[0]
