@@ -180,6 +180,13 @@ FULFILMENT_DURATION = Instrument(
     {"traffic": TRAFFIC},
     FULFILMENT_SECONDS,
 )
+QUEUE_AGE = Instrument(
+    "shop.orders.queue.age",
+    "s",
+    "gauge",
+    "Age of the oldest order that waits for fulfilment; 0 if none waits.",
+    {"queue": frozenset({"outbox", "stream"})},
+)
 PAYMENTS_ATTEMPTED = _kpi("shop.payments.attempted", "{payment}", "Payments attempted.", provider=PROVIDERS)
 PAYMENTS_FAILED = _kpi(
     "shop.payments.failed",
@@ -209,6 +216,7 @@ INSTRUMENTS: Mapping[str, Instrument] = {
         ORDERS_REVENUE,
         ORDERS_FULFILLED,
         FULFILMENT_DURATION,
+        QUEUE_AGE,
         PAYMENTS_ATTEMPTED,
         PAYMENTS_FAILED,
         CARTS_CREATED,
