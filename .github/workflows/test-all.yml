@@ -31,7 +31,7 @@ jobs:
           - architecture aws console core dashboards datadog kube local project released slo support
           - cart catalog fulfilment orders payments service storefront telemetry containers
           - compliance secops
-          - demo e2e installed
+          - demo drills e2e installed
           - eks
           - signing
           - synthetics

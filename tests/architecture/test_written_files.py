@@ -53,6 +53,7 @@ WRITTEN = {
     "datadog plan --out": "build",
     "datadog snapshot --out": "build",
     "datadog test --junit": "monitors.test.yaml",
+    "drill run --junit": "--file slo.yaml",
     "journeys run --junit": "--tag none",
     "plan --out": "",
     "slo explain --svg": "payments-success slo.yaml",

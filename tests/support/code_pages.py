@@ -17,6 +17,7 @@ FAMILIES = {
     "DDP": "Datadog plans",
     "DDQ": "Datadog queries",
     "DDT": "Tests of monitors",
+    "DRL": "Drills",
     "EKS": "EKS clusters",
     "FLOW": "Network flows",
     "GATE": "Policies of `slo gate`",

@@ -38,6 +38,7 @@ COMMANDS = {
     "demo": Command("sightline_demo.cli:main", "Run the shop, break it, and show the alert and the recovery.", "demo"),
     "doctor": Command("sightline_project.commands.doctor:command", "Check keys, permissions, programs and data."),
     "drift": Command("sightline_project.commands.push:drift", "Show changes made in Datadog, outside of the project."),
+    "drill": Command("sightline_drills.cli:main", "Start faults, and check that the right monitors alert in time."),
     "eks": Command("sightline_eks.cli:main", "Render, check and bootstrap EKS clusters.", "eks"),
     "init": Command("sightline_project.commands.init:command", "Start a project: SLOs, a dashboard and a workflow."),
     "journeys": Command(
@@ -61,7 +62,7 @@ COMMANDS = {
 }
 SECTIONS = {
     "Start": ("init", "check", "plan", "push", "drift", "doctor", "demo"),
-    "Areas": ("slo", "dashboards", "journeys", "load", "datadog", "local"),
+    "Areas": ("slo", "dashboards", "journeys", "load", "drill", "datadog", "local"),
     "Platform": ("eks", "vault", "kube", "signing", "sign", "verify", "slsa", "sbom", "compliance", "secops"),
     "Reference": ("rule", "schema"),
 }

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
-import secrets
 import sys
 import time
 from pathlib import Path
@@ -17,15 +15,11 @@ from sightline_core.duration_option import DurationOption
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.installation import EXTRAS, require_extra
 from sightline_core.number_option import FiniteRange
-from sightline_demo import ports, reopening, runner, stack, summary
-from sightline_demo.context import RunContext
-from sightline_demo.environment import build_environment
+from sightline_demo import launch, reopening, runner, summary
 from sightline_demo.folder import create_run_folder
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_demo.options import QUICK_WARM_UP_S, WARM_UP_S, Mode, Options
-from sightline_demo.supervisor import Supervisor
 
 if TYPE_CHECKING:
     from sightline_demo.outcome import Outcome
@@ -73,9 +67,7 @@ def main(
     Exit code 0 if every step passed, 1 if one failed, 2 on errors, 130 if interrupted.
     """
     console = Console.detect()
-    # Checked here, because the parts run in other processes: a missing package would only be in a log.
-    parts = ("browser", "datadog", "ddtrace", "demo", "load", "local", "otel", "service")
-    require_extra("demo", *(module for part in parts for module in EXTRAS[part]), what="`sightline demo`")
+    launch.require_packages("`sightline demo`")
     where = create_run_folder(folder, time.strftime("%Y%m%d-%H%M%S"))
     if warm_up is None:
         warm_up = QUICK_WARM_UP_S if quick else WARM_UP_S
@@ -93,25 +85,11 @@ def main(
     )
     interrupt = Interrupt()
     interrupt.install()
-    run_id = secrets.token_hex(8)
     outcomes: list[Outcome] = []
     try:
         with contextlib.ExitStack() as ending:
-            ending.callback(Path(stack.redis_socket(run_id)).unlink, missing_ok=True)
             after_stop = ending.enter_context(contextlib.ExitStack())
-            supervisor = ending.enter_context(Supervisor(run_id, interrupt))
-            context = RunContext(
-                options=options,
-                console=console,
-                supervisor=supervisor,
-                interrupt=interrupt,
-                ports=ports.choose(free=free_ports),
-                env=build_environment(os.environ, run_id),
-                admin_token=secrets.token_urlsafe(24),
-                traffic_key=secrets.token_urlsafe(24),
-                clock=time.monotonic,
-                wall=time.time,
-            )
+            context = ending.enter_context(launch.open_run(options, console, interrupt))
             console.note(f"data and logs are in {where}")
             context.facts["reopen"] = reopening.format_reopen_command(context)
             after_stop.callback(reopening.print_reopen_hint, context)

@@ -1,4 +1,4 @@
-"""Handles Ctrl-C, SIGTERM and SIGHUP by a flag that every wait checks.
+"""Handles Ctrl-C, SIGTERM, SIGHUP and SIGQUIT by a flag that every wait checks.
 
 A signal handler that raises could interrupt the demo between starting a process and registering it, and the process
 would keep running.
@@ -9,13 +9,14 @@ from __future__ import annotations
 import signal
 import threading
 import time
+from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
     from types import FrameType
 
-SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
 
 
 class DemoInterruptedError(Exception):
@@ -32,7 +33,24 @@ class Interrupt:
     def install(self) -> None:
         """Install the signal handlers; must be called in the main thread."""
         for number in SIGNALS:
-            signal.signal(number, self._on_signal)
+            if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # as by nohup
+                signal.signal(number, self._on_signal)
+
+    @contextmanager
+    def installed(self) -> Iterator[None]:
+        """Install the signal handlers for a `with` block."""
+        previous = {number: signal.getsignal(number) for number in SIGNALS}
+        self.install()
+        try:
+            yield
+        finally:
+            for number, handler in previous.items():
+                signal.signal(number, handler)
+
+    @property
+    def is_set(self) -> bool:
+        """Whether the flag is set."""
+        return self._event.is_set()
 
     def _on_signal(self, _number: int, _frame: FrameType | None) -> None:
         self._event.set()

@@ -18,13 +18,13 @@ if TYPE_CHECKING:
 USERS = 12
 
 
-def start(context: RunContext) -> None:
+def start(context: RunContext, users: int = USERS) -> None:
     """Start the load test, without thresholds, because the fault makes requests fail."""
     context.load = context.supervisor.start(
         ProcessSpec(
             "load",
             command(
-                "load", "run", "--target", context.ports.url("storefront"), "--users", str(USERS),
+                "load", "run", "--target", context.ports.url("storefront"), "--users", str(users),
                 "--rate", f"{context.options.rate:g}", "--seed", str(context.options.seed), "--as", "customer",
                 "--ledger", str(ledger(context)), "--max-fail-ratio", "1", "--max-p95", "60000", "--json",
             ),

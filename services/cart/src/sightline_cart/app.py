@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from sightline_service.settings import ServiceSettings
 
 STREAM = "orders.placed"
+RENAMED_FIELD = "renamed_field"
 SWEEP_EVERY_S = 15.0
 IDLE_S = 1800
 _log = get_logger(__name__)
@@ -37,7 +38,8 @@ def create(settings: ServiceSettings) -> Flask:
     app, telemetry = make_app(settings, __package__ or "", ready, outages=OUTAGES)
     telemetry.instrument_engine(database.engine)
     store = Store(database)
-    app.register_blueprint(Faults((), settings.admin_token).blueprint())
+    faults = Faults((RENAMED_FIELD,), settings.admin_token)
+    app.register_blueprint(faults.blueprint())
     catalog = settings.peer("catalog")
 
     closer = Consumer(
@@ -80,7 +82,8 @@ def create(settings: ServiceSettings) -> Flask:
         if not response.ok:
             raise unavailable("The catalog", f"It answered {response.status}.")
         product = response.json()
-        store.add(cart_id, Line(product_id, product["name"], product["price"], product["currency"], quantity))
+        price = product["unit_price" if faults.check(RENAMED_FIELD, cart_id) else "price"]
+        store.add(cart_id, Line(product_id, product["name"], price, product["currency"], quantity))
         _log.info("added to cart", cart=cart_id, product=product_id, quantity=quantity)
         return store.get(cart_id)
 

@@ -20,6 +20,8 @@ if TYPE_CHECKING:
     from sightline_service.settings import ServiceSettings
 
 SLOW_QUERY = "slow_query"
+N_PLUS_ONE = "n_plus_one"
+EMPTY_RESULTS = "empty_results"
 MAX_QUERY_LENGTH = 100
 MAX_RESULTS = 100
 _log = get_logger(__name__)
@@ -31,7 +33,7 @@ def create(settings: ServiceSettings) -> Flask:
     app, telemetry = make_app(settings, __package__ or "", {"database": database.is_available}, outages=OUTAGES)
     telemetry.instrument_engine(database.engine)
     store = Store(database)
-    faults = Faults((SLOW_QUERY,), settings.admin_token)
+    faults = Faults((SLOW_QUERY, N_PLUS_ONE, EMPTY_RESULTS), settings.admin_token)
     app.register_blueprint(faults.blueprint())
 
     def delay_query(occasion: str) -> None:
@@ -49,7 +51,10 @@ def create(settings: ServiceSettings) -> Flask:
         if not limit.isascii() or not limit.isdigit() or not 1 <= int(limit[:9]) <= MAX_RESULTS:
             raise invalid(f"`limit` must be a whole number from 1 to {MAX_RESULTS}.", member="limit")
         delay_query(words)
-        found = store.search(words, int(limit))
+        found = store.search(words, 0 if faults.check(EMPTY_RESULTS, words) else int(limit))
+        if fault := faults.check(N_PLUS_ONE, words):
+            # `delay_ms` is the round trip to the database, which a local file does not have.
+            found = [store.find(str(row["id"]), delay_s=fault.delay_ms / 1000) or row for row in found]
         _log.info("products listed", words=words, found=len(found))
         return {"products": found}
 

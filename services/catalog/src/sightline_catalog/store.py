@@ -49,10 +49,13 @@ class Store:
         with self.database.read() as connection:
             return [_to_json(row) for row in connection.execute(query).mappings()]
 
-    def find(self, product_id: str) -> dict[str, object] | None:
-        """Return a product; None if there is none."""
+    def find(self, product_id: str, *, delay_s: float = 0.0) -> dict[str, object] | None:
+        """Return a product; None if there is none. The query takes `delay_s` longer."""
+        query = select(PRODUCT).where(PRODUCT.c.id == product_id)
+        if delay_s:
+            query = query.add_columns(text(f"({self.database.sleep_statement(delay_s)})"))
         with self.database.read() as connection:
-            row = connection.execute(select(PRODUCT).where(PRODUCT.c.id == product_id)).mappings().first()
+            row = connection.execute(query).mappings().first()
         return _to_json(row) if row is not None else None
 
     def delay_query(self, seconds: float) -> None:

@@ -35,7 +35,7 @@ def render(report: Report) -> str:
     body = "".join(each.text for each in suites)
     tests, failures = sum(each.tests for each in suites), sum(each.failures for each in suites)
     if loose:
-        text, failed = _case("sightline", FORM, loose, report)
+        text, failed = _case("sightline", None, loose, report)
         body += f'  <testsuite name="sightline" tests="1" failures="{int(failed)}" errors="0">\n{text}  </testsuite>\n'
         tests, failures = tests + 1, failures + failed
     head = f'<testsuites name={_attribute(report.command)} tests="{tests}" failures="{failures}" errors="0">\n'
@@ -54,15 +54,14 @@ class _Suite:
         name = report.from_root(file)
         owners = SpanIndex(range(len(cases)), lambda index: cases[index].span)
         given = group_by(findings, lambda finding: min(owners.find_enclosing(finding.span), default=-1))
-        named = [(index, case.name) for index, case in enumerate(cases)]
-        parts = [_case(name, title, given.get(index, []), report) for index, title in [(-1, FORM), *named]]
+        parts = [_case(name, case, given.get(index, []), report) for index, case in enumerate([None, *cases], -1)]
         self.tests, self.failures = len(parts), sum(failed for _, failed in parts)
         counts = f'tests="{self.tests}" failures="{self.failures}" errors="0"'
         inner = "".join(text for text, _ in parts)
         self.text = f"  <testsuite name={_attribute(name)} {counts}>\n{inner}  </testsuite>\n"
 
 
-def _case(suite: str, name: str, findings: Sequence[Diagnostic], report: Report) -> tuple[str, bool]:
+def _case(suite: str, case: Case | None, findings: Sequence[Diagnostic], report: Report) -> tuple[str, bool]:
     errors = [each for each in findings if each.is_error]
     others = [each for each in findings if not each.is_error]
     inner = ""
@@ -71,9 +70,13 @@ def _case(suite: str, name: str, findings: Sequence[Diagnostic], report: Report)
         message = "; ".join(f"{each.code}: {each.message}" for each in errors)
         body = _text(frames(errors, report.sources))
         inner += f"      <failure type={_attribute(errors[0].code)} message={_attribute(message)}>{body}</failure>\n"
-    if others:
-        inner += f"      <system-out>{_text(frames(others, report.sources))}</system-out>\n"
-    head = f"    <testcase classname={_attribute(suite)} name={_attribute(name)}"
+    if output := "\n".join(
+        filter(None, (case.output if case else "", frames(others, report.sources) if others else ""))
+    ):
+        inner += f"      <system-out>{_text(output)}</system-out>\n"
+    head = f"    <testcase classname={_attribute(suite)} name={_attribute(case.name if case else FORM)}"
+    if case and case.seconds is not None:
+        head += f' time="{case.seconds:g}"'
     return (f"{head}>\n{inner}    </testcase>\n" if inner else f"{head}/>\n"), bool(errors)
 
 

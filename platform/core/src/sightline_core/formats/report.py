@@ -18,10 +18,12 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """A checked object, such as an SLO or a manifest, and its position."""
+    """A checked object, such as an SLO or a manifest, and its position; JUnit also shows `seconds` and `output`."""
 
     name: str
     span: Span
+    seconds: float | None = None
+    output: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,10 +22,10 @@ TIMEOUT_S = 60.0
 
 def run(context: RunContext) -> Outcome:
     """Push twice: the first push creates everything, the second changes nothing."""
-    first = _push(context)
+    first = push(context)
     created = _count(first, "create")
     context.note(f"created {created} objects with Datadog's own client: {_kinds(first)}")
-    second = _push(context)
+    second = push(context)
     changes = sum(_count(second, action) for action in ("create", "update", "delete"))
     kept = _count(second, "keep")
     context.note(f"a second push: {changes} changes, {kept} unchanged")
@@ -41,7 +41,12 @@ def run(context: RunContext) -> Outcome:
     )
 
 
-def _push(context: RunContext) -> list[dict[str, Any]]:
+def push(context: RunContext) -> list[dict[str, Any]]:
+    """Push the shop's SLOs and dashboards; return the JSON data of both commands.
+
+    Raises:
+        SightlineError: a push has failed.
+    """
     env = {"DD_HOST": context.ports.url("api")}
     results = []
     for arguments in (("slo", "push", str(shop_path("slo/specs/shop"))), ("dashboards", "push")):

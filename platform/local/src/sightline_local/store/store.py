@@ -182,6 +182,10 @@ class Store:
         """Return the rows of a query on committed data. Thread-safe."""
         return self._readers.rows(sql, parameters)
 
+    def cursor(self) -> Any:
+        """Return a new connection to the database, for one thread. Its temporary tables hide the stored ones."""
+        return self._connection.cursor()
+
     def flush(self, timeout_s: float = 30.0) -> None:
         """Wait until all queued data is committed and visible to readers."""
         self._writer.flush(timeout_s)

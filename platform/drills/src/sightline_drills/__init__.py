@@ -1,0 +1,1 @@
+"""Drills: start a fault, and see whether the right monitors alert in time."""

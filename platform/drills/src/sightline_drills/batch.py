@@ -1,0 +1,143 @@
+"""Runs the chosen drills of a file one after the other, once all are checked and confirmed."""
+
+from __future__ import annotations
+
+import sys
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.counts import count_of
+from sightline_core.errors import SightlineError
+from sightline_datadog import settings
+from sightline_demo import launch, ports
+from sightline_demo.interrupt import DemoInterruptedError
+from sightline_drills.codes import INVALID
+from sightline_drills.monitors import select_monitors
+from sightline_drills.report import format_time
+from sightline_drills.runner import Runner
+from sightline_drills.shop import control
+from sightline_drills.verdicts import Result
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+    from sightline_core.console import Console
+    from sightline_core.spec import Spec
+    from sightline_demo.interrupt import Interrupt
+    from sightline_drills.actions import ActionRunner
+    from sightline_drills.monitors import Selection
+    from sightline_drills.shop.options import ShopOptions
+    from sightline_drills.spec import Drill, DrillFile
+
+
+@dataclass(frozen=True, slots=True)
+class Batch:
+    """The drills of one command; with `yes`, they start without a question."""
+
+    spec: Spec[DrillFile]
+    drills: Sequence[Drill]
+    actions: ActionRunner
+    console: Console
+    interrupt: Interrupt
+    yes: bool
+    allow_muted: bool
+
+    def check_actions(self, *, shop: bool) -> None:
+        """Add a finding to the spec for each action that cannot work."""
+        added = control.list_variables(ports.Ports(ports.DEFAULTS, ()), "token") if shop else {}
+        actions = replace(self.actions, variables={**self.actions.variables, **added})
+        for action in (action for drill in self.drills for action in (*drill.start_actions, *drill.stop_actions)):
+            if action.shop and not shop:
+                self.spec.report(INVALID, "`shop` needs the sample shop", self.spec.span(action), help="use --shop")
+            try:
+                actions.check(action)
+                if action.shop:
+                    control.parse(action.shop)
+            except SightlineError as error:
+                self.spec.report(INVALID, error.message, self.spec.span(action), help=error.help)
+
+    def run(self, recovery_s: float) -> list[Result]:
+        """Run the drills against the monitors of DD_SITE or DD_HOST. None starts unless all find their monitors.
+
+        Raises:
+            SightlineError: the monitors cannot be listed, or nobody can confirm.
+        """
+        from sightline_drills.source import MonitorSource
+
+        target = settings.resolve(self.actions.environ)
+        self.console.note(f"monitors: {target.host}")
+        source = MonitorSource(target, self.interrupt)
+        monitors, selections, errors = source.list_monitors(), {}, {}
+        for drill in self.drills:
+            try:
+                selections[drill.name] = select_monitors(drill, monitors, self.spec.value.monitor_tags)
+            except SightlineError as error:
+                errors[drill.name] = error
+        if errors:
+            skipped = SightlineError(f"not run, because of `{next(iter(errors))}`")
+            return [Result(drill).with_error(errors.get(drill.name, skipped)) for drill in self.drills]
+        self._confirm(selections, "The faults are real, and the alerts notify their recipients.")
+        runner = Runner(source, self.actions, self.console.note, self.allow_muted)
+        first = self.drills[0]
+        return self._run_all(
+            lambda drill: runner.run(drill, selections[drill.name], 0 if drill is first else recovery_s)
+        )
+
+    def run_on_shop(self, options: ShopOptions) -> list[Result]:
+        """Run each drill on a new sample shop.
+
+        Raises:
+            SightlineError: the extra `demo` is missing, or nobody can confirm.
+        """
+        launch.require_packages("a drill on the sample shop")
+        from sightline_drills.shop.launch import run_drill
+
+        self._confirm({}, "Each runs for some minutes, on a sample shop of its own on this machine.")
+        return self._run_all(
+            partial(
+                run_drill,
+                tags=self.spec.value.monitor_tags,
+                options=options,
+                actions=self.actions,
+                console=self.console,
+                interrupt=self.interrupt,
+                allow_muted=self.allow_muted,
+            )
+        )
+
+    def _confirm(self, selections: Mapping[str, Selection], warning: str) -> None:
+        note = self.console.note
+        for drill in self.drills:
+            note(f"{drill.name}, for up to {format_time(drill.longest_s)}")
+            for label, actions in (("start:", drill.start_actions), ("stop: ", drill.stop_actions)):
+                for action in actions:
+                    note(f"  {label} {self.actions.describe(action)}")
+            for selector, monitors in selections.get(drill.name, {}).items():
+                for monitor in monitors:
+                    note(f"  {'fires' if selector in drill.fires else 'quiet'}: {monitor['name']} ({monitor['id']})")
+        if self.yes:
+            return
+        if not sys.stdin.isatty():
+            raise SightlineError(
+                "cannot ask for confirmation to start faults", why="no terminal", help="review them, then use --yes"
+            )
+        click.confirm(f"Start {count_of(len(self.drills), 'drill')}? {warning}", abort=True, err=True)
+
+    def _run_all(self, run: Callable[[Drill], Result]) -> list[Result]:
+        results = []
+        with self.interrupt.installed():
+            for drill in self.drills:
+                self.console.step(drill.name)
+                try:
+                    results.append(run(drill))
+                except SightlineError as error:
+                    results.append(Result(drill).with_error(error))
+                except DemoInterruptedError:
+                    results.append(Result(drill).with_error(SightlineError("interrupted")))
+                if results[-1].errors:
+                    break
+        skipped = SightlineError(f"not run, because of `{results[-1].drill.name}`")
+        return results + [Result(drill).with_error(skipped) for drill in self.drills[len(results) :]]

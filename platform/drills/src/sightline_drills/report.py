@@ -1,0 +1,147 @@
+"""The results of drills as findings, text and JSON."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.durations import format_duration
+from sightline_core.formats.report import Case, Report
+from sightline_core.outputs.log import visible
+from sightline_drills import codes
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_core.codes import Code
+    from sightline_core.spec import Spec
+    from sightline_drills.spec import DrillFile, Expectation, Selector
+    from sightline_drills.verdicts import Result
+
+
+def format_time(seconds: int, *, simulated: bool = False) -> str:
+    """Return a duration such as `4m30s`, marked if it was simulated."""
+    return format_duration(seconds, "hms", several=True) + (" (simulated)" if simulated else "")
+
+
+def format_table(rows: Sequence[Sequence[str]]) -> str:
+    """Return rows as aligned columns."""
+    cells = [[visible(text) for text in row] for row in rows]
+    widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
+    return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in cells)
+
+
+def format_results(results: Sequence[Result]) -> str:
+    """Return a table with a row for each drill."""
+    rows = [(result.drill.name, result.status, *_describe_detection(result)) for result in results]
+    return format_table([("DRILL", "RESULT", "TIME TO DETECT", "FIRST ALERT"), *rows])
+
+
+def build_report(
+    spec: Spec[DrillFile], sources: Mapping[str, str], results: Sequence[Result], *, check_recipients: bool
+) -> Report:
+    """Return the report of a run, with a case for each drill."""
+    findings, cases = [], []
+    for result in results:
+        findings += _list_findings(spec, result, check_recipients=check_recipients)
+        output = "time to detect: {}; first alert: {}".format(*_describe_detection(result))
+        seconds = result.first_alert.after_s if result.first_alert else result.watched_s
+        cases.append(Case(result.drill.name, spec.span(result.drill), seconds, output))
+    summary = ", ".join(f"{count} {status}" for status, count in Counter(result.status for result in results).items())
+    return Report(findings, sources, cases, {"drills": list(map(to_json, results))}, summary, "sightline drill run")
+
+
+def to_json(result: Result) -> dict[str, Any]:
+    """Return a result as JSON values."""
+    drill, first = result.drill, result.first_alert
+    return {
+        "name": drill.name,
+        "service": drill.service or None,
+        "status": result.status,
+        "time_to_detect_s": first and first.after_s,
+        "watched_s": result.watched_s,
+        "simulated": result.simulated,
+        "started_at": _format_timestamp(result.started_at),
+        "stopped_at": _format_timestamp(result.stopped_at),
+        "fires": [
+            {**_selector_to_json(result, expected), "within_s": expected.within, "met": result.is_met(expected)}
+            for expected in drill.fires
+        ],
+        "quiet": [_selector_to_json(result, selector) for selector in drill.quiet],
+    }
+
+
+def _selector_to_json(result: Result, selector: Selector) -> dict[str, Any]:
+    alert = result.alerts.get(selector)
+    return {
+        "selector": str(selector),
+        "alert": alert
+        and {
+            "monitor_id": alert.state.monitor_id,
+            "monitor": alert.state.monitor,
+            "group": alert.state.group,
+            "muted": alert.state.muted,
+            "after_s": alert.after_s,
+            "simulated": alert.simulated,
+        },
+    }
+
+
+def _format_timestamp(seconds: float | None) -> str | None:
+    return None if seconds is None else dt.datetime.fromtimestamp(seconds, dt.UTC).isoformat(timespec="seconds")
+
+
+def _describe_detection(result: Result) -> tuple[str, str]:
+    if first := result.first_alert:
+        return format_time(first.after_s, simulated=first.simulated), first.state.title
+    if result.watched_s and not result.alerts:
+        return "-", f"none in {format_time(result.watched_s, simulated=result.simulated)}"
+    return "-", "-"
+
+
+def _list_findings(spec: Spec[DrillFile], result: Result, *, check_recipients: bool) -> Iterator[Diagnostic]:
+    drill = result.drill
+    # At the name: by a YAML alias, a selector can stand in another drill.
+    report = partial(_report, spec.span(drill, "name"))
+    for error in result.errors:
+        yield report(codes.INCOMPLETE, error.message, error.help, ": ".join(filter(None, (error.where, error.why))))
+    for expected in drill.fires:
+        if not result.is_met(expected):
+            if result.watched_s >= expected.within:
+                yield report(codes.MISSED, *_explain_miss(result, expected))
+        elif (state := result.alerts[expected].state).muted:
+            yield report(codes.UNPROVEN, f"`{state.title}` fired, but is muted", "end its downtime after the drill")
+        elif check_recipients and not state.has_recipient:
+            yield report(codes.UNPROVEN, f"`{state.title}` fired, but its message names no recipient")
+    for selector in drill.quiet:
+        statuses = {state.status for state in result.states.get(selector, ())}
+        if alert := result.alerts.get(selector):
+            after = format_time(alert.after_s, simulated=alert.simulated)
+            yield report(codes.UNEXPECTED, f"`{alert.state.title}` fired after {after}")
+        elif result.watched_s and ("OK" not in statuses or statuses & {"Warn", "Unknown"}):
+            message = f"`{selector}` stayed quiet, but is not OK"
+            yield report(codes.UNPROVEN, message, "check that it has data", _describe_states(result, selector))
+
+
+def _report(span: Span, code: Code, message: str, help_text: str = "", note: str = "") -> Diagnostic:
+    severity = Severity.WARNING if code == codes.UNPROVEN else Severity.ERROR
+    return Diagnostic(code, severity, message, span, help=help_text or code.help, note=note, url=page(code))
+
+
+def _explain_miss(result: Result, expected: Expectation) -> tuple[str, str, str]:
+    """Return the message, the help and the note."""
+    alert, limit = result.alerts.get(expected), format_time(expected.within)
+    if alert is None:
+        return f"`{expected}` did not fire within {limit}", "", _describe_states(result, expected)
+    fired = f"`{alert.state.title}` fired after {format_time(alert.after_s, simulated=alert.simulated)}"
+    if alert.after_s > expected.within:
+        return f"{fired}, later than {limit}", "", ""
+    return f"{fired}, but is muted or a draft", "if it was muted for this drill, use --allow-muted", ""
+
+
+def _describe_states(result: Result, selector: Selector) -> str:
+    states = sorted(result.states.get(selector, ()), key=lambda state: state.status == "OK")
+    return "; ".join(f"{state.title}: {state.status}" for state in states[:3]) or "no group has the tags of `group`"

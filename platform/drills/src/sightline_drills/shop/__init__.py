@@ -1,0 +1,1 @@
+"""Runs drills on a sample shop of their own."""

@@ -1,0 +1,130 @@
+"""The fields of `version: sightline/drills/v1`."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Mapping
+from dataclasses import field
+from typing import Annotated, Any, ClassVar, Literal
+
+from sightline_core.durations import Form, parse_seconds
+from sightline_core.spec import Doc, Named, Parsed, ParseError, Pattern, Range, spec_class
+
+VERSION = "sightline/drills/v1"
+MAX_DURATION_S = 86_400
+_DURATION_HELP = "use a duration from 1s to 24h, such as 90s or 1h30m"
+
+
+def _parse_duration(text: str) -> int:
+    seconds = parse_seconds(text, Form("dhms", "[0-9]{1,6}", several=True))
+    if not seconds or seconds > MAX_DURATION_S:
+        raise ParseError("invalid duration", help=_DURATION_HELP)
+    return seconds
+
+
+def _split_command(text: str) -> tuple[str, ...]:
+    lexer = shlex.shlex(text.strip(), posix=True, punctuation_chars=";|&<>`\n")
+    lexer.whitespace, lexer.commenters, lexer.whitespace_split = " \t\r", "", True
+    try:
+        words = tuple(lexer)
+    except ValueError as error:
+        raise ParseError(f"invalid command: {str(error).lower()}", help="write it as a list of words") from None
+    if not words:
+        raise ParseError("empty command", help="name a program and its arguments")
+    # As arguments, `&& kubectl …` would make the first program do something else.
+    if any(word and (set(word) <= set(lexer.punctuation_chars) or word.startswith("$(")) for word in words):
+        raise ParseError("a command is not run by a shell", help='use a list of actions, or [sh, -c, "…"]')
+    return words
+
+
+Duration = Annotated[int, Parsed(_parse_duration, help=_DURATION_HELP)]
+Text = Annotated[str, Pattern(r"\S(.*\S)?", help="use one line of text")]
+Command = Annotated[tuple[str, ...], Parsed(_split_command)] | Annotated[tuple[str, ...], Range(least=1)]
+
+
+@spec_class
+class Request:
+    """An HTTP request, which must be answered with a status of 2xx."""
+
+    url: Text
+    method: Literal["GET", "POST", "PUT", "PATCH", "DELETE"] = "POST"
+    headers: Mapping[str, str] = field(default_factory=dict)
+    json: Annotated[Any, Doc("The body.")] = None
+
+
+@spec_class
+class Action:
+    """A step that starts or ends a fault."""
+
+    ONE_OF: ClassVar = ("command", "request", "shop")
+
+    command: Annotated[Command | None, Doc("A program and its arguments; it must exit with 0.")] = None
+    request: Request | None = None
+    shop: Annotated[Text | None, Doc("With --shop: a change of a process, such as `kill payments`.")] = None
+    timeout: Duration = 60
+
+
+Actions = Action | Annotated[tuple[Action, ...], Range(least=1)]
+
+
+@spec_class
+class Selector:
+    """The monitors that meet all given conditions."""
+
+    ANY_OF: ClassVar = (("id", "name", "tags"),)
+
+    id: Annotated[int | None, Range(above=0)] = None
+    name: Annotated[Text, Doc("A part of the name, in any case.")] = ""
+    tags: Annotated[tuple[Text, ...], Range(least=1), Doc("Tags of the monitor.")] = ()
+    group: Annotated[tuple[Text, ...], Doc("Tags of the groups of a multi alert that count.")] = ()
+
+    def __str__(self) -> str:
+        """Return the conditions as text."""
+        return " ".join(str(part) for part in (self.id, self.name, *self.tags, *self.group) if part)
+
+
+@spec_class
+class Expectation(Selector):
+    """Monitors of which one must alert."""
+
+    within: Annotated[Duration, Doc("The time from the start of the fault.")] = field(kw_only=True)
+
+
+@spec_class
+class Drill:
+    """A fault, and the alerts that it must and must not cause."""
+
+    ANY_OF: ClassVar = (("fires", "quiet"),)
+
+    name: Annotated[str, Pattern("[a-z0-9][a-z0-9_-]{0,62}", help="use lower-case letters, digits, - and _")]
+    description: str = ""
+    service: Annotated[Text, Doc("The service at fault.")] = ""
+    start: Annotated[Actions, Doc("Starts the fault.")] = ()
+    stop: Annotated[Actions, Doc("Ends the fault; it may be repeated.")] = ()
+    fires: Annotated[tuple[Expectation, ...], Range(least=1)] = ()
+    quiet: Annotated[tuple[Selector, ...], Range(least=1), Doc("Monitors that must not alert.")] = ()
+    at_least_s: Annotated[Duration, Named("for"), Doc("The minimum time for which the monitors are watched.")] = 0
+
+    @property
+    def start_actions(self) -> tuple[Action, ...]:
+        """`start` as a tuple."""
+        return self.start if isinstance(self.start, tuple) else (self.start,)
+
+    @property
+    def stop_actions(self) -> tuple[Action, ...]:
+        """`stop` as a tuple."""
+        return self.stop if isinstance(self.stop, tuple) else (self.stop,)
+
+    @property
+    def longest_s(self) -> int:
+        """How long the fault lasts if no alert fires."""
+        return max([self.at_least_s, *(expected.within for expected in self.fires)])
+
+
+@spec_class
+class DrillFile:
+    """A file of drills."""
+
+    drills: Annotated[tuple[Drill, ...], Range(least=1)]
+    monitor_tags: Annotated[tuple[Text, ...], Doc("Only monitors with all these tags count.")] = ()
+    vars: Annotated[Mapping[str, str], Doc("Values of ${name} in actions.")] = field(default_factory=dict)
