@@ -83,7 +83,10 @@ def list_states(monitor: Monitor, group_tags: Sequence[str]) -> Iterator[GroupSt
     no_data_fires = missing == "show_and_notify_no_data" if missing else bool(options.get("notify_no_data"))
     scopes = [downtime.get("scope") or () for downtime in monitor.get("matching_downtimes") or ()]
     scopes += [scope.split(",") for scope in options.get("silenced") or ()]
-    groups = (monitor.get("state") or {}).get("groups") or {"*": {"status": monitor.get("overall_state")}}
+    groups = (monitor.get("state") or {}).get("groups")
+    # A Synthetics test may need several failed locations to alert.
+    if not groups or monitor.get("type") == "synthetics alert":
+        groups = {"*": {"status": monitor.get("overall_state")}}
     for name, group in groups.items():
         status, tags = group.get("status") or "Unknown", name.split(",")
         if _contains(tags, group_tags):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Mapping
 from dataclasses import field
@@ -9,9 +10,12 @@ from typing import Annotated, Any, ClassVar, Literal
 
 from sightline_core.durations import Form, parse_seconds
 from sightline_core.spec import Doc, Named, Parsed, ParseError, Pattern, Range, spec_class
+from sightline_core.variables import VARIABLE
 
 VERSION = "sightline/drills/v1"
 MAX_DURATION_S = 86_400
+_QUOTED = re.compile(r"""\\.|'[^']*'|"((?:\\.|[^"\\])*)\"""")
+_SHELL_SYNTAX = re.compile(r"[;|&<>`$*\n]|(^|\s)~")
 _DURATION_HELP = "use a duration from 1s to 24h, such as 90s or 1h30m"
 
 
@@ -23,17 +27,18 @@ def _parse_duration(text: str) -> int:
 
 
 def _split_command(text: str) -> tuple[str, ...]:
-    lexer = shlex.shlex(text.strip(), posix=True, punctuation_chars=";|&<>`\n")
-    lexer.whitespace, lexer.commenters, lexer.whitespace_split = " \t\r", "", True
     try:
-        words = tuple(lexer)
+        words = tuple(shlex.split(text))
     except ValueError as error:
         raise ParseError(f"invalid command: {str(error).lower()}", help="write it as a list of words") from None
     if not words:
         raise ParseError("empty command", help="name a program and its arguments")
-    # As arguments, `&& kubectl …` would make the first program do something else.
-    if any(word and (set(word) <= set(lexer.punctuation_chars) or word.startswith("$(")) for word in words):
-        raise ParseError("a command is not run by a shell", help='use a list of actions, or [sh, -c, "…"]')
+    # Taken literally, `rm -f *.flag` would succeed and leave the fault on.
+    unquoted = _QUOTED.sub(lambda found: "$" if "$" in (found[1] or "") else "_", VARIABLE.sub("_", text.strip()))
+    if _SHELL_SYNTAX.search(unquoted):
+        raise ParseError(
+            "a command is not run by a shell", help="use ${NAME}, single quotes, a list of actions, or sh -c '…'"
+        )
     return words
 
 

@@ -1,0 +1,38 @@
+"""The examples of the codes of drills are right."""
+
+import re
+import shutil
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
+
+pytestmark = pytest.mark.extended
+
+
+@pytest.fixture(autouse=True)
+def script(team):
+    """Write `./fault on|off`."""
+    request = team.failure["request"]
+    Path("fault").write_text(
+        f"#!{sys.executable}\nimport json, urllib.request as r\n"
+        f"r.urlopen(r.Request({request['url']!r}, json.dumps({request['json']!r}).encode()))\n"
+    )
+    Path("fault").chmod(0o755)
+
+
+@pytest.mark.parametrize("name", examples("DRL"))
+def test_the_bad_example_gives_the_finding(cli, name):
+    shutil.copy(EXAMPLES / name, "drills.yaml")
+    (finding,) = re.findall(r"^\w+\[.*?= see: .*?$", cli("drill run --yes", None).text, re.DOTALL | re.MULTILINE)
+    assert f"[{Path(name).stem}]" in finding
+    hold_answer(Path(name).stem, re.sub(r"after \d+s", "after 1s", finding))
+
+
+@pytest.mark.parametrize("name", examples("DRL"))
+def test_the_good_example_gives_none(cli, name):
+    ((_, _, text),) = good(Path(name).stem)
+    Path("drills.yaml").write_text(text)
+    assert cli("drill run --yes --json").codes == []
