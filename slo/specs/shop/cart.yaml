@@ -2,14 +2,21 @@ version: sightline/v1
 service: cart
 labels:
   team: web
+vars:
+  runbooks: https://git.example.com/sightline/blob/main/docs/runbooks/shop
+  max_silence: 1m # for a visit a second; a shop with quiet hours needs more
 slos:
   - name: availability
     description: Customers' requests for their carts that were answered.
     objective: 99.5
-    runbook: https://runbooks.example/shop/cart-errors
+    runbook: ${runbooks}/errors.md
     sli:
       http: {}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
+    expect_traffic:
+      within: ${max_silence}
+      name: CartNoTraffic
+      runbook: ${runbooks}/no-traffic.md
     alerting:
       name: CartErrors
     tests:
@@ -47,7 +54,7 @@ slos:
   - name: latency
     description: Customers' requests for their carts that were answered within 300 ms.
     objective: 95
-    runbook: https://runbooks.example/shop/cart-slow
+    runbook: ${runbooks}/slow.md
     sli:
       http: {measure: latency, within: 300ms}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]

@@ -2,10 +2,13 @@ version: sightline/v1
 service: journeys
 labels:
   team: web
+vars:
+  runbooks: https://git.example.com/sightline/blob/main/docs/runbooks/shop
 slos:
   - name: buying
     description: Browser journeys that bought something.
     objective: 99
+    runbook: ${runbooks}/journeys.md
     sli:
       journey: {name: buy}
     alerting:

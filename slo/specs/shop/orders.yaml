@@ -2,14 +2,21 @@ version: sightline/v1
 service: orders
 labels:
   team: checkout
+vars:
+  runbooks: https://git.example.com/sightline/blob/main/docs/runbooks/shop
+  max_silence: 1m # for a visit a second; a shop with quiet hours needs more
 slos:
   - name: checkout-availability
     description: Customers' checkouts that were answered; a declined card is an answer.
     objective: 99.5
-    runbook: https://runbooks.example/shop/checkout-errors
+    runbook: ${runbooks}/checkout.md
     sli:
       http: {method: POST}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
+    expect_traffic:
+      within: ${max_silence}
+      name: OrdersNoTraffic
+      runbook: ${runbooks}/no-traffic.md
     alerting:
       name: CheckoutErrors
     tests:
@@ -47,7 +54,7 @@ slos:
   - name: checkout-latency
     description: Customers' checkouts that were answered within 300 ms.
     objective: 95
-    runbook: https://runbooks.example/shop/checkout-slow
+    runbook: ${runbooks}/slow.md
     sli:
       http: {measure: latency, within: 300ms, method: POST}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
@@ -80,6 +87,7 @@ slos:
   - name: availability
     description: Customers' requests for orders, checkouts among them, that were answered.
     objective: 99.5
+    runbook: ${runbooks}/errors.md
     sli:
       http: {}
     alerting:
@@ -103,6 +111,7 @@ slos:
   - name: latency
     description: Customers' requests for orders, checkouts among them, that were answered within 300 ms.
     objective: 95
+    runbook: ${runbooks}/slow.md
     sli:
       http: {measure: latency, within: 300ms}
     alerting:

@@ -2,12 +2,15 @@ version: sightline/v1
 service: payments
 labels:
   team: checkout
+vars:
+  runbooks: https://git.example.com/sightline/blob/main/docs/runbooks/shop
+  max_silence: 1m # for a visit a second; a shop with quiet hours needs more
 slos:
   # A card that its bank declines is a payment that worked: only what the system breaks counts against it.
   - name: payment-success
     description: Customers' payments that the system did not fail.
     objective: 99.5
-    runbook: https://runbooks.example/shop/payment-failures
+    runbook: ${runbooks}/payments.md
     sli:
       kpi:
         bad: {metric: shop.payments.failed, where: {failure_class: system}}
@@ -51,8 +54,15 @@ slos:
   - name: availability
     description: Customers' payments that were answered.
     objective: 99.5
+    runbook: ${runbooks}/errors.md
     sli:
       http: {}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
+    expect_traffic:
+      within: ${max_silence}
+      severity: page
+      name: PaymentsNoTraffic
+      runbook: ${runbooks}/no-traffic.md
     alerting:
       name: PaymentsErrors
       page_alert: {disable: true}
@@ -74,7 +84,7 @@ slos:
   - name: latency
     description: Customers' payments that were answered within 300 ms.
     objective: 95
-    runbook: https://runbooks.example/shop/payments-slow
+    runbook: ${runbooks}/slow.md
     sli:
       http: {measure: latency, within: 300ms}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]

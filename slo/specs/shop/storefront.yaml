@@ -2,14 +2,21 @@ version: sightline/v1
 service: storefront
 labels:
   team: web
+vars:
+  runbooks: https://git.example.com/sightline/blob/main/docs/runbooks/shop
+  max_silence: 1m # for a visit a second; a shop with quiet hours needs more
 slos:
   - name: availability
     description: Customers' requests that the storefront answered.
     objective: 99.5
-    runbook: https://runbooks.example/shop/storefront-errors
+    runbook: ${runbooks}/errors.md
     sli:
       http: {}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
+    expect_traffic:
+      within: ${max_silence}
+      name: StorefrontNoTraffic
+      runbook: ${runbooks}/no-traffic.md
     alerting:
       name: StorefrontErrors
     tests:
@@ -47,7 +54,7 @@ slos:
   - name: latency
     description: Customers' pages that were there within half a second.
     objective: 95
-    runbook: https://runbooks.example/shop/storefront-slow
+    runbook: ${runbooks}/slow.md
     sli:
       http: {measure: latency, within: 500ms}
     suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]

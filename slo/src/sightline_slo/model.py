@@ -175,6 +175,22 @@ class BudgetAlert:
 
 
 @dataclass(frozen=True, slots=True)
+class TrafficAlert:
+    """An alert for `within_s` seconds without any event. Datadog evaluates it `delay_s` late, for delayed metrics."""
+
+    name: str
+    severity: Severity
+    within_s: int
+    delay_s: int = 0
+    runbook: str | None = None
+
+    @property
+    def within(self) -> str:
+        """The time without events as a duration, such as `5m`."""
+        return format_duration(self.within_s, "dhm")
+
+
+@dataclass(frozen=True, slots=True)
 class Suppression:
     """An accepted finding: its code, the reason, and the last day (an ISO date) or None."""
 
@@ -219,6 +235,7 @@ class Slo:
         budget_alert: the alert on the used part of the budget.
         datadog_ids: the existing objects that it was imported from: the ID of `slo`, of each monitor by its key without
             the SLO's, such as `page-fast`, and of each correction, such as `correction-1`.
+        traffic_alert: the alert on missing events; only SLIs that count events have one.
     """
 
     service: str
@@ -243,6 +260,7 @@ class Slo:
     tests: tuple[TestCase, ...] = ()
     suppressions: tuple[Suppression, ...] = ()
     datadog_ids: Mapping[str, str] = field(default_factory=dict)
+    traffic_alert: TrafficAlert | None = None
 
     @property
     def places(self) -> Places:

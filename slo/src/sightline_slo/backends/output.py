@@ -12,7 +12,7 @@ from sightline_core.outputs import log
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
-    from sightline_slo.model import Backend, Slo, Spec
+    from sightline_slo.model import Backend, Slo, Spec, TrafficAlert
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,3 +79,9 @@ def plain(value: float) -> float:
 def number(value: float) -> str:
     """Return all digits of a number, without `.0`."""
     return repr(plain(value))
+
+
+def describe_silence(slo: Slo, alert: TrafficAlert) -> str:
+    """Return the summary of the alert on missing events."""
+    causes = "The service is down, nothing reaches it, or its telemetry is lost."
+    return f"{slo.key} has counted no event for {alert.within}. {causes}"

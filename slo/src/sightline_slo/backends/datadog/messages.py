@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_datadog.naming import normalize_tag
-from sightline_slo.backends.output import number
+from sightline_slo.backends.output import describe_silence, number
 from sightline_slo.windows.spell import datadog
 
 if TYPE_CHECKING:
-    from sightline_slo.model import BudgetAlert, Severity, Slo, Window
+    from sightline_slo.model import BudgetAlert, Severity, Slo, TrafficAlert, Window
 
 
 def title(slo: Slo, window: Window) -> str:
@@ -54,9 +54,19 @@ def budget_message(slo: Slo, alert: BudgetAlert) -> str:
     return "\n".join([f"{{{{#is_alert}}}}{text}{{{{/is_alert}}}}", *_end(slo, alert.severity)])
 
 
-def _end(slo: Slo, severity: Severity) -> list[str]:
+def traffic_message(slo: Slo, alert: TrafficAlert) -> str:
+    """Return the message of the monitor on missing events."""
+    lines = [
+        f"{{{{#is_alert}}}}{describe_silence(slo, alert)}{{{{/is_alert}}}}",
+        f"{{{{#is_recovery}}}}{slo.key} has traffic again.{{{{/is_recovery}}}}",
+    ]
+    return "\n".join(lines + _end(slo, alert.severity, alert.runbook))
+
+
+def _end(slo: Slo, severity: Severity, own_runbook: str | None = None) -> list[str]:
     alert = slo.alerts[severity]
     known = {**({"runbook": slo.runbook} if slo.runbook else {}), **alert.annotations}
+    known |= {"runbook": own_runbook} if own_runbook else {}
     lines = [f"{key}: {value}" for key, value in sorted(known.items())]
     return [*lines, " ".join(alert.notify)] if alert.notify else lines
 

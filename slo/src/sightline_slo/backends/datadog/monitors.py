@@ -1,4 +1,4 @@
-"""The monitors of an SLO: one for each pair of windows, and one for the budget alert.
+"""The monitors of an SLO: one for each pair of windows, one for the budget alert, and one for missing traffic.
 
 Burn-rate monitors do not support minimum counts. With a guard, a composite monitor combines the burn-rate monitor with
 counts over the same long window. Only the composite monitor notifies.
@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_slo.backends.datadog.messages import budget_message, message, part_message, tags, title
+from sightline_slo.backends.datadog.messages import budget_message, message, part_message, tags, title, traffic_message
 from sightline_slo.backends.output import number, plain
 from sightline_slo.backends.support import datadog_windows
 from sightline_slo.model import Backend, Events, Severity
@@ -18,7 +18,7 @@ from sightline_slo.windows import spell
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_slo.model import Slo, Window
+    from sightline_slo.model import Slo, TrafficAlert, Window
 
 PRIORITY = {Severity.PAGE: 1, Severity.TICKET: 3}
 
@@ -41,6 +41,8 @@ def monitors(slo: Slo) -> Iterator[Document]:
         )
     if slo.budget_alert is not None:
         yield _document(slo, budget_key(slo), _budget(slo, slo.budget_alert.used_percent))
+    if slo.traffic_alert is not None and isinstance(sli := slo.sli[Backend.DATADOG], Events):
+        yield _document(slo, traffic_key(slo), traffic_monitor(slo, slo.traffic_alert, sli.total.text.strip()))
 
 
 def window_key(slo: Slo, window: Window) -> str:
@@ -51,6 +53,11 @@ def window_key(slo: Slo, window: Window) -> str:
 def budget_key(slo: Slo) -> str:
     """Return the key of the monitor on the budget."""
     return f"{slo.key}-budget"
+
+
+def traffic_key(slo: Slo) -> str:
+    """Return the key of the monitor on missing events."""
+    return f"{slo.key}-traffic"
 
 
 def _document(slo: Slo, key: str, body: dict[str, Any]) -> Document:
@@ -84,13 +91,12 @@ def _options(critical: float) -> dict[str, Any]:
 
 
 def _notification(slo: Slo, window: Window) -> dict[str, Any]:
-    own = {f"{key}:{value}" for key, value in slo.alerts[window.severity].labels.items()}
-    return {
-        "name": title(slo, window),
-        "message": message(slo, window),
-        "tags": tags(slo, *own, f"severity:{window.severity}"),
-        "priority": PRIORITY[window.severity],
-    }
+    return {"name": title(slo, window), "message": message(slo, window), **_routing(slo, window.severity)}
+
+
+def _routing(slo: Slo, severity: Severity) -> dict[str, Any]:
+    own = {f"{key}:{value}" for key, value in slo.alerts[severity].labels.items()}
+    return {"tags": tags(slo, *own, f"severity:{severity}"), "priority": PRIORITY[severity]}
 
 
 def _part_texts(slo: Slo, window: Window, part: str) -> dict[str, Any]:
@@ -104,13 +110,26 @@ def _part_texts(slo: Slo, window: Window, part: str) -> dict[str, Any]:
 def _budget(slo: Slo, used: float) -> dict[str, Any]:
     assert slo.budget_alert is not None  # noqa: S101 - checked by the caller
     severity = slo.budget_alert.severity
-    own = {f"{key}:{value}" for key, value in slo.alerts[severity].labels.items()}
     return {
         "type": "slo alert",
         "name": f"{slo.alert_name}: {slo.key} has used {number(used)} % of its budget ({severity})",
         "query": f'error_budget("${{slo:{slo.key}}}").over("{slo.period}") >= {number(used)}',
         "message": budget_message(slo, slo.budget_alert),
-        "tags": tags(slo, *own, f"severity:{severity}"),
-        "priority": PRIORITY[severity],
+        **_routing(slo, severity),
         "options": _options(used),
+    }
+
+
+def traffic_monitor(slo: Slo, alert: TrafficAlert, total: str) -> dict[str, Any]:
+    """Return the monitor that alerts if the query `total` is zero or has no points."""
+    # `default` evaluates a missing sum or count as 0: https://docs.datadoghq.com/monitors/guide/on_missing_data/
+    # `default_zero()` has no effect on an empty window, and waiting for a full window would skip the evaluation.
+    options = {**_options(0), "on_missing_data": "default", "require_full_window": False}
+    return {
+        "type": "query alert",
+        "name": f"{alert.name}: {slo.key} has no traffic ({alert.severity}, {alert.within})",
+        "query": f"sum(last_{alert.within}):{total} <= 0",
+        "message": traffic_message(slo, alert),
+        **_routing(slo, alert.severity),
+        "options": options | ({"evaluation_delay": alert.delay_s} if alert.delay_s else {}),
     }

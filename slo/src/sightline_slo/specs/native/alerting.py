@@ -1,15 +1,19 @@
-"""Reads `alerting:` and `windows:` of `sightline/v1`."""
+"""Reads `alerting:`, `expect_traffic:` and `windows:` of `sightline/v1`."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
-from sightline_slo.model import Alert, BudgetAlert, Severity
+from sightline_slo.model import Alert, BudgetAlert, Events, Severity, TrafficAlert
+from sightline_slo.specs import codes
 from sightline_slo.windows import catalogues, window
 
 if TYPE_CHECKING:
-    from sightline_slo.model import Window
-    from sightline_slo.specs.native.spec import AlertingSpec, Windows, WindowSpec
+    from collections.abc import Iterable
+
+    from sightline_core.spec import Spec
+    from sightline_slo.model import Sli, Window
+    from sightline_slo.specs.native.spec import AlertingSpec, SloSpec, Windows, WindowSpec
     from sightline_slo.windows import Catalogue
 
 
@@ -30,6 +34,27 @@ def read_budget_alert(part: AlertingSpec) -> BudgetAlert | None:
     """Return the alert on the used part of the error budget, if there is one."""
     own = part.budget_alert
     return None if own is None else BudgetAlert(float(own.used), Severity(own.severity))
+
+
+def read_traffic_alert(spec: Spec[Any], slo: SloSpec, kind: str, slis: Iterable[Sli]) -> TrafficAlert | None:
+    """Return the alert on missing events; None if there is none, or after an error that was reported."""
+    part = slo.expect_traffic
+    if part is None:
+        return None
+    if not all(isinstance(sli, Events) for sli in slis):
+        message = f"`expect_traffic` requires a number of events, which `{kind}` does not have"
+        fix = "move it to an SLO with `events`, `apm`, `http`, `kpi` or `journey`"
+        spec.report(codes.EITHER_OR, message, spec.key_span(part), help=fix)
+        return None
+    delay_s = part.evaluation_delay or 0
+    for field, seconds, max_days in (("within", part.within, 7), ("evaluation_delay", delay_s, 1)):
+        if seconds % 60 or seconds > max_days * 86400:
+            message = f"`{field}` must be whole minutes from 1m to {max_days}d"
+            spec.report(codes.BAD_DURATION, message, spec.span(part, field), help="use a duration such as 15m")
+            return None
+    severity = Severity(part.severity or ("ticket" if slo.alerting.page_alert.disable else "page"))
+    name = part.name or f"{slo.alerting.name or slo.name}NoTraffic"
+    return TrafficAlert(name, severity, part.within, delay_s, part.runbook)
 
 
 def choose_windows(chosen: Windows | None, catalogue: Catalogue, period_s: int) -> tuple[Window, ...]:

@@ -65,6 +65,7 @@ def _slo(spec: Written[FileSpec], slo: SloSpec, context: Context) -> Slo | None:
         runbook=slo.runbook or head.runbook or None,
         averaged=slo.budget == "averaged",
         budget_alert=alerting.read_budget_alert(slo.alerting),
+        traffic_alert=alerting.read_traffic_alert(spec, slo, kind, sli.values()),
         tests=scenarios,
         datadog_ids={name: str(identity) for name, identity in slo.datadog_ids.items()},
         suppressions=tuple(
@@ -76,7 +77,7 @@ def _slo(spec: Written[FileSpec], slo: SloSpec, context: Context) -> Slo | None:
 
 def _check_ids(spec: Written[FileSpec], slo: SloSpec, windows: tuple[Window, ...]) -> None:
     """Report IDs of objects that the SLO does not have, such as that of a window that was renamed."""
-    known = {"slo", "budget", *(f"{window.severity}-{window.name}" for window in windows)}
+    known = {"slo", "budget", "traffic", *(f"{window.severity}-{window.name}" for window in windows)}
     known |= {f"correction-{number}" for number, _ in enumerate(slo.maintenance, 1)}
     for name in slo.datadog_ids:
         if name not in known:

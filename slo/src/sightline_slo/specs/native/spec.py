@@ -118,6 +118,13 @@ class MetricSpec:
 
 
 @spec_class
+class GoodMetricSpec(MetricSpec):
+    """A business metric that counts good events."""
+
+    within: Annotated[Bound | None, Doc("Only events up to this duration, of a distribution of seconds.")] = None
+
+
+@spec_class
 class KpiSpec:
     """A ratio of business metrics."""
 
@@ -125,7 +132,7 @@ class KpiSpec:
 
     total: Annotated[MetricSpec, Doc("Counts all events. For `within`: a distribution of seconds.")]
     bad: Annotated[MetricSpec | None, Doc("Counts bad events.")] = None
-    good: Annotated[MetricSpec | None, Doc("Counts good events.")] = None
+    good: Annotated[GoodMetricSpec | None, Doc("Counts good events.")] = None
     within: Annotated[Bound | None, Doc("Slower events are bad.")] = None
     traffic: Annotated[Traffic, Doc("Who caused the events.")] = "customer"
 
@@ -205,6 +212,17 @@ class BudgetAlertSpec:
 
     used: Annotated[float, Range(above=0), Doc("The percentage of the budget at which the alert fires.")]
     severity: SeverityName = "ticket"
+
+
+@spec_class
+class ExpectTrafficSpec:
+    """An alert on missing events. A dead service counts no bad events, so that it burns no budget."""
+
+    within: Annotated[Duration, Doc("The alert fires after this time without any event: whole minutes, up to 7d.")]
+    severity: Annotated[SeverityName | None, Doc("Default: page, or ticket if `page_alert` is disabled.")] = None
+    name: Annotated[str, Doc("The alert's name. Default: that of the other alerts, followed by NoTraffic.")] = ""
+    runbook: Annotated[str | None, Doc("The runbook's address. Default: the SLO's.")] = None
+    evaluation_delay: Annotated[Duration | None, Doc("How late events reach Datadog: 15m for cloud metrics.")] = None
 
 
 @spec_class
@@ -331,6 +349,7 @@ class SloSpec:
     ] = field(default_factory=dict)
     suppress: Annotated[tuple[SuppressionSpec, ...], Range(least=1), Doc("Accepted findings.")] = ()
     tests: Annotated[tuple[TestSpec, ...], Range(least=1), Doc("Scenarios and the alerts that they must cause.")] = ()
+    expect_traffic: Annotated[ExpectTrafficSpec | None, Doc("An alert for when the events stop.")] = None
 
 
 @spec_class

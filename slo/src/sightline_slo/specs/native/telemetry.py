@@ -69,7 +69,14 @@ def read_kpi(spec: Spec[Any], part: KpiSpec, service: str, by: tuple[str, ...]) 
             return None
         return events(span, total, good=total, within=part.within)
     bad, good = selection(part.bad), selection(part.good)
-    return None if total is None or (bad is None and good is None) else events(span, total, bad=bad, good=good)
+    within = part.good.within if part.good else None
+    if (
+        total is None
+        or not (bad or good)
+        or (good and within and not _has_bucket(spec, part.good, within, good.metric))
+    ):
+        return None
+    return events(span, total, bad=bad, good=good, within=within)
 
 
 def read_journey(spec: Spec[Any], part: JourneySpec, by: tuple[str, ...]) -> Mapping[Backend, Sli] | None:
