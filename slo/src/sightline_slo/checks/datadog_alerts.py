@@ -26,7 +26,7 @@ _HOUR_S = 3600
     severity=Severity.WARNING,
 )
 def check_page_recipients(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Finding]:
-    """Report burn-rate and budget alerts that page without a handle."""
+    """Report burn-rate, budget and traffic alerts that page without a handle."""
     page = model.Severity.PAGE
     if model.Backend.DATADOG not in slo.sli or slo.alerts[page].notify:
         return
@@ -35,7 +35,7 @@ def check_page_recipients(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Find
 
     if any(handles(text) for text in slo.alerts[page].annotations.values()):  # SLO040 reports these
         return
-    if any(alert and alert.severity is page for alert in (*slo.alerting_windows, slo.budget_alert)):
+    if any(alert and alert.severity is page for alert in (*slo.alerting_windows, slo.budget_alert, slo.traffic_alert)):
         fix = 'add `notify: ["@pagerduty-NAME"]` to `alerting:`; in `openslo/v1`, add `notificationTargets`'
         yield Finding(f"the page of `{slo.name}` names nobody to notify", slo.places.name, help=fix)
 
