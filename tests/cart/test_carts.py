@@ -205,3 +205,11 @@ def test_a_cart_has_room_for_so_much(carts: Carts) -> None:
 def test_a_bad_request_line_is_refused(carts: Carts, method: str, path: str, status: int) -> None:
     """A wrong method, an unknown cart and an impossible id have their own answers."""
     require_problem(carts.service.client.open(path, method=method), status)
+
+
+def test_the_fault_of_a_bad_release_fails_additions_until_it_is_off(carts):
+    cart_id = carts.new()
+    carts.service.fault("renamed_field")
+    failed = carts.add(cart_id)
+    carts.service.mend("renamed_field")
+    assert (failed.status_code, carts.add(cart_id).status_code) == (500, 200)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from sqlalchemy import Engine, event
 
 from sightline_catalog.app import create
 from sightline_catalog.products import PRODUCTS
@@ -120,3 +121,29 @@ def test_replicas_may_start_at_the_same_time(postgres_url: str) -> None:
     finally:
         for database in databases:
             database.dispose()
+
+
+@pytest.mark.parametrize(("fault", "products", "queries"), [("n_plus_one", 30, 31), ("empty_results", 0, 1)])
+def test_faults_of_the_list_keep_status_200(catalog, fault, products, queries):
+    right, statements = found(catalog), []
+
+    def record(_connection, _cursor, statement, *_):
+        statements.append(statement)
+
+    catalog.fault(fault, delay_ms=1)
+    event.listen(Engine, "before_cursor_execute", record)
+    try:
+        assert found(catalog) == right[:products]
+    finally:
+        event.remove(Engine, "before_cursor_execute", record)
+        catalog.mend(fault)
+    assert sum("FROM product" in statement for statement in statements) == queries
+
+
+@pytest.mark.slow
+def test_a_delayed_query_finds_the_same_product_in_postgresql(postgres_url):
+    store = Store(Database(postgres_url))
+    try:
+        assert store.find("assam", delay_s=0.001) == store.find("assam")
+    finally:
+        store.database.dispose()

@@ -44,7 +44,8 @@ def build_report(
     spec: Spec[DrillFile], sources: Mapping[str, str], results: Sequence[Result], *, check_recipients: bool
 ) -> Report:
     """Return the report of a run, with a case for each drill."""
-    findings, cases = [], []
+    findings: list[Diagnostic] = []
+    cases = []
     for result in results:
         findings += _list_findings(spec, result, check_recipients=check_recipients)
         output = "time to detect: {}; first alert: {}".format(*_describe_detection(result))

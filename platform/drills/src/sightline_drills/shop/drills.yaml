@@ -7,7 +7,7 @@ drills:
     start: {shop: kill storefront}
     stop: {shop: start storefront}
     fires:
-      - {name: no traffic, tags: ["service:storefront"], within: 3m}
+      - {name: StorefrontNoTraffic, within: 3m}
     quiet:
       - name: PaymentsSlow
       - name: OrdersShipLate
@@ -18,7 +18,7 @@ drills:
     start: {shop: kill payments}
     stop: {shop: start payments}
     fires:
-      - {name: no traffic, tags: ["service:payments"], within: 3m}
+      - {name: PaymentsNoTraffic, within: 3m}
       - {name: CheckoutErrors, within: 10m}
     quiet:
       - tags: ["service:catalog"]
@@ -30,7 +30,7 @@ drills:
     start: {shop: pause cart}
     stop: {shop: resume cart}
     fires:
-      - {name: no traffic, tags: ["service:cart"], within: 3m}
+      - {name: CartNoTraffic, within: 3m}
     quiet:
       - tags: ["service:catalog"]
 
@@ -167,7 +167,7 @@ drills:
     stop:
       request: {method: DELETE, url: "${catalog}/admin/faults/empty_results", headers: *admin}
     fires:
-      - {name: no traffic, tags: ["service:orders"], within: 3m}
+      - {name: OrdersNoTraffic, within: 3m}
     quiet:
       - tags: ["service:storefront"]
       - tags: ["service:catalog"]
