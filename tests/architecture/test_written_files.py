@@ -53,7 +53,6 @@ WRITTEN = {
     "datadog plan --out": "build",
     "datadog snapshot --out": "build",
     "datadog test --junit": "monitors.test.yaml",
-    "drill run --junit": "--file slo.yaml",
     "journeys run --junit": "--tag none",
     "plan --out": "",
     "slo explain --svg": "payments-success slo.yaml",
@@ -66,6 +65,7 @@ WRITTEN = {
 """What is written in one go, and the rest of a command line that writes it."""
 ELSEWHERE = {
     "compliance github --out": "needs a server; `atomic` writes it",
+    "drill run --junit": "needs a server; `atomic` writes it",
     "load run --ledger": "tests/synthetics/load/test_ledger.py",
     "local status-page --out": "needs a server; `atomic` writes it",
     "sbom image --out": "needs syft; `atomic` writes it",

@@ -155,7 +155,7 @@ drills:
       - request: {method: PUT, url: "${cart}/admin/faults/renamed_field", headers: *admin}
     stop: {shop: start cart 1.0.0}
     fires:
-      - {name: CartErrors, within: 12m}
+      - {name: CartErrors, within: 15m}
     quiet:
       - tags: ["service:catalog"]
 

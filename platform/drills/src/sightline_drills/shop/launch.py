@@ -29,7 +29,7 @@ from sightline_local.server import Settings, serve
 from sightline_local.store.metrics import floor_to_slice
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
     from sightline_core.console import Console
     from sightline_demo.context import RunContext
@@ -142,14 +142,19 @@ def _start_shop(context: RunContext, backend: Backend, warm_up_s: float) -> None
     context.console.note("  seeding a healthy day")
     _seed_history(context, backend)
     shopping.start(context, users=USERS)
+    ledger = shopping.ledger(context)
+    _wait_for(context, "the first visit", lambda: ledger.exists() and ledger.stat().st_size > 0)
+    warm_at = context.clock() + warm_up_s
     s2_push.push(context)
-    context.interrupt.pause(context.load_started + warm_up_s - context.clock())
-    if not context.interrupt.wait_until(
-        lambda: len(backend.group_states.every()) >= len(backend.objects.all("monitor")),
-        timeout=START_TIMEOUT_S,
-        every=0.5,
-    ):
-        raise SightlineError("the monitors are not evaluated", why=backend.runs.last_error)
+    context.interrupt.pause(warm_at - context.clock())
+    monitors = len(backend.objects.all("monitor"))
+    _wait_for(context, "the evaluation of monitors", lambda: len(backend.group_states.every()) >= monitors)
+
+
+def _wait_for(context: RunContext, what: str, condition: Callable[[], bool]) -> None:
+    if not context.interrupt.wait_until(condition, timeout=START_TIMEOUT_S, every=0.5):
+        context.supervisor.require_alive()
+        raise SightlineError(f"timeout while waiting for {what}", help="use --save, and read the logs there")
 
 
 def _seed_history(context: RunContext, backend: Backend) -> None:
