@@ -50,6 +50,10 @@ slos:
         traffic: 200/m
         errors: 1.5%x26h 0x1h
         expect: {page: none, ticket: none}
+      - name: the service is dead for ten minutes
+        traffic: 30/mx5m 0x10m 30/mx5m
+        errors: 0%
+        expect: {page: "1m..2m, resets 1m..1m"}
 
   - name: checkout-latency
     description: Customers' checkouts that were answered within 300 ms.

@@ -295,6 +295,12 @@ class Slo:
             window for window in self.windows if self.alerts[window.severity].enabled and self.is_reachable(window)
         )
 
+    @property
+    def used_alerts(self) -> list[Alert]:
+        """The alerts of each severity that is enabled, or that the alert on missing events has."""
+        traffic = self.traffic_alert.severity if self.traffic_alert else None
+        return [alert for severity, alert in self.alerts.items() if alert.enabled or severity is traffic]
+
     def is_reachable(self, window: Window) -> bool:
         """Whether the burn rate of a window can be exceeded."""
         return window.burn_rate < self.highest_burn_rate

@@ -44,6 +44,7 @@ def losses(slo: Slo) -> Iterator[Loss]:
         (slo.maintenance, "maintenance"),
         (slo.by, "grouping by labels"),
         (slo.budget_alert, "alerts on the used error budget"),
+        (slo.traffic_alert, "alerts on missing traffic"),
         (slo.averaged, "averaged budgets"),
         (slo.owner, "owners"),
         (alerted and any(alert.notify for alert in alerts), "the handles in `notify`"),

@@ -132,6 +132,11 @@ def _datadog(slo: Slo) -> Iterator[Reason]:
     if slo.guard.min_events is not None or slo.guard.min_failures is not None:
         yield from _guard(slo)
     yield from _corrections(slo.maintenance)
+    if slo.maintenance and slo.traffic_alert is not None:
+        what, equal = "`expect_traffic` also alerts during maintenance", "corrections only apply to the error budget"
+        fix = f"schedule a downtime for monitors with the tag slo:{slo.key}, or make `within` longer than maintenance"
+        if any(window.duration_s >= slo.traffic_alert.within_s for window in slo.maintenance):
+            yield Reason(what, equal, fix, alerts_change=True)
     if isinstance(sli, Monitors) and slo.period_s < 90 * 86400 and round(slo.objective, 2) != slo.objective:
         yield Reason("Datadog supports two decimals for SLOs of monitors", "", f"use {round(slo.objective, 2):g}")
     if slo.averaged:

@@ -82,7 +82,7 @@ def _metric_query(query: Mapping[str, str]) -> dict[str, str]:
 def _monitor(body: Mapping[str, Any]) -> dict[str, Any]:
     options = body["options"]
     made = {key: body[key] for key in ("type", "name", "query", "message", "tags", "priority") if key in body}
-    made |= {key: options[key] for key in ("include_tags", "notify_audit")}
+    made |= {key: options[key] for key in options if key != "thresholds"}
     if "thresholds" in options:
         made["monitor_thresholds"] = options["thresholds"]
     # The provider would validate the query with the API, which fails while the SLO does not exist.

@@ -13,14 +13,14 @@ from sightline_core.indexes import RangeIndex
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.evaluate.history import exclude_maintenance
-from sightline_slo.model import Severity, TimeSlice
+from sightline_slo.model import Backend, Severity, TimeSlice
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_slo.backtesting.incidents import Incident
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Backend, Slo
+    from sightline_slo.model import Slo
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,12 +111,19 @@ def replay(
         incidents: the known incidents, to compute precision and recall.
         grace_s: how long after the end of an incident a page still belongs to it.
     """
+    observed = history
     history = replace(exclude_maintenance(history, slo.maintenance), sampled=isinstance(slo.sli[backend], TimeSlice))
     engine = Engine(history, backend)
     spent = history.budget_spent(slo.period_s, slo.budget)
     firing: dict[Severity, list[tuple[str, np.ndarray[tuple[int], np.dtype[np.bool_]]]]] = {}
     for alert in burn_rate_alerts(slo, backend):
         firing.setdefault(alert.severity, []).append((alert.name, engine.firing(alert)))
+    if (traffic := slo.traffic_alert) is not None:
+        if backend is Backend.PROMETHEUS:
+            # Its rule takes maintenance for traffic; Datadog's monitor knows no maintenance.
+            outside = exclude_maintenance(replace(history, total=np.ones_like(history.total)), slo.maintenance).total
+            observed = replace(observed, total=np.where(outside, observed.total, 1.0))
+        firing.setdefault(traffic.severity, []).append((traffic.name, Engine(observed, backend).firing(traffic)))
     episodes = []
     clock = history.start + history.step_s
     for severity, windows in firing.items():

@@ -73,6 +73,8 @@ def list_warnings(slo: Slo, history: History, backends: Sequence[Backend]) -> It
             f"the history has rows of {format_duration(history.resolution_s)}, whose events are spread evenly: "
             "short bursts may be missed, and times are approximate; rows of 1m, also without events, are exact"
         )
+        if slo.traffic_alert is not None and slo.traffic_alert.within_s < 2 * history.resolution_s:
+            yield f"{slo.key}: the history is too coarse to show each gap of {slo.traffic_alert.within} in its traffic"
     for backend in backends:
         # A rate needs two samples.
         rates = backend is Backend.PROMETHEUS and not isinstance(slo.sli[backend], TimeSlice)

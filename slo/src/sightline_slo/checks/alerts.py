@@ -63,7 +63,7 @@ def check_alerts_all_disabled(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[
     """Report SLOs with neither page nor ticket alerts."""
     if slo.budget_alert is None and not any(alert.enabled for alert in slo.alerts.values()):
         yield Finding(
-            f"`{slo.name}` has no alerts",
+            f"`{slo.name}` has no alerts{' on its error budget' if slo.traffic_alert else ''}",
             slo.places.name,
             "page_alert and ticket_alert are both disabled",
             "enable the ticket_alert; in `openslo/v1`, add `alertPolicies`",
@@ -126,8 +126,10 @@ TEMPLATE_HELP = 'write `{{"{{"}}` for the text `{{`'
 
 def find_bad_templates(slo: Slo) -> Iterator[tuple[str, str]]:
     """Yield the name and the error of each label and annotation of an alert that Prometheus would refuse."""
-    alerts = [alert for alert in slo.alerts.values() if alert.enabled]
+    alerts = slo.used_alerts
     templates = {"runbook": slo.runbook or ""}
+    if slo.traffic_alert is not None:
+        templates["runbook of `expect_traffic`"] = slo.traffic_alert.runbook or ""
     for alert in alerts:
         templates |= {f"label `{name}`": text for name, text in alert.labels.items()}
         templates |= {f"annotation `{name}`": text for name, text in alert.annotations.items()}
@@ -165,7 +167,7 @@ def check_annotation_names(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Fin
     """Report them for SLOs that Prometheus can measure."""
     if Backend.PROMETHEUS not in slo.sli:
         return
-    names = [name for alert in slo.alerts.values() if alert.enabled for name in alert.annotations]
+    names = [name for alert in slo.used_alerts for name in alert.annotations]
     for name in dict.fromkeys(names):
         if not _ANNOTATION.fullmatch(name):
             fix = re.sub("[^a-zA-Z0-9_]", "_", name)

@@ -27,8 +27,8 @@ def check_message_texts(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Findin
     if Backend.DATADOG not in slo.sli:
         return
     found: dict[str, Finding] = {}
-    for alert in slo.alerts.values():
-        for name, text in _texts(slo, alert) if alert.enabled else ():
+    for alert in slo.used_alerts:
+        for name, text in _texts(slo, alert):
             for problem, fix in _problems(text, alert):
                 found.setdefault(f"{name} {problem}", Finding(f"the {name} {problem}", slo.places.name, help=fix))
     yield from found.values()
@@ -37,6 +37,8 @@ def check_message_texts(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Findin
 def _texts(slo: Slo, alert: Alert) -> Iterator[tuple[str, str]]:
     yield from ((f"annotation `{name}`", text) for name, text in alert.annotations.items())
     yield "runbook", slo.runbook or ""
+    if slo.traffic_alert is not None:
+        yield "runbook of `expect_traffic`", slo.traffic_alert.runbook or ""
     if slo.guard.min_events is not None or slo.guard.min_failures is not None:
         yield "name of the alerts", slo.alert_name  # in the messages of the composite monitor's parts
 

@@ -11,6 +11,7 @@ from sightline_core.plan.diff import Differ
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.plan import Change, Plan
 from sightline_slo.backends.output import plain
+from sightline_slo.backends.prometheus.rules import traffic_alert
 from sightline_slo.model import Backend, Events, Monitors, Ratio
 from sightline_slo.windows.spell import prometheus as spell
 
@@ -144,3 +145,4 @@ def _alerts(slo: Slo) -> Iterator[tuple[str, dict[str, Any]]]:
                 yield f"{severity}-{window.name}", {**common, **pair, "burn_rate": plain(window.burn_rate), **guard}
         if slo.budget_alert is not None and slo.budget_alert.severity is severity:
             yield "budget", {**common, "used": plain(slo.budget_alert.used_percent)}
+    yield from (("traffic", rule) for rule in traffic_alert(slo))

@@ -43,11 +43,13 @@ def _describe(slo: Slo) -> dict[str, str]:
         )
     if slo.budget_alert is not None:
         facts["budget alert"] = f"{slo.budget_alert.severity} at {slo.budget_alert.used_percent:g} % used"
+    if slo.traffic_alert is not None:
+        facts["missing traffic"] = f"{slo.traffic_alert.severity} after {slo.traffic_alert.within}"
     for name, minimum in (("events", slo.guard.min_events), ("failures", slo.guard.min_failures)):
         if minimum:
             facts[f"minimum of {name} for an alert"] = str(minimum)
     for severity in Severity:
-        if any(alert and alert.severity is severity for alert in (*windows, slo.budget_alert)):
+        if any(alert and alert.severity is severity for alert in (*windows, slo.budget_alert, slo.traffic_alert)):
             handles = sorted(slo.alerts[severity].notify)
             facts |= {f"a {severity} notifies": ", ".join(map(code, handles))} if handles else {}
     return facts

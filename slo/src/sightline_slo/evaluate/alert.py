@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Literal
 
 from sightline_datadog.evaluate.monitor import cadence_s
 from sightline_slo.backends.support import datadog_windows
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, TrafficAlert
 
 if TYPE_CHECKING:
     from sightline_slo.model import Severity, Slo
@@ -55,6 +55,9 @@ class BurnRateAlert:
         return cadence_s(self.long_s)
 
 
+AnyAlert = BurnRateAlert | TrafficAlert
+
+
 def burn_rate_alerts(slo: Slo, backend: Backend) -> tuple[BurnRateAlert, ...]:
     """Return the enabled alerts of an SLO for a backend; for Datadog, some windows are replaced by equivalent ones."""
     windows = datadog_windows(slo) if backend is Backend.DATADOG else slo.alerting_windows
@@ -71,3 +74,8 @@ def burn_rate_alerts(slo: Slo, backend: Backend) -> tuple[BurnRateAlert, ...]:
         )
         for window in windows
     )
+
+
+def list_alerts(slo: Slo, backend: Backend) -> tuple[AnyAlert, ...]:
+    """Return the burn-rate alerts, and the alert on missing events if there is one."""
+    return (*burn_rate_alerts(slo, backend), *filter(None, [slo.traffic_alert]))

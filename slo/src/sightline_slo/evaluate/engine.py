@@ -1,4 +1,4 @@
-"""Evaluates burn-rate alerts at every step of a history at once, as Datadog or Prometheus would.
+"""Evaluates alerts at every step of a history at once, as Datadog or Prometheus would.
 
 Window sums are differences of prefix sums, so that months are evaluated in milliseconds. Tests compare the results with
 `sightline_datadog.evaluate`, which evaluates one time after the other, and with Prometheus 3.
@@ -12,8 +12,9 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
+from sightline_datadog.evaluate import cadence
 from sightline_slo.evaluate.history import prefix_sums
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, TrafficAlert
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -48,8 +49,10 @@ class Engine:
         """Compute the prefix sums."""
         self._bad, self._total = prefix_sums(self.history.bad), prefix_sums(self.history.total)
 
-    def firing(self, alert: BurnRateAlert) -> Flags:
+    def firing(self, alert: BurnRateAlert | TrafficAlert) -> Flags:
         """Return whether the alert is triggered at the end of each step."""
+        if isinstance(alert, TrafficAlert):
+            return self._silent(alert)
         bad, total, long = self.window(alert.long_s)
         fires = self._exceeds(long, alert)
         if alert.join != "long":
@@ -64,6 +67,17 @@ class Engine:
         # Without events in the long window the monitor has no data.
         fires = fires & (total > 0) & (total >= alert.min_events) & (bad >= alert.min_failures)
         return self._hold(fires, alert.cadence_s) if alert.cadence_s > self.history.step_s else fires
+
+    def _silent(self, alert: TrafficAlert) -> Flags:
+        step_s = self.history.step_s
+        empty: Flags = self._window_counts(alert.within_s)[1] <= 0
+        if self.backend is Backend.PROMETHEUS:
+            # What came before the history is unknown. The rule has `for: 1m`.
+            empty &= self.history.clock - alert.within_s >= self.history.start
+            return empty & _delay(empty, 60 // step_s)
+        # Datadog only misses a series that has reported.
+        fires = _delay(empty & (self._total[1:] > 0), alert.delay_s // step_s)
+        return self._hold(fires, cadence.cadence_s(alert.within_s))
 
     def _exceeds(self, ratio: Floats, alert: BurnRateAlert) -> Flags:
         compare = _COMPARE[alert.comparator]
@@ -137,6 +151,10 @@ class Engine:
         known = last >= 0
         held[known] = fires[evaluated[last[known]]]
         return held
+
+
+def _delay(flags: Flags, steps: int) -> Flags:
+    return np.pad(flags, (steps, 0))[: len(flags)]
 
 
 def intervals(fires: Flags) -> list[tuple[int, int]]:

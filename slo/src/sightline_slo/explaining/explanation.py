@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_slo.evaluate import detection
 from sightline_slo.evaluate.alert import burn_rate_alerts
-from sightline_slo.model import Severity
+from sightline_slo.model import Backend, Events, Monitors, Severity
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_slo.evaluate.alert import BurnRateAlert
-    from sightline_slo.model import Backend, Slo
+    from sightline_slo.model import Slo
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,6 +97,29 @@ def describe(alert: BurnRateAlert, slo: Slo) -> str:
     return f"{text} Requires at least {' and '.join(minimum)} in {long}." if minimum else text
 
 
+def describe_traffic(explanation: Explanation) -> str:
+    """Describe what happens when the service dies and sends nothing."""
+    slo, alert, per_hour = explanation.slo, explanation.slo.traffic_alert, explanation.per_hour
+    sli = slo.sli.get(explanation.backend)
+    if isinstance(sli, Monitors):
+        return "This SLO would miss a dead service, unless its monitors alert on missing data."
+    if alert is None:
+        where = "" if isinstance(sli, Events) else " to an SLO that counts its events"
+        fix = f"Unless another alert covers that, add `expect_traffic: {{within: 15m}}`{where}."
+        return f"This SLO would miss a dead service: without data, no budget is used and no alert fires. {fix}"
+    text = f"No traffic: a {alert.severity} after {format_time(alert.within_s)} without any event"
+    text += f", for each {' and '.join(slo.by)} that had events in the day before." if slo.by else "."
+    if explanation.backend is Backend.PROMETHEUS:
+        text += " It is pending for another minute, and also fires if the service has never reported."
+    else:
+        text += f" It is evaluated {format_time(alert.delay_s)} late." if alert.delay_s else ""
+        text += " It does not fire before the service has first reported."
+    # The gaps between independent events are exponentially distributed.
+    if per_hour and (gaps := per_hour * slo.period_s / 3600 * math.exp(-per_hour * alert.within_s / 3600)) >= 0.1:
+        text += f" At {per_hour:g} events/h, chance alone leaves {gaps:,.1f} such gaps in {slo.period}."
+    return text
+
+
 def format_percent(ratio: float) -> str:
     """Format a ratio as a percentage: `7.2 %`."""
     return f"{100 * ratio:.4g} %"
@@ -116,6 +140,7 @@ def format_time(seconds: float) -> str:
 
 def as_data(explanation: Explanation) -> dict[str, object]:
     """Return the explanation for JSON output; times are in seconds."""
+    traffic = explanation.slo.traffic_alert
     return {
         "key": explanation.slo.key,
         "backend": str(explanation.backend),
@@ -124,6 +149,8 @@ def as_data(explanation: Explanation) -> dict[str, object]:
         "budget_minutes": explanation.budget_minutes,
         "budget_events": explanation.budget_events,
         "events_per_hour": explanation.per_hour,
+        "expect_traffic": traffic and {"severity": str(traffic.severity), "within_s": traffic.within_s},
+        "without_traffic": describe_traffic(explanation),
         "alerts": [
             {
                 "name": alert.name,

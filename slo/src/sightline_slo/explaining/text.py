@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
 from sightline_slo.explaining.curve import TIMES_S, bounds, points
-from sightline_slo.explaining.explanation import describe, format_percent, format_time
+from sightline_slo.explaining.explanation import describe, describe_traffic, format_percent, format_time
 from sightline_slo.model import Severity
 
 if TYPE_CHECKING:
@@ -31,10 +31,11 @@ def render(explanation: Explanation, width: int) -> str:
     if explanation.budget_events is not None:
         failures, total = explanation.budget_events, explanation.budget_events / slo.budget
         budget += f" At {explanation.per_hour:g} events/h, {failures:,.0f} of {total:,.0f} events may fail."
-    lines += [*textwrap.wrap(budget, width), ""]
+    lines += [*textwrap.wrap(budget, width), "", *textwrap.wrap(describe_traffic(explanation), width), ""]
     if not explanation.alerts:
         enabled = any(alert.enabled for alert in slo.alerts.values())
-        why = "No alert can fire with this objective." if enabled else "All alerts are disabled."
+        other = "other " if slo.traffic_alert else ""
+        why = f"No {other}alert can fire with this objective." if enabled else f"All {other}alerts are disabled."
         return "\n".join([*lines, why, ""])
     for alert in explanation.alerts:
         lines += textwrap.wrap(f"- {alert.name}: {describe(alert, slo)}", width, subsequent_indent="  ")

@@ -61,7 +61,9 @@ def read(remote: Sequence[RemoteObject], project: str | None, service: str) -> l
     imported = []
     for slo in sorted(slos, key=lambda each: (each.title, each.id)):
         named = _choose_name(slo, service, used_keys)
-        own = monitors.find_any([("id", slo.id), *([("tag", f"slo:{slo.mark.key}")] if slo.mark else [])])
+        own = monitors.find_any(
+            [("id", slo.id), *([("tag", f"{slo.mark.project} slo:{slo.mark.key}")] if slo.mark else [])]
+        )
         imported.append(_convert(slo, named, list(own), corrections.get(slo.id, [])))
     return imported
 
@@ -82,9 +84,9 @@ def _list_slos(monitor: RemoteObject, queries: Mapping[str, str]) -> Iterator[tu
     parts = re.findall(r"\b\d+\b", queries[monitor.id]) if monitor.body.get("type") == "composite" else []
     for monitor_id in (monitor.id, *parts):
         yield from (("id", quoted) for quoted in queries.get(monitor_id, "").split('"')[1:-1])
-    # The monitors of a `guard` count events, so their queries do not have the SLO.
-    if "sightline:" in str(monitor.body.get("message")):
-        yield from (("tag", str(tag)) for tag in monitor.body.get("tags") or ())
+    # The monitors of `guard` and `expect_traffic` count events, so their queries do not have the SLO.
+    if monitor.mark is not None:
+        yield from (("tag", f"{monitor.mark.project} {tag}") for tag in monitor.body.get("tags") or ())
 
 
 def _convert(

@@ -1,4 +1,4 @@
-"""Converts the monitors of a Datadog SLO to `windows:`, `guard:` and `alerting:`."""
+"""Converts the monitors of a Datadog SLO to `windows:`, `guard:`, `expect_traffic:` and `alerting:`."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Alerts:
     """What the monitors of an SLO become.
 
     Args:
-        fields: `windows`, `guard` and `alerting`.
+        fields: `windows`, `guard`, `expect_traffic` and `alerting`.
         ids: the IDs of the monitors that Sightline did not create, by their names in `datadog_ids`.
         notes: what could not be imported.
     """
@@ -47,6 +47,7 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
     guard: dict[str, int] = {}
     notifying: dict[str, list[RemoteObject]] = {}
     budget: dict[str, Any] = {}
+    traffic: dict[str, Any] = {}
     ids: dict[str, str] = {}
     notes: list[str] = []
     for monitor in sorted(monitors, key=lambda each: (each.mark.key if each.mark else each.title, each.id)):
@@ -65,14 +66,14 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
         elif isinstance(query, tree.ErrorBudget) and query.over == period and not budget:
             budget = {"used": plain(query.threshold), "severity": severity}
             name = "budget"
+        elif isinstance(query, tree.MetricAlert) and monitor_key == f"{key}-traffic":
+            traffic = _expect_traffic(monitor, key, query.window_s, severity)
         elif part and part[1] in _COUNTS:
             guard[_COUNTS[part[1]]] = int(monitor.body["options"]["thresholds"]["critical"])
         elif monitor.mark is None or monitor.body.get("type") != "composite":
             notes.append(_left_out(monitor))
             continue
-        escalated = read_handles(str((monitor.body.get("options") or {}).get("escalation_message") or ""))
-        if escalated:
-            notes.append(f"monitor `{monitor.title}`: escalation to {', '.join(escalated)} not imported")
+        notes += _note_escalation(monitor)
         if part is None:
             notifying.setdefault(severity, []).append(monitor)
         if monitor.mark is None:
@@ -81,7 +82,23 @@ def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteO
     alerting = _alerting(notifying, key, slo, {severity for severity, _ in windows}, notes)
     alerting |= non_empty(budget_alert=budget)
     fields = non_empty(windows=_without_defaults(list(windows.values()), period), guard=guard, alerting=alerting)
-    return Alerts(fields, ids, notes)
+    return Alerts(fields | non_empty(expect_traffic=traffic), ids, notes)
+
+
+def _expect_traffic(monitor: RemoteObject, key: str, within_s: int, severity: str) -> dict[str, Any]:
+    delay_s = (monitor.body.get("options") or {}).get("evaluation_delay")
+    return non_empty(
+        within=format_duration(within_s),
+        severity=severity,
+        name=monitor.title.partition(f": {key} ")[0],
+        runbook=read_annotations(str(monitor.body.get("message") or "")).get("runbook", ""),
+        evaluation_delay=format_duration(delay_s) if delay_s else "",
+    )
+
+
+def _note_escalation(monitor: RemoteObject) -> list[str]:
+    handles = read_handles(str((monitor.body.get("options") or {}).get("escalation_message") or ""))
+    return [f"monitor `{monitor.title}`: escalation to {', '.join(handles)} not imported"] if handles else []
 
 
 def _left_out(monitor: RemoteObject) -> str:

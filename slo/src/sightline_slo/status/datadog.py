@@ -23,6 +23,8 @@ PAGE = 100
 MONITORS = 1000
 """The number of monitors per request."""
 STATES = {"ok": State.OK, "warning": State.WARNING, "breached": State.BREACHED, "no_data": State.NO_DATA}
+Triggered = dict[str | tuple[str, str], tuple[TriggeredAlert, ...]]
+"""Alerts by the ID of their SLO, and by their own project and key: a monitor on traffic names no SLO."""
 
 
 def read(transport: Transport, project: str | None) -> dict[str, SloStatus]:
@@ -44,7 +46,7 @@ def read(transport: Transport, project: str | None) -> dict[str, SloStatus]:
             query.append(("query", f"sightline_project:{project.lower()}"))
         page = extract(transport.request("GET", "/api/v1/slo/search", query=query), _parse_search, "search SLOs")
         for slo in page:
-            status = _make_status(slo["attributes"], firing.get(str(slo["id"]), ()), project)
+            status = _make_status(slo["attributes"], str(slo["id"]), firing, project)
             if status is not None:
                 statuses[str(slo["id"])] = status
         if len(page) < PAGE:
@@ -56,13 +58,17 @@ def _parse_search(answer: Any) -> list[Mapping[str, Any]]:
     return [each["data"] for each in answer["data"]["attributes"]["slos"]]
 
 
-def _make_status(slo: Mapping[str, Any], firing: tuple[TriggeredAlert, ...], project: str | None) -> SloStatus | None:
+def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, project: str | None) -> SloStatus | None:
     mark = read_mark(Kind.SLO, {"description": slo.get("description")})
     # The search also finds other texts that contain the project's name.
     if project and (mark is None or mark.project != project):
         return None
     tags = tuple(str(each) for each in slo.get("all_tags") or ())
-    overall = _primary(slo)
+    overall, firing = dict(_primary(slo)), triggered.get(slo_id, ())
+    if mark is not None:
+        firing += triggered.get((mark.project, f"{mark.key}-traffic"), ())
+        # Good events that are counted later than their total can exceed it.
+        overall |= {key: 100.0 for key in ("status", "error_budget_remaining") if (overall.get(key) or 0) > 100}
     return SloStatus(
         mark.key if mark else str(slo["name"]),
         tag_value(tags, "service"),
@@ -86,11 +92,11 @@ def _primary(slo: Mapping[str, Any]) -> Mapping[str, Any]:
     return min(with_state, key=lambda entry: TIMEFRAMES[entry["timeframe"]], default={})
 
 
-def _read_triggered(transport: Transport) -> dict[str, tuple[TriggeredAlert, ...]]:
-    """Return the triggered alerts by the ID of their SLO; of composite monitors only the whole, not its parts."""
+def _read_triggered(transport: Transport) -> Triggered:
+    """Return the triggered alerts; of composite monitors only the whole, not its parts."""
     monitors = _read_monitors(transport)
     slo_ids = {str(monitor["id"]): slo_id for monitor in monitors if (slo_id := _slo_id(monitor)) is not None}
-    triggered: dict[str, tuple[TriggeredAlert, ...]] = {}
+    triggered: Triggered = {}
     for monitor in monitors:
         tags = tuple(map(str, monitor.get("tags") or ()))
         if monitor.get("overall_state") != "Alert" or tag_value(tags, "part"):
@@ -98,6 +104,8 @@ def _read_triggered(transport: Transport) -> dict[str, tuple[TriggeredAlert, ...
         is_composite = monitor.get("type") == "composite"
         parts = re.findall(r"\d+", str(monitor.get("query"))) if is_composite else [str(monitor["id"])]
         alert = TriggeredAlert(str(monitor["name"]), tag_value(tags, "severity") or "page")
+        if (mark := read_mark(Kind.MONITOR, monitor)) is not None:
+            triggered[mark.project, mark.key] = (alert,)
         for slo_id in dict.fromkeys(slo_ids[part] for part in parts if part in slo_ids):
             triggered[slo_id] = (*triggered.get(slo_id, ()), alert)
     return triggered

@@ -11,6 +11,7 @@ from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.suggesting.api import RequestError
 from sightline_slo.suggesting.discovery import AMBIGUOUS, COARSE_STEP_S, DAY_S, NotMeasurableError, is_health_check
 from sightline_slo.suggesting.objectives import DEFAULT_OBJECTIVE, Proposal, Traffic, choose_objective, propose
+from sightline_slo.suggesting.silence import Silence, choose_silence
 from sightline_slo.telemetry.traces import Spans
 
 if TYPE_CHECKING:
@@ -35,6 +36,7 @@ class Measurement:
         limit: why it is not tighter.
         latency: a threshold in milliseconds with its objective.
         warnings: what the user must know before a push.
+        silence: the alert on missing requests, unless their gaps are too long.
     """
 
     spans: Spans
@@ -43,6 +45,7 @@ class Measurement:
     limit: str
     latency: tuple[int, Proposal] | None
     warnings: tuple[str, ...]
+    silence: Silence | None = None
 
 
 def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
@@ -59,8 +62,12 @@ def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
     if not active.size:
         raise NotMeasurableError(f"`{spans.hits()}` has no data; try again in a minute")
     traffic = Traffic(float(total.sum()), max(api.now - int(active[0]), STEP_S))
-    availability, limit = choose_objective(History(entry.first, np.minimum(bad, total), total, step_s), traffic)
+    history = History(entry.first, np.minimum(bad, total), total, step_s)
+    availability, limit = choose_objective(history, traffic)
     warnings = list(_find_warnings(spans, availability, silent_s=api.now - int(active[-1])))
+    silence = choose_silence(history, lambda: _is_continuous(api, spans))
+    if silence is None:
+        warnings.append("its requests pause for days, so no alert notices if it dies; add a probe or a journey")
     others = [other.operation for other in entries if other is not entry]
     if others:
         warnings.append(f"not measured: {', '.join(others)}; `slo suggest --operation` selects another operation")
@@ -69,7 +76,13 @@ def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
         latency = _choose_latency(api, spans, traffic, entry.first, STEP_S if young else COARSE_STEP_S)
     except (NotMeasurableError, RequestError) as error:
         warnings.append(f"no latency SLO: {error.why if isinstance(error, RequestError) else error}")
-    return Measurement(spans, traffic, availability, limit, latency, tuple(warnings))
+    return Measurement(spans, traffic, availability, limit, latency, tuple(warnings), silence)
+
+
+def _is_continuous(api: Api, spans: Spans) -> bool:
+    """Whether each minute of the last day has a request; the latest may not have arrived yet."""
+    (counts,) = api.read_counts([spans.hits()], (api.now - DAY_S) // STEP_S * STEP_S, STEP_S)
+    return bool(counts[:-5].all())
 
 
 def _select_spans(api: Api, service: str, entries: Sequence[Entry]) -> tuple[Entry, Spans]:

@@ -11,6 +11,7 @@ from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs import log
 from sightline_core.yaml_text import format_string
+from sightline_datadog.evaluate.cadence import cadence_s
 from sightline_slo.model import Severity
 from sightline_slo.specs.native.spec import VERSION
 from sightline_slo.suggesting.objectives import DEFAULT_WINDOWS
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 
     from sightline_slo.suggesting.measuring import Measurement
     from sightline_slo.suggesting.objectives import Proposal, Traffic
+    from sightline_slo.suggesting.silence import Silence
 
 
 def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str], now: int) -> str:
@@ -47,6 +49,7 @@ def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str]
             ("latency", f"take at most {within}", proposal, "", [*apm, "measure: latency", f"within: {within}"])
         )
     for kind, promise, proposal, limit, fields in slos:
+        silence = measured.silence if kind == "availability" else None
         body = [
             f"description: {format_string(f'Requests to {spans.service} in {env} {promise}.')}",
             *_comment(f"{_describe_evidence(proposal)} {limit}"),
@@ -55,10 +58,11 @@ def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str]
             "  apm:",
             *(f"    {field}" for field in fields),
             *_write_thresholds(proposal),
+            *(_write_silence(silence) if silence else ()),
             "alerting:",
             f"  name: {format_string(f'{spans.service} {kind} in {env}')}",
             f"  notify: {_format_list(notify)}" if notify else '  # notify: ["@pagerduty-your-team"]',
-            *_write_tests(proposal, traffic),
+            *_write_tests(proposal, traffic, silence),
         ]
         lines += [f"  - name: {kind}", *(f"    {line}" for line in body)]
     return "\n".join(lines) + "\n"
@@ -84,7 +88,14 @@ def _write_thresholds(proposal: Proposal) -> Iterator[str]:
             yield f"  - {{name: {window.name}, severity: {window.severity}, {pair}, burn_rate: {window.burn_rate:g}}}"
 
 
-def _write_tests(proposal: Proposal, traffic: Traffic) -> Iterator[str]:
+def _write_silence(silence: Silence) -> Iterator[str]:
+    pause = f"paused for up to {_format_length(silence.gap_s)}" if silence.gap_s else "had no long pause"
+    unsure = " Let it page once a week of traffic shows the quiet times." if silence.severity is Severity.TICKET else ""
+    yield from _comment(f"A dead service has no errors. The requests {pause}.{unsure}")
+    yield f"expect_traffic: {{within: {format_duration(silence.within_s)}, severity: {silence.severity}}}"
+
+
+def _write_tests(proposal: Proposal, traffic: Traffic, silence: Silence | None) -> Iterator[str]:
     per_hour = max(int(float(f"{traffic.per_hour:.2g}")), 6)
     rate = f"{per_hour}/h" if per_hour < 600 else f"{per_hour // 60}/m"
     allowed = round(100 - proposal.objective, 6)
@@ -103,6 +114,10 @@ def _write_tests(proposal: Proposal, traffic: Traffic) -> Iterator[str]:
         ("failures within the budget alert nobody", f"{allowed:g}%x1d", "page: none, ticket: none"),
     ):
         yield from (f"  - name: {name}", f"    traffic: {rate}", f"    errors: {errors}", f"    expect: {{{expect}}}")
+    if silence is not None:
+        minutes = (silence.within_s + cadence_s(silence.within_s)) // 60
+        yield from ("  - name: a dead service alerts", f"    traffic: {rate}x1h 0x{minutes}m", "    errors: 0%")
+        yield f"    expect: {{{silence.severity}: 0m..{minutes}m}}"
 
 
 def _comment(text: str) -> list[str]:

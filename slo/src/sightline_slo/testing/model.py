@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Span
     from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Backend, Severity
+    from sightline_slo.model import Backend, Severity, TrafficAlert
     from sightline_slo.testing.notation import Series
 
 SERIES_HELP = "use steps of VALUExDURATION, such as 0x6h 20%x30m 0x2h"
@@ -91,6 +91,7 @@ class TestCase:
         return Scenario(history, lead, lead + began, lead + ended)
 
 
-def lead_time(windows_s: Iterable[int]) -> int:
+def lead_time(windows_s: Iterable[int], traffic: TrafficAlert | None = None) -> int:
     """Return the seconds of traffic before a test: whole hours, longer than any window, even in mutation tests."""
-    return -(-max(windows_s, default=0) * 5 // 4 // 3600) * 3600
+    longest_s = max([*windows_s, traffic.within_s + traffic.delay_s if traffic else 0])
+    return -(-longest_s * 5 // 4 // 3600) * 3600

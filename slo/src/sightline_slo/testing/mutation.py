@@ -10,16 +10,16 @@ from dataclasses import dataclass, replace
 from fractions import Fraction
 from typing import TYPE_CHECKING
 
-from sightline_slo.evaluate.alert import burn_rate_alerts
+from sightline_slo.evaluate.alert import BurnRateAlert, burn_rate_alerts, list_alerts
 from sightline_slo.evaluate.history import STEP_S
-from sightline_slo.model import Backend, Severity
+from sightline_slo.model import Backend, Severity, TrafficAlert
 from sightline_slo.testing.model import lead_time
 from sightline_slo.testing.running import make_engine, observe, problems
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_slo.evaluate.alert import BurnRateAlert
+    from sightline_slo.evaluate.alert import AnyAlert
     from sightline_slo.evaluate.engine import Engine
     from sightline_slo.model import Slo
     from sightline_slo.testing.model import Scenario, TestCase
@@ -38,7 +38,7 @@ class Mutant:
     """The alerts of an SLO with one change, which `what` describes."""
 
     what: str
-    alerts: tuple[BurnRateAlert, ...]
+    alerts: tuple[AnyAlert, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,18 +57,26 @@ class Score:
         return 100 * self.killed / counted if counted else 0.0
 
 
-def mutants(alerts: Sequence[BurnRateAlert]) -> Iterator[Mutant]:
+def mutants(alerts: Sequence[AnyAlert]) -> Iterator[Mutant]:
     """Yield each changed version of the alerts."""
     for index, alert in enumerate(alerts):
         for what, changed in _changes(alert):
             yield Mutant(f"{alert.severity} {alert.name}: {what}", (*alerts[:index], changed, *alerts[index + 1 :]))
         yield Mutant(f"{alert.severity} {alert.name}: removed", (*alerts[:index], *alerts[index + 1 :]))
     for factor in _both(SIZES["budget (objective)"]):
-        changed_all = tuple(replace(each, budget=each.budget * factor) for each in alerts)
+        changed_all = tuple(
+            replace(alert, budget=alert.budget * factor) if isinstance(alert, BurnRateAlert) else alert
+            for alert in alerts
+        )
         yield Mutant(f"objective: budget x {factor:g}", changed_all)
 
 
-def _changes(alert: BurnRateAlert) -> Iterator[tuple[str, BurnRateAlert]]:
+def _changes(alert: AnyAlert) -> Iterator[tuple[str, AnyAlert]]:
+    other = Severity.TICKET if alert.severity is Severity.PAGE else Severity.PAGE
+    if isinstance(alert, TrafficAlert):
+        yield "within x 2", replace(alert, within_s=2 * alert.within_s)
+        yield f"becomes a {other}", replace(alert, severity=other)
+        return
     for factor in _both(SIZES["burn rate"]):
         yield f"burn rate x {factor:g}", replace(alert, burn_rate=alert.burn_rate * factor)
     for factor in _both(SIZES["long window"]):
@@ -80,7 +88,6 @@ def _changes(alert: BurnRateAlert) -> Iterator[tuple[str, BurnRateAlert]]:
     yield "both windows becomes either", replace(alert, join="or")
     yield "short window dropped", replace(alert, join="long")
     yield "long window dropped", replace(alert, join="short")
-    other = Severity.TICKET if alert.severity is Severity.PAGE else Severity.PAGE
     yield f"becomes a {other}", replace(alert, severity=other)
     if alert.min_events:
         yield "min_events dropped", replace(alert, min_events=0)
@@ -107,15 +114,15 @@ def score(slo: Slo) -> Score:
     detected: dict[str, bool] = {}
     same: dict[str, bool] = {}
     for backend in (each for each in Backend if each in slo.sli):
-        alerts = burn_rate_alerts(slo, backend)
-        lead_s = lead_time(alert.long_s for alert in alerts)
+        alerts = list_alerts(slo, backend)
+        lead_s = lead_time((alert.long_s for alert in burn_rate_alerts(slo, backend)), slo.traffic_alert)
         runs = []
         for test in slo.tests:
             if test.on in {None, backend}:
                 scenario = test.scenario(lead_s)
                 runs.append((test, scenario, make_engine(slo, scenario, backend)))
 
-        def fails(changed: Sequence[BurnRateAlert], runs: Sequence[tuple[TestCase, Scenario, Engine]] = runs) -> bool:
+        def fails(changed: Sequence[AnyAlert], runs: Sequence[tuple[TestCase, Scenario, Engine]] = runs) -> bool:
             results = (problems(test, observe(changed, engine.firing, scenario)) for test, scenario, engine in runs)
             return any(next(iter(each), None) for each in results)
 
@@ -134,15 +141,14 @@ def score(slo: Slo) -> Score:
     return Score(slo, killed, tuple(survived), tuple(equivalent))
 
 
-def _is_equivalent(mutant: Mutant, alerts: Sequence[BurnRateAlert], backend: Backend) -> bool:
+def _is_equivalent(mutant: Mutant, alerts: Sequence[AnyAlert], backend: Backend) -> bool:
     """Return whether the change is from `>` to `>=`, and no error ratio can be equal to the threshold.
 
     That is so if the threshold, rounded to a float, differs from the exact value that a ratio of counts would have.
     """
-    changed = [(was, now) for was, now in zip(alerts, mutant.alerts, strict=False) if was != now]
-    if len(changed) != 1 or changed[0][1].comparator != ">=":
+    changed = [now for was, now in zip(alerts, mutant.alerts, strict=False) if was != now]
+    if len(changed) != 1 or isinstance(alert := changed[0], TrafficAlert) or alert.comparator != ">=":
         return False
-    alert = changed[0][0]
     exact = float(Fraction(str(alert.burn_rate)) * Fraction(str(alert.budget)))
     if backend is Backend.DATADOG:
         return exact / alert.budget != alert.burn_rate

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from itertools import accumulate, pairwise
 from typing import TYPE_CHECKING, Literal
 
 import numpy as np
@@ -140,7 +141,8 @@ def length_s(traffic: Series, errors: Series) -> int:
 def events(traffic: Series, errors: Series) -> tuple[NDArray[np.float64], NDArray[np.float64], tuple[int, int]]:
     """Return the bad events and all events of each minute, and the fault as (first minute, minute after the last).
 
-    Events are whole numbers: 10/h is one event every six minutes. The fault is the step with the highest error ratio.
+    Events are whole numbers: 10/h is one event every six minutes. The fault is the step with the highest error ratio;
+    without errors, it is the longest step without traffic.
     """
     whole = length_s(traffic, errors)
     traffic_steps = zip(traffic.steps, traffic.widths(whole), strict=True)
@@ -153,6 +155,10 @@ def events(traffic: Series, errors: Series) -> tuple[NDArray[np.float64], NDArra
         spans.append((at, at + width))
         at += width
     bad = np.minimum(_to_whole_events(np.concatenate(bad_parts)), total)
+    edges = zip(traffic.steps, pairwise(accumulate(traffic.widths(whole), initial=0)), strict=True)
+    silences = [span for step, span in edges if step.first == step.last == 0]
+    if silences and not bad.any():
+        return bad, total, max(silences, key=lambda span: span[1] - span[0])
     error_ratios = [bad[start:end].sum() / max(total[start:end].sum(), 1) for start, end in spans]
     return bad, total, spans[int(np.argmax(error_ratios))]
 

@@ -69,7 +69,7 @@ def write(folder: Path, slo: Slo, tests: Sequence[dict[str, Any]]) -> None:
 
 
 def _convert(slo: Slo, pair: SeriesPair, test: TestCase) -> dict[str, Any]:
-    scenario = test.scenario(lead_time(window.long_s for window in slo.alerting_windows))
+    scenario = test.scenario(lead_time((window.long_s for window in slo.alerting_windows), slo.traffic_alert))
     times = (scenario.began, scenario.ended, len(scenario.history.total))
     checks = []
     for severity in Severity:
@@ -89,12 +89,14 @@ def _checks(
     """Yield the checks for one severity; `times` are the start and end of the errors and of the test, in minutes."""
     began, ended, last = times
     labels = {"severity": str(severity)}
+    # Until the first event of the lead time, traffic is missing.
+    first = slo.traffic_alert.within_s // STEP_S if slo.traffic_alert else 0
     if expected.fires is None:
-        yield expect_alert(slo, labels, 0, last, fires=False)
+        yield expect_alert(slo, labels, first, last, fires=False)
         return
     earliest, latest = (began + second // STEP_S for second in (expected.fires.earliest_s, expected.fires.latest_s))
-    if earliest > 1:
-        yield expect_alert(slo, labels, 0, earliest - 1, fires=False)
+    if earliest > first + 1:
+        yield expect_alert(slo, labels, first, earliest - 1, fires=False)
     yield expect_alert(slo, labels, max(earliest - 1, 0), latest, fires=True)
     if expected.resets is not None:
         earliest, latest = (ended + each // STEP_S for each in (expected.resets.earliest_s, expected.resets.latest_s))

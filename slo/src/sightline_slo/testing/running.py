@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_core.durations import format_duration
-from sightline_slo.evaluate.alert import burn_rate_alerts
+from sightline_slo.evaluate.alert import burn_rate_alerts, list_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
-from sightline_slo.model import Backend, Severity, TimeSlice
+from sightline_slo.model import Backend, Severity, TimeSlice, TrafficAlert
 from sightline_slo.testing.datadog_monitors import burn_rate_queries, evaluate
 from sightline_slo.testing.model import Expectation, lead_time
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from numpy.typing import NDArray
 
-    from sightline_slo.evaluate.alert import BurnRateAlert
+    from sightline_slo.evaluate.alert import AnyAlert
     from sightline_slo.model import Slo
     from sightline_slo.testing.model import Scenario, TestCase, TimeRange
 
@@ -53,19 +53,18 @@ class Outcome:
 def run(slo: Slo, tests: Sequence[TestCase], backend: Backend) -> list[Outcome]:
     """Run tests on one backend.
 
-    Datadog's monitors are evaluated by the evaluator of the local backend, Prometheus' rules by `Engine`.
+    Datadog's burn-rate monitors are evaluated by the evaluator of the local backend, other alerts by `Engine`.
     """
-    alerts = burn_rate_alerts(slo, backend)
-    lead_s = lead_time(alert.long_s for alert in alerts)
+    alerts = list_alerts(slo, backend)
+    lead_s = lead_time((alert.long_s for alert in burn_rate_alerts(slo, backend)), slo.traffic_alert)
     queries = burn_rate_queries(slo) if backend is Backend.DATADOG else {}
     outcomes = []
     for test in (test for test in tests if test.on in {None, backend}):
         scenario = test.scenario(lead_s)
         engine = make_engine(slo, scenario, backend)
 
-        def firing(alert: BurnRateAlert, scenario: Scenario = scenario, engine: Engine = engine) -> Flags:
-            query = queries.get((alert.long_s, alert.short_s))
-            if query is None:
+        def firing(alert: AnyAlert, scenario: Scenario = scenario, engine: Engine = engine) -> Flags:
+            if isinstance(alert, TrafficAlert) or (query := queries.get((alert.long_s, alert.short_s))) is None:
                 return engine.firing(alert)
             return evaluate(alert, query, slo, scenario.history, scenario.lead)
 
@@ -81,7 +80,7 @@ def make_engine(slo: Slo, scenario: Scenario, backend: Backend) -> Engine:
 
 
 def observe(
-    alerts: Iterable[BurnRateAlert], firing: Callable[[BurnRateAlert], Flags], scenario: Scenario
+    alerts: Iterable[AnyAlert], firing: Callable[[AnyAlert], Flags], scenario: Scenario
 ) -> dict[Severity, Observed]:
     """Return when the alerts of each severity triggered and recovered."""
     history, began, ended = scenario.history, scenario.began, scenario.ended

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_slo.backends.datadog.monitors import budget_key, window_key
+from sightline_slo.backends.datadog.monitors import budget_key, traffic_key, window_key
 from sightline_slo.backends.support import datadog_windows
 from sightline_slo.model import Backend, Severity
 
@@ -67,6 +67,8 @@ def monitors(slo: Slo, severities: Collection[Severity]) -> list[str]:
     found = [window_key(slo, window) for window in datadog_windows(slo) if window.severity in severities]
     if slo.budget_alert is not None and slo.budget_alert.severity in severities:
         found.append(budget_key(slo))
+    if slo.traffic_alert is not None and slo.traffic_alert.severity in severities:
+        found.append(traffic_key(slo))
     return found
 
 

@@ -42,7 +42,7 @@ def monitors(slo: Slo) -> Iterator[Document]:
     if slo.budget_alert is not None:
         yield _document(slo, budget_key(slo), _budget(slo, slo.budget_alert.used_percent))
     if slo.traffic_alert is not None and isinstance(sli := slo.sli[Backend.DATADOG], Events):
-        yield _document(slo, traffic_key(slo), traffic_monitor(slo, slo.traffic_alert, sli.total.text.strip()))
+        yield _document(slo, traffic_key(slo), _traffic(slo, slo.traffic_alert, sli.total.text.strip()))
 
 
 def window_key(slo: Slo, window: Window) -> str:
@@ -120,7 +120,7 @@ def _budget(slo: Slo, used: float) -> dict[str, Any]:
     }
 
 
-def traffic_monitor(slo: Slo, alert: TrafficAlert, total: str) -> dict[str, Any]:
+def _traffic(slo: Slo, alert: TrafficAlert, total: str) -> dict[str, Any]:
     """Return the monitor that alerts if the query `total` is zero or has no points."""
     # `default` evaluates a missing sum or count as 0: https://docs.datadoghq.com/monitors/guide/on_missing_data/
     # `default_zero()` has no effect on an empty window, and waiting for a full window would skip the evaluation.

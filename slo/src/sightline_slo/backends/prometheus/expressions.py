@@ -17,6 +17,8 @@ ERRORS, TOTAL, RATIO = "slo:sli_errors:rate", "slo:sli_total:rate", "slo:sli_err
 SLICE, MAINTENANCE = "slo:sli_slice:error", "slo:maintenance:active"
 PERIOD = "slo:period_error:ratio"
 BASE_S = 300
+GROUP_RETENTION_S = 86400
+"""How long a group without events alerts; the same as at Datadog."""
 
 
 def base_s(slo: Slo) -> int:
@@ -60,6 +62,16 @@ def errors(sli: Events, window_s: int) -> str:
     good = at(sli.good or sli.total, window_s)
     # Series that are scraped at different times can show more good events than events.
     return f"clamp_min(\n  ({every})\n  -\n  (({good}) or ({every}) * 0),\n  0\n)"
+
+
+def silence(sli: Events, within_s: int, *, grouped: bool) -> str:
+    """Return a result if no event was counted for `within_s`, because the counters are flat, stale or absent."""
+    # A rate also needs the sample before its first increase, which may be a minute older.
+    recent = f"({total(sli, within_s + 60)}) > 0"
+    if not grouped:
+        return f"absent({recent})"
+    known = f"({total(sli, within_s + GROUP_RETENTION_S)}) > 0"
+    return f"({known}\nunless\n{recent})\nor\nabsent({known})"
 
 
 def share(slo: Slo, window_s: int) -> str:

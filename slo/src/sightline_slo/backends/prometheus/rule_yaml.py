@@ -48,7 +48,8 @@ def _rule(rule: Rule, indent: str, labels: str) -> str:
     kind = "record" if "record" in rule else "alert"
     annotations = _mapping("annotations", rule["annotations"], f"{indent}  ") if "annotations" in rule else ""
     expr = _text(rule["expr"], f"{indent}    ")
-    return f"{indent}- {kind}: {scalar(rule[kind])}\n{indent}  expr: {expr}\n{labels}{annotations}"
+    pending = f"{indent}  for: {rule['for']}\n" if "for" in rule else ""
+    return f"{indent}- {kind}: {scalar(rule[kind])}\n{indent}  expr: {expr}\n{pending}{labels}{annotations}"
 
 
 def _mapping(key: str, values: Mapping[str, str], indent: str) -> str:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.backends.output import number
+from sightline_slo.backends.output import describe_silence, number
 from sightline_slo.backends.prometheus import expressions as promql
 from sightline_slo.backends.prometheus import maintenance as calendar
 from sightline_slo.backends.prometheus.own_labels import find_overwritten, keep_labels
@@ -36,7 +36,11 @@ def groups(slo: Slo) -> list[Group]:
         {"name": f"slo-meta-{slo.key}", "rules": list(_metadata(slo, own))},
         {
             "name": f"slo-alerts-{slo.key}",
-            "rules": [*(alert(slo, window) for window in slo.alerting_windows), *_budget_alert(slo)],
+            "rules": [
+                *(alert(slo, window) for window in slo.alerting_windows),
+                *_budget_alert(slo),
+                *traffic_alert(slo),
+            ],
         },
     ]
     return [group for group in made if group["rules"]]
@@ -129,6 +133,31 @@ def _budget_alert(slo: Slo) -> Iterator[Rule]:
         "expr": _keep_own(slo, expr, set_here),
         "labels": {**_as_templates(labels(slo)), **set_here},
         "annotations": {"title": text, "summary": text, **runbook, **own.annotations},
+    }
+
+
+def traffic_alert(slo: Slo) -> Iterator[Rule]:
+    """Yield the alert on missing events, if the SLO has one."""
+    traffic, sli = slo.traffic_alert, slo.sli.get(Backend.PROMETHEUS)
+    if traffic is None or not isinstance(sli, Events):
+        return
+    expr = promql.silence(sli, traffic.within_s, grouped=bool(slo.by))
+    if slo.maintenance:
+        expr = _exclude(expr, f"\nunless on ()\n({calendar.active_expression(slo.maintenance, traffic.within_s)})")
+    own = slo.alerts[traffic.severity]
+    set_here = {"severity": str(traffic.severity), **_prometheus_labels(own)}
+    runbook = traffic.runbook or own.annotations.get("runbook") or slo.runbook
+    yield {
+        "alert": traffic.name,
+        "expr": _keep_own(slo, keep_labels(slo, expr, find_overwritten(slo, labels(slo))), set_here),
+        "for": "1m",  # one late scrape is no outage
+        "labels": {**_as_templates(labels(slo)), **set_here},
+        "annotations": {
+            "title": f"{escape_template(traffic.name)}: {slo.key} has no traffic",
+            "summary": describe_silence(slo, traffic),
+            **own.annotations,
+            **({"runbook": runbook} if runbook else {}),
+        },
     }
 
 

@@ -53,7 +53,8 @@ def read_traffic_alert(spec: Spec[Any], slo: SloSpec, kind: str, slis: Iterable[
             spec.report(codes.BAD_DURATION, message, spec.span(part, field), help="use a duration such as 15m")
             return None
     severity = Severity(part.severity or ("ticket" if slo.alerting.page_alert.disable else "page"))
-    name = part.name or f"{slo.alerting.name or slo.name}NoTraffic"
+    stem = slo.alerting.name or slo.name
+    name = part.name or (stem if " " in stem else f"{stem}NoTraffic")
     return TrafficAlert(name, severity, part.within, delay_s, part.runbook)
 
 

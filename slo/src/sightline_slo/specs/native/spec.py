@@ -220,7 +220,7 @@ class ExpectTrafficSpec:
 
     within: Annotated[Duration, Doc("The alert fires after this time without any event: whole minutes, up to 7d.")]
     severity: Annotated[SeverityName | None, Doc("Default: page, or ticket if `page_alert` is disabled.")] = None
-    name: Annotated[str, Doc("The alert's name. Default: that of the other alerts, followed by NoTraffic.")] = ""
+    name: Annotated[str, Doc("The alert's name. Default: that of the others; a single word gets NoTraffic.")] = ""
     runbook: Annotated[str | None, Doc("The runbook's address. Default: the SLO's.")] = None
     evaluation_delay: Annotated[Duration | None, Doc("How late events reach Datadog: 15m for cloud metrics.")] = None
 
