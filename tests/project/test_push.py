@@ -80,6 +80,18 @@ def test_the_push_of_an_area_deletes_only_what_no_part_declares(cli, backend, mo
     assert list_changes(cli("slo push repo/slos --project billing --json")) == [("delete", "old")]
 
 
+def test_the_object_of_a_broken_part_is_not_taken_over_by_its_title(cli, backend):
+    write_monitor("theirs", folder="a", name="Queue")
+    write_monitor("other", folder="b")
+    write_project("monitors: [a, b]")
+    cli("push")
+    before = read_objects(backend)
+    write("a/monitor.theirs.json", "{")
+    write_monitor("mine", "avg:mine{*}", folder="b", name="Queue")
+    assert "was theirs" in cli("datadog push b --project billing", 1).text
+    assert read_objects(backend) == before
+
+
 def test_dashboards_of_another_repository_stay(cli):
     write_board("theirs", "../other")
     cli("dashboards push --dir ../other --project billing")

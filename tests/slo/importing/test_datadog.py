@@ -33,6 +33,7 @@ slos:
       annotations: {dashboard: https://boards.example/pay}
       page_alert: {notify: ["@pagerduty-pay", "@slack-pay"], labels: {urgency: high}}
       budget_alert: {used: 80, severity: page}
+    expect_traffic: {within: 90m, runbook: "https://runbooks.example/dead", evaluation_delay: 15m}
   - name: good
     objective: 99
     period: 7d
@@ -46,6 +47,7 @@ slos:
     objective: 99
     sli: {events: {datadog: {error_query: "sum:pay.failed{*}.as_count()", total_query: "sum:pay.all{*}.as_count()"}}}
     guard: {min_events: 20, min_failures: 3}
+    expect_traffic: {within: 7d, severity: ticket}
   - name: own-windows
     objective: 99.9
     sli: {events: {datadog: {error_query: "sum:pay.failed{*}.as_count()", total_query: "sum:pay.all{*}.as_count()"}}}

@@ -19,7 +19,7 @@ from sightline_local.intake.stats import StatsGroup
 from sightline_local.store.operations import build_operation_tags
 from sightline_slo.compile import Options, compile_specs
 from sightline_slo.evaluate.alert import burn_rate_alerts
-from sightline_slo.evaluate.engine import intervals
+from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.evaluate.history import History
 from sightline_slo.model import Backend, Severity
 from sightline_slo.suggesting.services import suggest
@@ -94,7 +94,7 @@ def check(text):
     compiled = compile_specs({"spec.yaml": text}, Options(variables={"env": "qa"}, backends=(Backend.DATADOG,)))
     assert [finding for finding in compiled.findings if finding.severity != "info"] == []
     for slo in compiled.slos:
-        assert [outcome.problems for outcome in run(slo, slo.tests, Backend.DATADOG)] == [(), ()], text
+        assert {outcome.problems for outcome in run(slo, slo.tests, Backend.DATADOG)} == {()}, text
     return compiled.slos
 
 
@@ -107,6 +107,8 @@ def score(slo, service):
     history, queries = History(0, bad.astype(float), service.total.astype(float)), burn_rate_queries(slo)
     alerts = [alert for alert in burn_rate_alerts(slo, Backend.DATADOG) if alert.severity is Severity.PAGE]
     states = [evaluate(alert, queries[alert.long_s, alert.short_s], slo, history, MONTH) for alert in alerts]
+    if slo.traffic_alert:
+        states.append(Engine(history, Backend.DATADOG).firing(slo.traffic_alert))
     firing = np.logical_or.reduce(states)[MONTH:]
     counts, planted = Counter(), service.planted[slo.name]
     for start, end in planted:

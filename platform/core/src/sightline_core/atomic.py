@@ -15,6 +15,8 @@ import tempfile
 from contextlib import suppress
 from pathlib import Path
 
+from sightline_core.errors import SightlineError
+
 _DESCRIPTOR = re.compile(r"/(?:dev|proc/(?:self|thread-self))/fd/(\d+)")
 _NOT_REPLACEABLE = frozenset({errno.EBUSY, errno.EACCES, errno.EPERM, errno.EROFS})
 """The errors for mounted files, and for files in directories without write permission."""
@@ -57,6 +59,21 @@ def write_bytes(path: Path, content: bytes, *, mode: int | None = None) -> bool:
 def write_text(path: Path, text: str) -> bool:
     """Write `text` as UTF-8; see `write_bytes`."""
     return write_bytes(path, text.encode())
+
+
+def write_new(path: Path, text: str) -> bool:
+    """Write a file unless its name is taken; return whether it was written.
+
+    Raises:
+        SightlineError: it cannot be written.
+    """
+    if os.path.lexists(path):
+        return False
+    try:
+        write_text(path, text)
+    except OSError as error:
+        raise SightlineError("cannot write a file", where=str(path), why=str(error.strerror)) from error
+    return True
 
 
 def write_through(path: Path, content: bytes) -> bool:

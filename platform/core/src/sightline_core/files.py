@@ -110,7 +110,7 @@ def list_below(
     return sorted(
         file
         for file in directory.rglob("*")
-        if file.suffix.lower() in suffixes
+        if file.name.lower().endswith(tuple(suffixes))
         and not any(part.startswith(".") for part in file.relative_to(directory).parts)
         and not file.is_dir()
         and chosen(str(file))

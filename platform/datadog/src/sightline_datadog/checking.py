@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, ordered
 from sightline_core.errors import SightlineError
-from sightline_core.files import read_text
+from sightline_core.files import list_below, read_text
 from sightline_core.indexes import group_by
 from sightline_core.project.discovery import find_part
 from sightline_datadog import reading, tools
@@ -95,7 +96,7 @@ class _Reader:
 
     def search(self, directory: Path, named: Container[str]) -> None:
         """Read the states and subdirectories of a directory. Beside documents, they are only named."""
-        files = tools.list_below(directory, (*reading.ENDINGS, ".tfstate", *tools.CONFIGURATION))
+        files = list_below(directory, (*reading.ENDINGS, ".tfstate", *tools.CONFIGURATION), os.path.isfile)
         has_own = not all(isinstance(document, ExternalDocument) for document in self.documents)
         for file in files:
             if str(file) in named or file.name.endswith(TEST_ENDINGS + tools.CONFIGURATION):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cache
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import has_errors
@@ -13,7 +14,7 @@ from sightline_core.outputs import shell
 from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import hide_sensitive
 from sightline_datadog.checks import check
-from sightline_datadog.declared import find_declared, keep_undecided
+from sightline_datadog.declared import find_declared, find_takeovers, keep_undecided
 from sightline_datadog.options import ALL
 from sightline_datadog.references import references
 from sightline_datadog.reporting.forms import PlanReport
@@ -95,7 +96,7 @@ def _plan_part(request: PushRequest, remote: Sequence[RemoteObject], session: Se
     last_counts = {} if session.target.local else session.cache.last_counts(request.project)
     planned = _plan_in_scope(request, remote)
     if not request.allow_recreate:
-        seen = {each.kind for each in remote}
+        seen = {found.kind for found in remote}
         planned = _with(planned, check_empty_lists(planned, documents, seen, last_counts))
     if not planned.blocked:
         session.cache.record_counts(request.project, remote, request.kinds)
@@ -152,13 +153,11 @@ def _plan_in_scope(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan
 
 def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
     documents = select_documents(request)
-    others = [(each.kind, each.key) for each in request.documents]
+    others = [document.address for document in request.documents]
     planned = plan(documents, remote, project=request.project, kinds=request.kinds, adopt=request.adopt, others=others)
-    # An update with a reason takes over the object of another key.
-    if not request.complete and (
-        planned.of(Action.DELETE) or any(change.reason for change in planned.of(Action.UPDATE))
-    ):
-        declared = find_declared(request.project, request.sources)
+    read_declared = cache(lambda: find_declared(request.project, request.sources))
+    if not request.complete and (planned.of(Action.DELETE) or find_takeovers(planned)):
+        declared = read_declared()
         if declared is None:
             planned = keep_undecided(planned)
         elif declared:
@@ -177,7 +176,7 @@ def _compare(request: PushRequest, remote: Sequence[RemoteObject]) -> Plan:
     kinds = set(request.others) - set(request.kinds) - referenced
     left = find_left(remote, request.project, kinds)
     if left and not request.complete:
-        declared = find_declared(request.project, request.sources)
+        declared = read_declared()
         left = (
             []
             if declared is None

@@ -46,12 +46,6 @@ def read_source(file: Path) -> str:
         raise
 
 
-def list_below(directory: Path, endings: tuple[str, ...]) -> list[Path]:
-    """Return the files at any depth, except those in hidden directories such as `.terraform`."""
-    files = (file for file in directory.rglob("*") if file.name.endswith(endings) and file.is_file())
-    return sorted(file for file in files if not any(part[0] == "." for part in file.relative_to(directory).parts))
-
-
 def explain_unrendered(name: str, text: str) -> tuple[str, str] | None:
     """Return what a file is and what to run, if its tool has to evaluate it first."""
     if name.endswith(CONFIGURATION):

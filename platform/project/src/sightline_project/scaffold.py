@@ -6,7 +6,6 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from sightline_core import atomic
 from sightline_core.errors import SightlineError
 from sightline_core.git import run_git
 from sightline_core.installation import portable_requirement
@@ -75,18 +74,3 @@ def build_workflow(project: Project) -> tuple[Path, str]:
         requirement=portable_requirement("datadog"),
     )
     return Path(run_git(here, "rev-parse", "--show-cdup"), ".github/workflows", f"{name}.yml"), text
-
-
-def write_new(path: Path, text: str) -> bool:
-    """Write a file unless its name is taken; return whether it was written.
-
-    Raises:
-        SightlineError: it cannot be written.
-    """
-    if os.path.lexists(path):
-        return False
-    try:
-        atomic.write_text(path, text)
-    except OSError as error:
-        raise SightlineError("cannot write a file", where=str(path), why=str(error.strerror)) from error
-    return True

@@ -6,6 +6,7 @@ DD_SITE or DD_HOST and the keys; without them it is the local backend. Nothing i
 
 from __future__ import annotations
 
+import os
 import time
 from dataclasses import asdict
 from pathlib import Path
@@ -13,11 +14,10 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_core.atomic import write_text
+from sightline_core.atomic import write_new
 from sightline_core.console import Console
 from sightline_core.counts import count_of
 from sightline_core.envelope import dumps, envelope
-from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 
 if TYPE_CHECKING:
@@ -60,7 +60,7 @@ def command(
         operation=operation,
         tell=session.tell,
     )
-    written = [] if out is None else [str(path) for spec in result.specs if (path := _write_new(spec, out, console))]
+    written = [] if out is None else [str(path) for spec in result.specs if (path := _save_spec(spec, out, console))]
     if as_json:
         console.out(dumps(envelope({**asdict(result), "written": written})).rstrip("\n"))
     elif out is None:
@@ -80,17 +80,14 @@ def find_exit_code(result: Suggestions, *, named: bool) -> ExitCode:
     return ExitCode.NO if named and result.skipped else ExitCode.OK
 
 
-def _write_new(spec: Suggestion, directory: Path, console: Console) -> Path | None:
+def _save_spec(spec: Suggestion, directory: Path, console: Console) -> Path | None:
     """Write a spec and return its path; None if the service has a file already."""
     path = directory / f"{spec.name}.yaml"
-    try:
-        for existing in (path, path.with_suffix(".yml")):
-            if existing.exists() or existing.is_symlink():
-                console.warn(f"kept {existing}, which exists; without --out, the suggestion is printed")
-                return None
-        write_text(path, spec.text)
-    except OSError as error:
-        raise SightlineError("cannot write a spec", where=str(path), why=str(error.strerror)) from error
+    if os.path.lexists(other := path.with_suffix(".yml")):
+        path = other
+    if not write_new(path, spec.text):
+        console.warn(f"kept {path}, which exists; without --out, the suggestion is printed")
+        return None
     console.note(f"wrote {path}")
     return path
 

@@ -8,6 +8,7 @@ together become references.
 from __future__ import annotations
 
 import json
+import os
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -19,6 +20,7 @@ from sightline_core.counts import count_of
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.files import list_below
 from sightline_datadog import tools
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.options import json_option
@@ -82,11 +84,11 @@ def _read_files(what: Sequence[str], console: Console) -> list[ImportedObject]:
 
 
 def _list_files(directory: Path) -> list[Path]:
-    others = tools.list_below(directory, (".yaml", ".yml", ".tfstate"))
+    others = list_below(directory, (".yaml", ".yml", ".tfstate"), os.path.isfile)
     files = sorted(
         [*directory.rglob("*.json"), *(one for one in others if tools.MARKER.search(tools.read_source(one)))]
     )
-    return files or tools.list_below(directory, tools.CONFIGURATION)[:1]
+    return files or list_below(directory, tools.CONFIGURATION)[:1]
 
 
 def _read_objects(contents: list[Any], file: Path) -> tuple[list[ImportedObject], list[str]]:

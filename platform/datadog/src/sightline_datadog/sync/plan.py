@@ -104,7 +104,7 @@ def plan(
     """
     inventory, managed_kinds = take_inventory(remote, project), set(kinds)
     ids: dict[Address, str] = {address: found[0].id for address, found in inventory.managed.items()}
-    wanted = {*others, *(each.address for each in desired)}
+    wanted = {*others, *(document.address for document in desired)}
     # References to objects that this push deletes are errors.
     problems = check_references(
         desired, elsewhere=lambda address: address in ids and (address in wanted or address[0] not in managed_kinds)
@@ -112,11 +112,15 @@ def plan(
     levels = creation_levels(desired)
     undeclared = {address for address in inventory.managed if address not in wanted and address[0] in managed_kinds}
     renamed = _find_renamed(desired, inventory, undeclared)
-    new = [each for each in desired if each.address not in inventory.managed and each.address not in renamed]
+    new = [
+        document
+        for document in desired
+        if document.address not in inventory.managed and document.address not in renamed
+    ]
     adoption = Adoption(new, inventory, adopt=adopt)
     changes: list[Change] = []
     used: set[tuple[Kind, str]] = set()
-    for document in sorted(desired, key=lambda each: creation_order(each.address, levels[each.address])):
+    for document in sorted(desired, key=lambda document: creation_order(document.address, levels[document.address])):
         address = document.address
         body = marked(document, project)
         found, reason = inventory.find_managed(document, resolve(body, ids)), ""
@@ -141,12 +145,12 @@ def plan(
             if document.kind is Kind.GATE and change.action.modifies and not adopt:
                 problems += check_gate(document, found, inventory)
             changes.append(replace(change, reason=reason, level=levels[address]))
-    declared = {each.address for each in desired}
+    declared = {document.address for document in desired}
     gone = [
-        each
+        owned
         for address, found in inventory.managed.items()
-        for each in found
-        if (each.kind, each.id) not in used and (address in undeclared or address in declared)
+        for owned in found
+        if (owned.kind, owned.id) not in used and (address in undeclared or address in declared)
     ]
     changes += _delete(gone, declared)
     changes += [
@@ -165,20 +169,20 @@ def _find_renamed(
     The document has the ID of the old object, or exactly one old object and one new document share a title.
     """
     left = {(address[0], inventory.managed[address][0].id): inventory.managed[address][0] for address in undeclared}
-    unknown = [each for each in desired if each.address not in inventory.managed]
+    unknown = [document for document in desired if document.address not in inventory.managed]
     renamed: dict[Address, RemoteObject] = {}
-    for each in unknown:
-        found = left.get((each.kind, each.id))
-        if found is not None and changeable(each.kind, each.body, found):
-            renamed[each.address] = left.pop((each.kind, each.id))
+    for document in unknown:
+        found = left.get((document.kind, document.id))
+        if found is not None and changeable(document.kind, document.body, found):
+            renamed[document.address] = left.pop((document.kind, document.id))
     old: dict[tuple[Kind, str], list[RemoteObject]] = {}
     for found in left.values():
         if ENDPOINTS[found.kind].named:
             old.setdefault((found.kind, bare_title(found)), []).append(found)
     new: dict[tuple[Kind, str], list[Document]] = {}
-    for each in unknown:
-        if each.address not in renamed:
-            new.setdefault((each.kind, title(each)), []).append(each)
+    for document in unknown:
+        if document.address not in renamed:
+            new.setdefault((document.kind, title(document)), []).append(document)
     return renamed | {
         documents[0].address: old[name][0]
         for name, documents in new.items()
@@ -219,7 +223,7 @@ def _update_or_keep(
 def _delete(gone: Sequence[RemoteObject], declared: set[Address]) -> list[Change]:
     levels = deletion_levels(gone)
     changes = []
-    for found in sorted(gone, key=lambda each: deletion_order(each, levels[f"{each.kind}/{each.id}"])):
+    for found in sorted(gone, key=lambda owned: deletion_order(owned, levels[f"{owned.kind}/{owned.id}"])):
         key = found.mark.key if found.mark else found.id
         reason = NOT_IN_FILES if declared else ""  # `destroy` has no files
         if (found.kind, key) in declared:

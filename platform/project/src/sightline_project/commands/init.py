@@ -15,12 +15,13 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from sightline_core.atomic import write_new
 from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_project.loading import find_file, load_project
-from sightline_project.scaffold import build_workflow, list_service_files, start_project, write_new
+from sightline_project.scaffold import build_workflow, list_service_files, start_project
 from sightline_project.templating import Service, describe_service, to_name
 
 if TYPE_CHECKING:
