@@ -14,7 +14,10 @@ slos:
       kpi:
         good: {metric: shop.orders.fulfilment.duration, within: 1m}
         total: {metric: shop.orders.placed, where: {service: orders, outcome: accepted}}
+    # Shipments are reported up to ten seconds after their orders. In a new shop, those under way would page.
+    guard: {min_failures: 40}
     suppress:
+      - {code: SLO022, reason: Datadog needs composite monitors for the guard}
       - {code: SLO047, reason: two services count the same orders}
       - {code: SLO048, reason: nobody is on call for the sample shop}
     alerting:
@@ -24,6 +27,15 @@ slos:
         traffic: 200/m
         errors: 100%x15m 0x3h
         expect: {page: "9m..9m, resets 4m..5m"}
+      - name: orders under way in a new shop do not alert
+        traffic: 0x1h 100/m
+        errors: 0x1h 39x1m 0x1h
+        expect: {page: none, ticket: none}
+      - name: forty lost orders in a new shop alert
+        on: datadog
+        traffic: 0x1h 100/m
+        errors: 0x1h 40x1m 0x1h
+        expect: {page: 1m, ticket: 10m}
       - name: four in ten orders are lost
         traffic: 200/m
         errors: 40%x30m 0x3h
