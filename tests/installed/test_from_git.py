@@ -69,7 +69,7 @@ def test_the_readme_shows_what_its_commands_print(machine, tmp_path):
     (machine.folder / "payments.yaml").unlink()
     shown = re.findall(r"^\$ (.*)\n((?:[^$`].*\n)*)", readme, re.MULTILINE)
     assert [line.split()[1] for line, _ in shown] == ["init", "check", "plan"]
-    steps = [*shown, ("sightline push --yes", "created dashboard"), ("sightline plan", "0 to delete, 5 unchanged")]
+    steps = [*shown, ("sightline push --yes", "created dashboard"), ("sightline plan", "0 to delete, 6 unchanged")]
     backend = Backend.start(tmp_path / "data")
     try:
         for (line, output), code in zip(steps, (0, 0, 1, 0, 0), strict=True):

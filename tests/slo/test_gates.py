@@ -75,7 +75,7 @@ def test_they_go_with_the_monitors_that_they_name(tmp_path: Path, capsys: pytest
     rules = [each for each in documents if each.kind is Kind.GATE_RULE]
     paging = {
         each.key.partition("-page-")[0] for each in documents if each.kind is Kind.MONITOR and "-page-" in each.key
-    }
+    } | {"payments-availability"}  # only pages for missing traffic
     assert {each.key for each in rules} == {f"{key}-{env}" for key in paging for env in ("production", "staging")}
     assert {each.body["dry_run"] for each in rules if each.key.endswith("-staging")} == {True}
     (tmp_path / "one.yaml").write_text(spec())

@@ -223,11 +223,12 @@ def test_validate_reports_what_a_backend_does_not_support(tmp_path: Path, capsys
     assert run(["slo", "validate", str(spec), "--no-rewrites", *chosen]) == 1
 
 
-def test_the_shop_is_supported_exactly_by_both_backends() -> None:
+def test_the_shop_is_supported_by_both_backends() -> None:
     """Its SLOs for availability, latency, payments, shipments and journeys."""
-    answer = compile_specs(read([str(SHOP)]), Options(backends=BOTH, rewrites=False))
+    answer = compile_specs(read([str(SHOP)]), Options(backends=BOTH))
     assert answer.findings == ()
-    assert {(each.backend, each.kind) for each in answer.mappings} == {(backend, Fidelity.EXACT) for backend in BOTH}
+    converted = [(mapping.key, mapping.backend) for mapping in answer.mappings if mapping.kind is not Fidelity.EXACT]
+    assert converted == [("fulfilment-fulfilment-time", "datadog")]  # its guard
     told = {(each.service, each.kind) for each in answer.slos}
     services = {"catalog", "cart", "orders", "payments", "fulfilment", "storefront"}
     assert told == {

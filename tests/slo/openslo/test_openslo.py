@@ -147,7 +147,9 @@ def plain(slo: Slo) -> Slo:
     quiet = {each: replace(alert, annotations={}, labels={}, notify=()) for each, alert in slo.alerts.items()}
     # The export has the burn rate alone; the share of the budget that follows from it has one rounding more.
     windows = tuple(replace(each, budget_percent=round(each.budget_percent, 6)) for each in slo.alerting_windows)
-    return replace(slo, alerts=quiet, windows=windows, owner=None, guard=type(slo.guard)(), tests=())
+    return replace(
+        slo, alerts=quiet, windows=windows, owner=None, guard=type(slo.guard)(), tests=(), traffic_alert=None
+    )
 
 
 @pytest.mark.parametrize("sources", [{"a.yaml": NATIVE}, read([str(SHOP)])], ids=["every-indicator", "the-shop"])
