@@ -104,7 +104,7 @@ def test_the_shop_is_the_default_only_without_a_file(cli):
 def test_the_shop_has_the_monitors_of_its_drills_a_runbook_for_each_and_a_measured_row(cli):
     documents = json.loads(cli(f"slo compile {ROOT}/slo/specs/shop").out)["data"]
     monitors = [{"id": number, **found["body"]} for number, found in enumerate(documents) if found["kind"] == "monitor"]
-    for monitor in monitors:
+    for monitor in (monitor for monitor in monitors if "notifies nobody" not in monitor["message"]):
         assert (ROOT / re.search(r"docs/runbooks/shop/\S+\.md", monitor["message"])[0]).is_file()
     file = read_drills(SHOP_DRILLS.read_text(), "shop")[0].value
     for drill in file.drills:

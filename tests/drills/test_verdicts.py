@@ -91,3 +91,9 @@ def test_quiet_leaves_out_the_expected_monitors_but_needs_one():
 def test_too_many_monitors_are_refused():
     with pytest.raises(SightlineError, match="more than 100"):
         select_monitors(Drill("a", fires=(FIRES,)), [monitor(id=number) for number in range(101)], ())
+
+
+def test_the_silent_part_of_a_composite_monitor_is_no_alert():
+    monitors = [monitor(), monitor(id=2, message="@pagerduty"), monitor(id=3, type="composite", query="1 && 2")]
+    by_id = Expectation(id=1, within=60)
+    assert select_monitors(Drill("a", fires=(FIRES, by_id)), monitors, ()) == {FIRES: monitors[1:], by_id: monitors[:1]}

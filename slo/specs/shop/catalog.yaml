@@ -85,3 +85,35 @@ slos:
         traffic: 2000/m
         errors: 100%x42m 0x2h
         expect: {page: none, ticket: none}
+
+  # Every visit begins with a list, but lists are only a third of the requests: the SLO above would take five hours to page.
+  - name: list-latency
+    description: Customers' lists and searches of products that were answered within 300 ms.
+    objective: 95
+    runbook: ${runbooks}/slow.md
+    sli:
+      http: {measure: latency, within: 300ms, route: /products}
+    suppress: [{code: SLO048, reason: nobody is on call for the sample shop}]
+    alerting:
+      name: ProductListSlow
+    tests:
+      - name: every request is slow for an hour
+        traffic: 700/m
+        errors: 100%x1h 0x3h
+        expect: {page: "43m..44m, resets 2m..2m"}
+      - name: requests are slow again after a pause
+        traffic: 700/m
+        errors: 100%x40m 0x6m 100%x10m 0x3h
+        expect: {page: 49m..50m}
+      - name: six of ten requests are slow for hours
+        traffic: 700/m
+        errors: 60%x4h 0x3h
+        expect: {page: "180m..181m, resets 14m..16m"}
+      - name: every fourth request is slow for most of a day
+        traffic: 700/m
+        errors: 25%x16h 0x4h
+        expect: {ticket: "864m..874m, resets 47m..51m"}
+      - name: slow responses for 42 minutes do not alert
+        traffic: 700/m
+        errors: 100%x42m 0x2h
+        expect: {page: none, ticket: none}

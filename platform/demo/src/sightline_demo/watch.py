@@ -49,18 +49,24 @@ class BurnRateMonitor:
 
 
 def list_alerting_monitors(context: RunContext) -> list[dict[str, Any]]:
-    """Return the monitors in the state ALERT."""
+    """Return the notifying monitors in the state ALERT."""
     found: list[dict[str, Any]] = context.query_backend("/monitors")["monitors"]
-    return [item for item in found if item["state"] == "ALERT"]
+    return [item for item in found if item["state"] == "ALERT" and not _is_part(item)]
 
 
 def list_burn_rate_monitors(context: RunContext) -> list[BurnRateMonitor]:
-    """Return the burn-rate monitors of all SLOs, those nearest to their threshold first."""
+    """Return the notifying burn-rate monitors of all SLOs, those nearest to their threshold first."""
+    parts = {str(item["id"]) for item in context.query_backend("/monitors")["monitors"] if _is_part(item)}
     found = []
     for row in context.query_backend("/slos")["slos"]:
         detail = context.query_backend(f"/slos/{row['id']}")
-        found += [_parse(row, item) for item in detail.get("burn", [])]
+        found += [_parse(row, item) for item in detail.get("burn", []) if str(item["monitor_id"]) not in parts]
     return sorted(found, key=lambda item: -item.threshold_ratio)
+
+
+def _is_part(monitor: dict[str, Any]) -> bool:
+    """Whether it is one condition of an SLO's guarded alert."""
+    return any(tag.startswith("part:") for tag in monitor.get("tags", ()))
 
 
 def _parse(row: dict[str, Any], item: dict[str, Any]) -> BurnRateMonitor:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.suggest import KnownNames, suggestion
+from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.naming import normalize_tag
 
@@ -41,19 +42,24 @@ class GroupState:
         return self.monitor if self.group == "*" else f"{self.monitor} on {self.group}"
 
 
-def select_monitors(drill: Drill, monitors: Iterable[Monitor], tags: Sequence[str]) -> Selection:
+def select_monitors(drill: Drill, monitors: Sequence[Monitor], tags: Sequence[str]) -> Selection:
     """Return the monitors with `tags` for each selector of a drill. `quiet` leaves out those of `fires`.
 
     Raises:
         SightlineError: a selector has no monitor, or there are too many.
     """
     known = [monitor for monitor in monitors if _contains(monitor.get("tags") or (), tags)]
+    parts = {part for monitor in monitors for part in list_part_ids(monitor)}
+    # Such a part has the name and the tags of an alert, and fires before it.
+    notifying = [
+        monitor for monitor in known if str(monitor["id"]) not in parts or handles(monitor.get("message") or "")
+    ]
     selection: dict[Selector, list[Monitor]] = {}
     expected = set()
     for selector in (*drill.fires, *drill.quiet):
-        found = [monitor for monitor in known if _matches(selector, monitor)]
+        found = [monitor for monitor in (known if selector.id else notifying) if _matches(selector, monitor)]
         if not found:
-            names = KnownNames(monitor["name"] for monitor in known)
+            names = KnownNames(monitor["name"] for monitor in notifying)
             raise SightlineError(
                 f"no monitor matches `{selector}`",
                 why=f"searched {len(known)} monitors" + (f" with {', '.join(tags)}" if tags else ""),

@@ -12,7 +12,7 @@ from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult
 from sightline_datadog.evaluate.lines import pair_nested
 from sightline_datadog.evaluate.states import Evaluation, State
-from sightline_datadog.query import tree
+from sightline_datadog.query import alerts, read_monitor_query, tree
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -53,6 +53,14 @@ class CompositeWatch:
         if state is State.NO_DATA and not self.options.get("notify_no_data"):
             return Evaluation(None, f"{reason}: no data, state unchanged", values, missing=True)
         return Evaluation(state, reason, values, missing=state is State.NO_DATA)
+
+
+def list_part_ids(monitor: Mapping[str, Any]) -> tuple[str, ...]:
+    """Return the IDs of the monitors that a body combines; none unless it is a valid composite monitor."""
+    if monitor.get("type") != "composite":
+        return ()
+    query, _ = read_monitor_query("composite", str(monitor.get("query")))
+    return monitors_of(query.condition) if isinstance(query, alerts.Composite) else ()
 
 
 def monitors_of(condition: tree.Filter) -> tuple[str, ...]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.counts import count_of
@@ -49,7 +50,8 @@ def push(context: RunContext) -> list[dict[str, Any]]:
     """
     env = {"DD_HOST": context.ports.url("api")}
     results = []
-    for arguments in (("slo", "push", str(shop_path("slo/specs/shop"))), ("dashboards", "push")):
+    silence = f"max_silence={math.ceil(1 / context.options.rate)}m"  # the time of at least 60 visits
+    for arguments in (("slo", "push", str(shop_path("slo/specs/shop")), "--var", silence), ("dashboards", "push")):
         done = context.sightline(*arguments, "--project", PROJECT, "--json", timeout=TIMEOUT_S, env=env)
         if done.code != ExitCode.OK:
             raise SightlineError(

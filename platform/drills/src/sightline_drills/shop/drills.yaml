@@ -86,7 +86,7 @@ drills:
     stop:
       request: {method: DELETE, url: "${catalog}/admin/faults/n_plus_one", headers: *admin}
     fires:
-      - {name: CatalogSlow, within: 7h}
+      - {name: ProductListSlow, within: 1h}
     quiet:
       - tags: ["service:payments"]
       - tags: ["service:fulfilment"]

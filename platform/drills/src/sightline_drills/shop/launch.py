@@ -44,7 +44,7 @@ RATE = 1.0
 """Visits per second."""
 USERS = 100
 """So many that new customers keep arriving while others wait for a slow shop."""
-SAMPLE_VISITS = 40
+SAMPLE_VISITS = 100
 
 
 def run_drill(

@@ -111,5 +111,6 @@ def _adapt(env: Environment, slo: Slo, scope: str, runbook: str, labels: Mapping
         labels={**slo.labels, **labels, "env": env.name},
         sli={Backend.DATADOG: Events(sli.bad and limit(sli.bad), sli.good and limit(sli.good), limit(sli.total))},
         alerts={severity: replace(alert, notify=shared.notify) for severity, alert in slo.alerts.items()},
+        traffic_alert=None,  # the shop of a cluster may have no visitors; monitors on its pods page instead
         runbook=link_runbook(shared.repository, runbook),
     )
