@@ -2,6 +2,10 @@
 
 Start time and totals come from the outbox, so that a restart continues the series. The resource has no instance and no
 version: with a version, each deployment would start a new series at the full total, which would be counted twice.
+
+Datadog's Agent subtracts from the last total that it has seen itself. Where deltas are preferred, each total therefore
+follows a baseline: the total before, as a point whose time is its start time, which the Agent keeps without counting.
+Unlike a delta, this can be sent twice: the baseline has the time of the first unsent row, and is then dropped as late.
 """
 
 import os
@@ -28,8 +32,10 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, Tls
 
 from . import registry
-from .kpi import KpiRow, KpiStore, Series
+from .kpi import KpiRow, KpiStore, Series, add_rows
 from .settings import Settings
+
+_MIN_GAP_S = 0.002  # Prometheus refuses two values within a millisecond
 
 
 class OtlpKpiTransport:
@@ -42,28 +48,44 @@ class OtlpKpiTransport:
         self._clock = clock
         self._headers = parse_env_headers(_variable("HEADERS"), liberal=True)
         self._http = HttpClient(timeout_s=timeout_s, tls=_tls())
+        self._with_baselines = _variable("TEMPORALITY_PREFERENCE").strip().lower() in {"delta", "lowmemory"}
 
     def send(self, store: KpiStore, rows: Sequence[KpiRow], totals: Mapping[Series, int]) -> bool:
         """Post the totals of the series that `rows` change."""
-        touched = {row.series for row in rows}
-        return self._post(store.created_at(), {series: totals[series] for series in touched})
+        added = add_rows({}, rows)
+        after = {series: totals[series] for series in added}
+        before = {series: totals[series] - added[series] for series in added}
+        first = rows[0].occurred_at
+        now = max(self._clock(), first + _MIN_GAP_S)
+        if self._with_baselines:
+            # Joined messages are one message. A point without a start time continues whatever the Agent has.
+            return self._post(self._encode(before, first, first) + self._encode(after, 0, now))
+        started = store.created_at()
+        zeros = {series: 0 for series, total in before.items() if not total}
+        # Prometheus answers 400 to a zero that is old or sent again, which must not hold up the totals.
+        if zeros and not self._post(self._encode(zeros, started, first), tolerated=400):
+            return False
+        return self._post(self._encode(after, started, now))
 
     def refresh(self, store: KpiStore, totals: Mapping[Series, int]) -> bool:
-        """Post all totals."""
-        return self._post(store.created_at(), totals)
+        """Post all totals; with baselines nothing, since an Agent would count what others have counted."""
+        return self._with_baselines or self._post(self._encode(totals, store.created_at(), self._clock()))
 
     def close(self) -> None:
         """Close the connection."""
         self._http.close()
 
-    def _post(self, started: float, totals: Mapping[Series, int]) -> bool:
-        body = encode(self._service, self._env, totals, int(started * 1e9), int(self._clock() * 1e9))
+    def _encode(self, totals: Mapping[Series, int], started: float, at: float) -> bytes:
+        return encode(self._service, self._env, totals, int(started * 1e9), int(at * 1e9))
+
+    def _post(self, body: bytes, tolerated: int | None = None) -> bool:
         headers = {**self._headers, "content-type": "application/x-protobuf"}
         try:
             with suppress_instrumentation():
-                return self._http.request("POST", self._url, body=body, headers=headers).ok
+                response = self._http.request("POST", self._url, body=body, headers=headers)
         except SightlineError:
             return False
+        return response.ok or response.status == tolerated
 
 
 def _variable(name: str) -> str:

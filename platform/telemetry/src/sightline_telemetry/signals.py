@@ -79,11 +79,17 @@ SYSTEM_FAILURES = frozenset({"processor_error", "timeout"})
 CURRENCIES = frozenset({"EUR", "USD", "GBP"})
 PROVIDERS = frozenset({"cardnet", "paylink"})
 
-# The bounds of the HTTP conventions, and 0.3 for the shop's SLO of 300 ms, which needs no interpolation then.
-SECONDS = (0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.3, 0.5, 0.75, 1.0, 2.5, 5.0, 7.5, 10.0)
+# No percentile can exceed the last bound, so they go on to an hour, each at most 1.5 times the one before.
+_LONG_SECONDS = tuple(map(float, (15, 20, 30, 45, 60, 90, 120, 180, 240, 300, 450, 600, 900, 1200, 1800, 2700, 3600)))
+_HOURS = tuple(3600.0 * hours for hours in (1.5, 2, 3, 4, 6, 8, 12, 18, 24))
 
-FULFILMENT_SECONDS = (0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1800.0, 3600.0)
-JOURNEY_SECONDS = (0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 7.5, 10.0, 15.0, 20.0, 30.0, 60.0, 120.0)
+# The bounds of the HTTP conventions, and 0.3 for the shop's SLO of 300 ms, which needs no interpolation then.
+SECONDS = (0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.3, 0.5, 0.75, 1.0, 2.5, 5.0, 7.5, 10.0, *_LONG_SECONDS)
+
+FULFILMENT_SECONDS = (0.5, 1.0, 2.5, 5.0, 10.0, *_LONG_SECONDS, *_HOURS)
+JOURNEY_SECONDS = (0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 7.5, 10.0, *_LONG_SECONDS)
+DEFAULT_BOUNDS = (0.0, 5.0, 10.0, *(step * 10.0**power for power in range(1, 9) for step in (2.5, 5, 7.5, 10)))
+"""For other units, such as bytes: OpenTelemetry's default bounds, continued from 10,000 to a billion."""
 
 _ROUTE = RuntimeValues(64)
 _JOURNEY = RuntimeValues(64)

@@ -10,9 +10,10 @@ from opentelemetry.exporter.otlp.proto.http.metric_exporter import OTLPMetricExp
 from opentelemetry.sdk.metrics import MeterProvider
 from opentelemetry.sdk.metrics.export import MetricExportResult, MetricsData, PeriodicExportingMetricReader
 
+from sightline_telemetry.meters.zero_points import ZeroPoints
 from sightline_telemetry.providers.otel import resource
 from sightline_telemetry.settings import Settings
-from sightline_telemetry.signals import Instrument
+from sightline_telemetry.signals import DEFAULT_BOUNDS, Instrument
 
 Emit = Callable[[float, Mapping[str, str]], None]
 
@@ -26,12 +27,14 @@ class _Exporter(OTLPMetricExporter):
     def __init__(self, endpoint: str) -> None:
         super().__init__(endpoint=endpoint, timeout=5)
         self._process = os.getpid()
+        self._zero_points = ZeroPoints()
 
     def export(self, metrics_data: MetricsData, *args: Any, **options: Any) -> MetricExportResult:
         """Export the metrics, or nothing in a forked child."""
         if os.getpid() != self._process:
             return MetricExportResult.SUCCESS
-        return super().export(metrics_data, *args, **options)
+        send = super().export
+        return self._zero_points.export(metrics_data, lambda data: send(data, *args, **options))
 
 
 class OtelMeter:
@@ -69,7 +72,7 @@ class OtelMeter:
     def _create(self, instrument: Instrument) -> Emit:
         named = (instrument.name, instrument.unit, instrument.description)
         if instrument.kind == "distribution":
-            bounds = instrument.bounds or None
+            bounds = instrument.bounds or DEFAULT_BOUNDS
             return self._meter.create_histogram(*named, explicit_bucket_boundaries_advisory=bounds).record
         if instrument.kind == "gauge":
             return self._meter.create_gauge(*named).set
