@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 from contextlib import suppress
 from pathlib import Path
@@ -35,6 +36,23 @@ _DATA = click.option(
     help="Data directory.",
 )
 _PORT = click.IntRange(0, 65535)
+_SIZE_UNITS = {"mb": 10**6, "gb": 10**9, "tb": 10**12, "mib": 2**20, "gib": 2**30, "tib": 2**40}
+_MIN_BYTES = 50 * 10**6
+
+
+def _parse_size(text: str) -> int:
+    found = re.fullmatch(r"([0-9]{1,9}(?:\.[0-9]+)?) ?([mgt]i?b)", text.lower())
+    if not found or (size := int(float(found[1]) * _SIZE_UNITS[found[2]])) < _MIN_BYTES:
+        raise ValueError(f"{text!r} is not a size of at least 50MB, such as 500MB or 2GiB")
+    return size
+
+
+def _parse_origin(text: str) -> str:
+    """Return an origin as browsers send it: in lowercase, and without the default port."""
+    found = re.fullmatch(r"((https?)://(?:[a-z0-9_.-]+|\[[0-9a-f:]+\])(?::[0-9]{1,5})?)/?", text.lower())
+    if not found:
+        raise ValueError(f"{text!r} is not an origin such as http://localhost:5173, without a path or wildcard")
+    return found[1].removesuffix(":80" if found[2] == "http" else ":443")
 
 
 @click.group(context_settings={"help_option_names": ["-h", "--help"]})
@@ -75,16 +93,42 @@ def main() -> None:
 @click.option(
     "--allow-host", "allow_hosts", multiple=True, metavar="NAME", help="Additional host name to accept. Repeatable."
 )
-def serve(**options: Any) -> int:
+@click.option(
+    "--allow-origin",
+    "allow_origins",
+    type=_parse_origin,
+    multiple=True,
+    metavar="ORIGIN",
+    help="Web site whose pages may send to the ports of OTLP and the trace agent. Repeatable.",
+)
+@click.option(
+    "--retention", type=DurationOption(60), default="48h", show_default=True, help="How long spans and logs are kept."
+)
+@click.option(
+    "--metrics-retention",
+    type=DurationOption(60),
+    default="92d",
+    show_default=True,
+    help="How long metrics and the results of journeys are kept. SLOs see no further back.",
+)
+@click.option(
+    "--max-size",
+    type=_parse_size,
+    metavar="SIZE",
+    help="Disk space for telemetry, such as 2GB; the oldest is deleted. Default: no limit.",
+)
+def serve(retention: float, metrics_retention: float, max_size: int | None, **options: Any) -> int:
     """Start the backend and its console.
 
     Prints one line of JSON with the addresses once it is ready, and runs until SIGTERM or Ctrl-C.
     """
     from sightline_local.server import Settings, run
+    from sightline_local.store.retention import Retention
 
     console = Console.detect()
     options["evaluate_every_s"] = options.pop("evaluate_every")
-    settings = Settings(**options)
+    kept = Retention(int(retention), int(retention), int(metrics_retention), max_bytes=max_size)
+    settings = Settings(**options, retention=kept)
 
     def ready(addresses: dict[str, Any]) -> None:
         console.out(json.dumps(addresses))
@@ -129,6 +173,11 @@ def status(url: str, *, as_json: bool) -> int:
         evaluator = counters["evaluator"]
         runs = count_of(evaluator["runs"], "run")
         console.out(f"evaluator: {runs}, every {evaluator['every_s']:g} s, last {evaluator['last_ms']} ms")
+        for name, difference in counters.get("agent_differences", {}).items():
+            amount = f"{abs(difference):.15g} {'more' if difference > 0 else 'less'}"
+            console.out(f"warning: Datadog's Agent would count {amount} of {name!r}")
+        if counters.get("agent_differences"):
+            console.out("help: set OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE=delta for the sender")
     return ExitCode.NO if dropped else ExitCode.OK
 
 

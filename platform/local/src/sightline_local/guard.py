@@ -9,6 +9,8 @@ from http.cookies import CookieError, SimpleCookie
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
+from starlette.middleware.cors import CORSMiddleware
+
 from sightline_core.loopback import is_loopback
 
 if TYPE_CHECKING:
@@ -25,10 +27,12 @@ class Rules:
     Args:
         hosts: accepted host names besides those of loopback addresses; `*` accepts any.
         key: the API key, required for every path except the health check; None if no key is required.
+        origins: the other web sites whose pages may send requests.
     """
 
     hosts: frozenset[str] = frozenset()
     key: str | None = None
+    origins: frozenset[str] = frozenset()
 
 
 class Guard:
@@ -38,6 +42,9 @@ class Guard:
     """
 
     def __init__(self, app: ASGIApp, rules: Rules) -> None:
+        if rules.origins:
+            # `navigator.sendBeacon` always asks for credentials.
+            app = CORSMiddleware(app, sorted(rules.origins), ["POST", "PUT"], ["*"], allow_credentials=True)
         self._app = app
         self._rules = rules
 
@@ -63,7 +70,7 @@ class Guard:
             # DNS rebinding: the name of another site that resolves to this machine.
             return 403, f"Forbidden: unknown host name {host[:200] or '(empty)'}; add it with --allow-host"
         origin = headers.get("origin")
-        if origin is not None and not _is_same_origin(origin, host):
+        if origin is not None and origin not in self._rules.origins and not _is_same_origin(origin, host):
             return 403, f"Forbidden: cross-origin request from {origin[:200]}"
         if self._rules.key is None or scope["path"] in OPEN_PATHS:
             return None

@@ -7,7 +7,7 @@ import contextlib
 import signal
 import sys
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
@@ -23,6 +23,7 @@ from sightline_local.guard import Rules
 from sightline_local.intake import Intake
 from sightline_local.listening import create_server, listen
 from sightline_local.store import Store
+from sightline_local.store.retention import Retention
 
 if TYPE_CHECKING:
     import socket
@@ -55,6 +56,8 @@ class Settings:
     api_key: str = ""
     open_intake: bool = False
     allow_hosts: tuple[str, ...] = ()
+    allow_origins: tuple[str, ...] = ()
+    retention: Retention = field(default_factory=Retention)
 
     @property
     def intake_host(self) -> str:
@@ -92,7 +95,10 @@ async def serve(settings: Settings, ready: Callable[[dict[str, Any], Backend], N
         # Clients may use any host name for a published port (Docker, a proxy). The API key protects it.
         hosts = frozenset({*settings.allow_hosts, *(("*",) if public else ())})
         rules = Rules(hosts, settings.api_key or None)
-        open_rules = Rules(hosts if settings.open_intake else frozenset(settings.allow_hosts))
+        open_rules = Rules(
+            hosts if settings.open_intake else frozenset(settings.allow_hosts),
+            origins=frozenset(settings.allow_origins),
+        )
         cleanup.callback(backend.intake.stop)
         port = await backend.intake.start_dogstatsd(
             settings.intake_host, settings.dogstatsd_port, settings.dogstatsd_socket
@@ -123,7 +129,7 @@ async def serve(settings: Settings, ready: Callable[[dict[str, Any], Backend], N
 
 
 def _assemble(settings: Settings, cleanup: contextlib.AsyncExitStack) -> Backend:
-    store = Store.open(settings.data)
+    store = Store.open(settings.data, retention=settings.retention)
     cleanup.callback(store.close)
     database = Database(settings.data / "config.sqlite")
     cleanup.callback(database.close)

@@ -34,6 +34,7 @@ class Intake:
         self._counters = Counters()
         self._agent = Agent(store, self._counters, lambda: self._udp.port if self._udp else 0)
         self._otlp = Otlp(store, self._counters)
+        self.agent_counts = self._otlp.agent_counts
         self._datadog = DatadogIntake(store, self._counters)
         self._events = EventIntake(store, self._counters["datadog.logs"], clock)
         self._udp: DatagramReader | None = None

@@ -25,6 +25,7 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
 )
 from starlette.routing import Route
 
+from sightline_local.intake.agent_counts import AgentCounts
 from sightline_local.intake.bodies import FullError, RefusedError, read_body, run_decoder, wait_for_room
 from sightline_local.intake.otlp_common import PROTOBUF, answer, parse, respond_error
 from sightline_local.intake.otlp_logs import decode_logs
@@ -54,6 +55,7 @@ class Otlp:
     def __init__(self, store: Store, counters: Counters) -> None:
         self._store = store
         self._counters = counters
+        self.agent_counts = AgentCounts(store.clock)
         self._takes: dict[str, Take] = {"traces": self._traces, "metrics": self._metrics, "logs": self._logs}
 
     def routes(self) -> list[Route]:
@@ -105,7 +107,7 @@ class Otlp:
         request = await run_decoder(lambda: parse(ExportMetricsServiceRequest, body, content_type), len(body))
         if self._store.metrics.full:
             _count(counter, count_points(request), 0, taken=False)
-        intake = MetricIntake(self._store)
+        intake = MetricIntake(self._store, self.agent_counts)
         await run_decoder(lambda: intake.take(request), len(body))
         refused = sum(intake.refused.values())
         _count(counter, intake.stored, refused, taken=True)

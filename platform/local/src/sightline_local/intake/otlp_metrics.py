@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 from opentelemetry.proto.metrics.v1 import metrics_pb2
 
 from sightline_datadog.naming import normalize_metric
+from sightline_local.intake.agent_counts import AgentCounts
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.enriching import build_tags
 from sightline_local.intake.ids import LATEST_NS
@@ -52,7 +53,8 @@ _NO_SERIES = "too many series, or a metric without a valid name"
 class MetricIntake:
     """Stores the points of one request. `stored` counts them, `refused` counts the rejected ones by reason."""
 
-    def __init__(self, store: Store) -> None:
+    def __init__(self, store: Store, agent: AgentCounts | None = None) -> None:
+        self._agent = agent or AgentCounts(store.clock)
         self._store = store
         self.stored = 0
         self.refused: dict[str, int] = {}
@@ -75,19 +77,30 @@ class MetricIntake:
             pairs = {"service": service, "env": env, "version": version}
             own = [f"{key}:{value}" for key, value in pairs.items() if value]
             added = [f"host:{read_host(resource)}", *read_resource_tags(resource)]
+            instance = str(resource.get("service.instance.id", ""))
             for scope in group.scope_metrics:
                 origin = repr((sorted(resource.items(), key=str), scope.scope.name, scope.scope.version))
                 for metric in scope.metrics:
                     stored = self.stored
-                    for point in read_points(metric):
+                    for position, point in enumerate(read_points(metric)):
                         try:
-                            self._point(metric, point, own, added, origin)
+                            self._point(metric, point, own, added, origin, instance=instance, leading=not position)
                         except RefusedError as error:
                             self._refuse(error.reason)
                     if metric.unit and self.stored > stored:
                         self._store.units.record(normalize_metric(metric.name), metric.unit)
 
-    def _point(self, metric: metrics_pb2.Metric, point: Any, own: list[str], added: list[str], sender: str) -> None:
+    def _point(
+        self,
+        metric: metrics_pb2.Metric,
+        point: Any,
+        own: list[str],
+        added: list[str],
+        sender: str,
+        *,
+        instance: str,
+        leading: bool,
+    ) -> None:
         if point.flags & _NO_VALUE:
             self.stored += 1  # a point without a value
             return
@@ -96,7 +109,8 @@ class MetricIntake:
             return
         details = read_attributes(point.attributes)
         sent = tuple(sorted({*own, *(f"{key}:{format_tag(value)}" for key, value in details.items())}))
-        tags, origin = build_tags([*added, *sent]), Origin(sender, sent)
+        tags = build_tags([*added, *sent])
+        origin = Origin(sender, sent, hash((metric.name, instance, *added, *sent)), leading)
         second = floor_to_slice(point.time_unix_nano // 1_000_000_000)
         match metric.WhichOneof("data"):
             case "sum":
@@ -108,7 +122,7 @@ class MetricIntake:
             case "exponential_histogram":
                 self._exponential(metric, point, tags, second, origin)
             case _:
-                self._summary(metric.name, point, tags, second, origin)
+                self._summary(metric, point, tags, second, origin)
 
     def _sum(
         self,
@@ -126,13 +140,15 @@ class MetricIntake:
             series = self._series(metric.name, "count", tags)
             if series is not None:
                 self._store.metrics.add(series, second, value)
+                self._compare(metric, point, origin, value)
         elif not data.is_monotonic:
             self._gauge(metric.name, point, tags, second)  # a non-monotonic sum is a gauge
         else:
             series = self._series(metric.name, "count", tags)
             if series is not None:
                 key = (build_key(origin, metric.name, "sum"), point.start_time_unix_nano)
-                self._store.metrics.add_cumulative(key, point.time_unix_nano, value, (series, second))
+                added = self._store.metrics.add_cumulative(key, point.time_unix_nano, value, (series, second))
+                self._compare(metric, point, origin, added)
 
     def _gauge(self, name: str, point: metrics_pb2.NumberDataPoint, tags: tuple[str, ...], second: int) -> None:
         value = read_number(point)
@@ -165,14 +181,15 @@ class MetricIntake:
         series = self._series(metric.name, "distribution", tags)
         if series is None:
             return
-        metrics, limits = self._store.metrics, read_limits(point)
+        metrics, limits, added = self._store.metrics, read_limits(point), float(point.count)
         if metric.histogram.aggregation_temporality == _CUMULATIVE:
             key = (build_key(origin, metric.name, repr(bounds)), point.start_time_unix_nano)
-            metrics.add_histogram(
+            added = metrics.add_histogram(
                 key, point.time_unix_nano, bounds, counts, point.sum, limits=limits, to=(series, second)
             )
         elif bins := build_bins(bounds, counts):
             metrics.add_bins(series, second, bins, summarise(bins, point.sum, limits))
+        self._compare(metric, point, origin, added)
 
     def _exponential(
         self,
@@ -193,17 +210,26 @@ class MetricIntake:
         series = self._series(metric.name, "distribution", tags)
         if series is None:
             return
-        metrics, limits = self._store.metrics, read_limits(point)
+        metrics, limits, added = self._store.metrics, read_limits(point), float(point.count)
         if metric.exponential_histogram.aggregation_temporality == _CUMULATIVE:
             key = (build_key(origin, metric.name, "exponential"), point.start_time_unix_nano)
-            metrics.add_exponential(key, point.time_unix_nano, found, point.sum, limits=limits, to=(series, second))
+            added = metrics.add_exponential(
+                key, point.time_unix_nano, found, point.sum, limits=limits, to=(series, second)
+            )
         elif bins:
             metrics.add_bins(series, second, bins, summarise(bins, point.sum, limits))
+        self._compare(metric, point, origin, added)
 
     def _summary(
-        self, name: str, point: metrics_pb2.SummaryDataPoint, tags: tuple[str, ...], second: int, origin: Origin
+        self,
+        metric: metrics_pb2.Metric,
+        point: metrics_pb2.SummaryDataPoint,
+        tags: tuple[str, ...],
+        second: int,
+        origin: Origin,
     ) -> None:
         """Store a summary as Datadog does: `.count` and `.sum`, and `.quantile` by the tag `quantile`."""
+        name = metric.name
         values = [
             ("quantile", f"quantile:{format_quantile(each.quantile)}", each.value) for each in point.quantile_values
         ]
@@ -216,12 +242,17 @@ class MetricIntake:
                 self._refuse(_NO_SERIES)
                 return
             key = (build_key(origin, name, suffix), point.start_time_unix_nano)
-            self._store.metrics.add_cumulative(key, point.time_unix_nano, total, (series, second))
+            added = self._store.metrics.add_cumulative(key, point.time_unix_nano, total, (series, second))
+            if suffix == "count":
+                self._compare(metric, point, origin, added)
         for suffix, tag, value in values:
             series = self._store.index.intern(normalize_metric(f"{name}.{suffix}"), "gauge", build_tags([*tags, tag]))
             if series is not None and math.isfinite(value):
                 self._store.metrics.set_gauge(series, second, value)
         self.stored += 1
+
+    def _compare(self, metric: metrics_pb2.Metric, point: Any, origin: Origin, added: float) -> None:
+        self._agent.compare(metric, point, origin.agent_series, added, leading=origin.leading)
 
     def _series(self, name: str, kind: Kind, tags: tuple[str, ...]) -> int | None:
         stored = normalize_metric(name)

@@ -20,10 +20,15 @@ MAX_BUCKETS = 2000
 
 
 class Origin(NamedTuple):
-    """What identifies a series of a sender: its resource and scope, and the tags before they are normalised."""
+    """What identifies a series of a sender: its resource and scope, and the tags before they are normalised.
+
+    `agent_series` is what the Agent tells series apart by; `leading` marks the first point of a metric.
+    """
 
     sender: str
     tags: tuple[str, ...]
+    agent_series: int
+    leading: bool
 
 
 def count_points(request: ExportMetricsServiceRequest) -> int:

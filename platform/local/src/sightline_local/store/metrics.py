@@ -144,19 +144,18 @@ class MetricBuffer:
         with self._lock:
             self._merge(series, ts, bins, summary)
 
-    def add_cumulative(self, key: CumulativeKey, at_ns: int, value: float, to: Key) -> None:
-        """Add the increase of a cumulative sum to the count `to`; repeated and late points add nothing."""
+    def add_cumulative(self, key: CumulativeKey, at_ns: int, value: float, to: Key) -> float:
+        """Add the increase of a cumulative sum to the count `to`, and return it; late points add nothing."""
         with self._lock:
-            last_ns, last, _ = self._totals.get(key, _NEVER)
-            if last_ns and at_ns <= last_ns:
-                return
-            self._remember(key, (at_ns, value, ()))
-            if last_ns and value == last:
-                return
-            if not last_ns and not key[1]:
-                return  # without a start time, the first value only sets the baseline
+            previous = self._advance(key, (at_ns, value, ()))
+            if previous is None:
+                return 0.0
+            last_ns, last, _ = previous
             # A smaller value means that the sender restarted.
-            self._add(*to, value - last if value >= last else value)
+            increase = value - last if value >= last else value
+            if value != last or not last_ns:
+                self._add(*to, increase)
+            return increase
 
     def add_histogram(
         self,
@@ -168,26 +167,26 @@ class MetricBuffer:
         *,
         limits: Limits = ANY,
         to: Key,
-    ) -> None:
-        """Add the increase of a cumulative histogram to the distribution `to`."""
+    ) -> float:
+        """Add the increase of a cumulative histogram to the distribution `to`; return its count."""
 
         def subtract(last: Sequence[float]) -> tuple[dict[Bin, float], bool]:
             known = len(last) == len(counts) and all(now >= then for now, then in zip(counts, last, strict=True))
             grown = [now - then for now, then in zip(counts, last, strict=True)] if known else counts
             return build_bins(bounds, grown), known
 
-        self._add_grown(key, (at_ns, total, tuple(counts)), subtract, limits, to)
+        return self._add_grown(key, (at_ns, total, tuple(counts)), subtract, limits, to)
 
     def add_exponential(
         self, key: CumulativeKey, at_ns: int, now: Exponential, total: float, *, limits: Limits = ANY, to: Key
-    ) -> None:
-        """Add the increase of a cumulative exponential histogram to the distribution `to`."""
+    ) -> float:
+        """Add the increase of a cumulative exponential histogram to the distribution `to`; return its count."""
 
         def subtract(last: Sequence[float]) -> tuple[dict[Bin, float], bool]:
             grown = now.subtract(Exponential.decode(last)) if last else now
             return grown.bins(), grown is not now
 
-        self._add_grown(key, (at_ns, total, now.encode()), subtract, limits, to)
+        return self._add_grown(key, (at_ns, total, now.encode()), subtract, limits, to)
 
     def _add_grown(
         self,
@@ -196,19 +195,33 @@ class MetricBuffer:
         subtract: Callable[[Sequence[float]], tuple[dict[Bin, float], bool]],
         limits: Limits,
         to: Key,
-    ) -> None:
+    ) -> float:
         """Add what `subtract` returns: the new bins, and whether the sender did not restart."""
-        at_ns, total, _ = now
+        _, total, _ = now
         with self._lock:
-            last_ns, last_total, last_counts = self._totals.get(key, _NEVER)
-            if last_ns and at_ns <= last_ns:
-                return
-            self._remember(key, now)
-            if not last_ns and not key[1]:
-                return
+            previous = self._advance(key, now)
+            if previous is None:
+                return 0.0
+            _, last_total, last_counts = previous
             bins, known = subtract(last_counts)
             if bins:
                 self._merge(*to, bins, summarise(bins, total - last_total if known else total, limits))
+            return sum(bins.values())
+
+    def _advance(self, key: CumulativeKey, now: Total) -> Total | None:
+        """Keep a total and return the one before; None if it is late or only a baseline.
+
+        A baseline is a point at its own start time, or the first one without a start time.
+        """
+        (name, start_ns), at_ns = key, now[0]
+        if start_ns == at_ns:
+            key = (name, 0)
+        baseline = self._totals.get((name, 0), _NEVER)
+        previous = self._totals.get(key, baseline if baseline[0] == start_ns else _NEVER)
+        if previous[0] and at_ns <= previous[0]:
+            return None
+        self._remember(key, now)
+        return None if start_ns == at_ns or not (previous[0] or start_ns) else previous
 
     def _add_zeros(self) -> None:
         """Add a zero for each count without a value in the slices that have passed."""

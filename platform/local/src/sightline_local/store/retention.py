@@ -18,6 +18,7 @@ class Retention:
         slices_s: metrics and the results of journey runs; must cover the longest SLO timeframe.
         fine_s: age at which 10-second slices are merged into minutes.
         evidence_bytes: the total size of evidence, above which the oldest is deleted.
+        max_bytes: the size of all telemetry on disk (`size_limit`); None for no limit.
     """
 
     spans_s: int = 48 * HOUR_S
@@ -25,3 +26,4 @@ class Retention:
     slices_s: int = 92 * DAY_S
     fine_s: int = 2 * DAY_S
     evidence_bytes: int = 1 << 30
+    max_bytes: int | None = None

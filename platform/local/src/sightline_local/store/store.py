@@ -5,12 +5,13 @@ from __future__ import annotations
 import contextlib
 import threading
 import time
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import duckdb
 
 from sightline_core.errors import SightlineError
-from sightline_local.store import maintenance, schema
+from sightline_local.store import maintenance, schema, size_limit
 from sightline_local.store.checks import StoreChecks
 from sightline_local.store.events import StoreEvents
 from sightline_local.store.evidence import Evidence
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
     from sightline_local.store.columns import LogColumns, SpanColumns
 
 _FILE = "telemetry.duckdb"
+_LOG_BYTES = 256_000_000
 
 
 class Store:
@@ -69,14 +71,24 @@ class Store:
             (((key, start), (last, value, tuple(counts))) for key, start, last, value, counts in totals), clock
         )
         (sequence,) = connection.execute("SELECT coalesce(max(seq), 0) FROM gauges").fetchone()
+        trim, evidence_bytes = None, retention.evidence_bytes
+        if max_bytes := retention.max_bytes:
+            trim = partial(size_limit.trim, max_bytes=max_bytes)
+            evidence_bytes = min(evidence_bytes, int(max_bytes * size_limit.EVIDENCE_SHARE))
+            connection.execute(f"SET wal_autocheckpoint = '{min(_LOG_BYTES, int(max_bytes * size_limit.LOG_SHARE))}B'")
         self._writer = Writer(
-            connection.cursor(), self.index, self.metrics, SliceWriter(clock, sequence), OperationWriter(self.index)
+            connection.cursor(),
+            self.index,
+            self.metrics,
+            SliceWriter(clock, sequence),
+            OperationWriter(self.index),
+            after_write=trim,
         )
         self.units = Units(self.rows, self._writer)
         self.source = StoreSource(self.index, self.rows, self._readers.transaction)
         self.events = StoreEvents(Records(self.rows))
         self.checks = StoreChecks(Records(self.rows))
-        self.evidence = Evidence(directory / "evidence", retention.evidence_bytes, clock)
+        self.evidence = Evidence(directory / "evidence", evidence_bytes, clock)
         self._closed = threading.Event()
         self._maintenance = threading.Thread(target=self._run_maintenance, name="store-maintenance", daemon=True)
         self._maintenance.start()
@@ -122,7 +134,7 @@ class Store:
                         "memory_limit": memory,
                         "threads": threads,
                         "temp_directory": str(directory / "spill"),
-                        "wal_autocheckpoint": "256MB",
+                        "wal_autocheckpoint": f"{_LOG_BYTES}B",
                         "autoinstall_known_extensions": False,
                         "autoload_known_extensions": False,
                     },

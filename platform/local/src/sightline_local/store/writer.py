@@ -22,7 +22,7 @@ from sightline_local.store.runs import copy_runs
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
 
     from arro3.core import RecordBatch
 
@@ -89,7 +89,10 @@ class Writer:
         metrics: MetricBuffer,
         slices: SliceWriter,
         operations: OperationWriter,
+        *,
+        after_write: Callable[[Any], None] | None = None,
     ) -> None:
+        self._after_write = after_write
         self._cursor = cursor
         self._index = index
         self._metrics = metrics
@@ -188,6 +191,8 @@ class Writer:
                 jobs, self._jobs = self._jobs, []
             load.metrics = self._metrics.take()
             done = self._persist(load)
+            if load and self._after_write:
+                jobs.append(self._after_write)
             for work in jobs:
                 self._attempt(lambda work=work: work(self._cursor))
             with self._condition:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from pathlib import Path
 from typing import TYPE_CHECKING
+from urllib.parse import quote
 
 from starlette.concurrency import run_in_threadpool
-from starlette.responses import FileResponse, PlainTextResponse
+from starlette.responses import FileResponse, PlainTextResponse, RedirectResponse
 from starlette.routing import Route
 
 if TYPE_CHECKING:
@@ -42,4 +43,8 @@ def routes(folder: Path = STATIC) -> list[Route]:
         found = (await run_in_threadpool(_files, folder)).get(name)
         return FileResponse(found, headers=HEADERS) if found else PlainTextResponse("Not found\n", 404)
 
-    return [Route("/", page), Route("/{name}", asset)]
+    async def dashboard(request: Request) -> Response:
+        """Lead from the `url` of a dashboard to its page."""
+        return RedirectResponse(f"/#/dashboards/{quote(request.path_params['id'], safe='')}")
+
+    return [Route("/", page), Route("/{name}", asset), Route("/dashboard/{id}/{title:path}", dashboard)]

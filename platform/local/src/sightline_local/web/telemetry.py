@@ -73,7 +73,11 @@ class Views:
         failures, last_failure = store.write_failures
         kept = {"lost": store.lost, "failed_writes": failures, "last_failure": last_failure}
         runs = self._backend.runs.as_data()
-        return answer({"protocols": self._backend.intake.counters(), "store": kept, "evaluator": runs})
+        intake = self._backend.intake
+        differences = intake.agent_counts.differences()
+        return answer(
+            {"protocols": intake.counters(), "store": kept, "evaluator": runs, "agent_differences": differences}
+        )
 
     async def traces(self, request: Request) -> Response:
         """Return a page of the traces with a span that matches the filter."""

@@ -1,0 +1,207 @@
+"""What we export, and the backend's account of it, against the answers of the Datadog Agent's own translator.
+
+docs/metrics-accuracy.md says how to record `agent_translator/answers.json` again.
+"""
+
+import base64
+import json
+import os
+import subprocess
+import threading
+import time
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest as Request
+
+from sightline_core.cli import run
+from sightline_local.intake.agent_counts import AgentCounts
+from sightline_local.intake.otlp_metrics import MetricIntake
+from sightline_telemetry import signals
+from sightline_telemetry.kpi import KpiRow
+from sightline_telemetry.kpi_otlp import OtlpKpiTransport
+from sightline_telemetry.meters.dogstatsd import DogstatsdMeter
+from sightline_telemetry.meters.otel import OtelMeter
+from sightline_telemetry.settings import Settings
+
+from .kit import Clock, query, total, until
+
+ANSWERS = Path(__file__).parent / "agent_translator" / "answers.json"
+PREFERENCE = "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE"
+OLD, NEW = 1_700_000_000, 4_000_000_000  # before and after the Agent's start
+OUTBOX = SimpleNamespace(created_at=lambda: OLD)
+
+
+@pytest.fixture
+def receiver():
+    """Keeps the bodies that it accepts; `statuses` are its next answers."""
+    bodies, statuses = [], []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self):
+            body = self.rfile.read(int(self.headers["content-length"]))
+            if not statuses:
+                bodies.append(body)
+            self.send_response_only(statuses.pop(0) if statuses else 200)
+            self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        settings = Settings("shop", otlp_url=f"http://127.0.0.1:{server.server_port}", metrics_interval_s=600)
+        yield SimpleNamespace(bodies=bodies, statuses=statuses, settings=settings)
+        server.shutdown()
+
+
+@pytest.fixture
+def name(request):
+    """A metric of this test alone."""
+    return request.node.name.removeprefix("test_").replace("[", ".").replace("-", ".").rstrip("]").lower()
+
+
+def translate(name, bodies):
+    answers = json.loads(ANSWERS.read_text())
+    if program := os.environ.get("SIGHTLINE_AGENT_TRANSLATOR"):
+        answers[name] = json.loads(subprocess.check_output([program], input=b"\n".join(map(base64.b64encode, bodies))))
+        lines = [f"  {json.dumps(key)}: {json.dumps(answer)}" for key, answer in sorted(answers.items())]
+        ANSWERS.write_text("{\n" + ",\n".join(lines) + "\n}\n")
+    return answers[name]
+
+
+def count(store, name, bodies, aggregator="sum", suffix=""):
+    """Return the counts of the backend and the Agent, whose difference the backend must report."""
+    agent = AgentCounts(time.time)
+    for body in bodies:
+        MetricIntake(store, agent).take(Request.FromString(body))
+    stored, counted = total(store, f"{aggregator}:{name}{suffix}{{*}}") or 0, translate(name, bodies)["count"]
+    assert agent.differences() == ({name: counted - stored} if counted != stored else {})
+    return stored, counted
+
+
+@pytest.mark.parametrize("preference", ["cumulative", "delta"])
+@pytest.mark.parametrize(("kind", "aggregator"), [("counter", "sum"), ("distribution", "count")])
+def test_first_values(backend, receiver, name, monkeypatch, *, preference, kind, aggregator):
+    """Also those of a series that starts later, and of a worker with a single export."""
+    monkeypatch.setenv(PREFERENCE, preference)
+    meter, instrument = OtelMeter(receiver.settings, "parent"), signals.Instrument(name, "", kind, "", {})
+    worker = OtelMeter(receiver.settings, "worker")
+    for sender, outcome, times in ((meter, "good", 20), (meter, "bad", 10), (worker, "bad", 5)):
+        for _ in range(times):
+            sender.emit(instrument, 1, {"outcome": outcome})
+        meter.flush(5)
+    worker.shutdown(5)
+    meter.shutdown(5)
+    assert count(backend.store, name, receiver.bodies, aggregator) == (35, 35)
+
+
+def test_refused_zero(backend, receiver, name):
+    meter = OtelMeter(receiver.settings, "one")
+    meter.emit(signals.Instrument(name, "", "counter", "", {}), 7, {})
+    receiver.statuses.append(403)
+    meter.flush(5)
+    meter.shutdown(5)
+    assert count(backend.store, name, receiver.bodies) == (7, 7)
+
+
+@pytest.mark.parametrize(
+    ("bounds", "value"), [("SECONDS", 45), ("JOURNEY_SECONDS", 400), ("FULFILMENT_SECONDS", 20_000), ("none", 45_000)]
+)
+def test_long_durations(backend, receiver, name, bounds, value):
+    meter = OtelMeter(receiver.settings, "one")
+    for _ in range(1000):
+        meter.emit(signals.Instrument(name, "", "distribution", "", {}, getattr(signals, bounds, ())), value, {})
+    meter.shutdown(5)
+    assert count(backend.store, name, receiver.bodies, "count") == (1000, 1000)
+    (series,) = backend.store.source.series(query(f"p95:{name}{{*}}"), 0, NEW, 10)
+    recorded = translate(name, receiver.bodies)["p95"]
+    assert recorded == pytest.approx(value, rel=0.15)
+    assert series.points[0][1] == pytest.approx(recorded, rel=0.03)
+
+
+def send_totals(receiver, name, totals):
+    """Send each total twice, as after a lost response or a crash."""
+    for step, (before, after) in enumerate(zip([0, *totals], totals, strict=False), 1):
+        row = KpiRow(step, OLD + 10 * step, name, after - before, {})
+        for delay in (1, 2):
+            transport = OtlpKpiTransport(receiver.settings, clock=Clock(row.occurred_at + delay))
+            assert transport.send(OUTBOX, [row], {row.series: after})
+            assert transport.refresh(OUTBOX, {row.series: after})
+            transport.close()
+
+
+@pytest.mark.parametrize("preference", ["cumulative", "delta"])
+def test_new_kpi_of_old_database(backend, receiver, name, monkeypatch, preference):
+    monkeypatch.setenv(PREFERENCE, preference)
+    send_totals(receiver, name, [25, 30])
+    assert count(backend.store, name, receiver.bodies) == (30, 30)
+
+
+@pytest.mark.parametrize(("agent", "share"), [("a", 210), ("b", 200)])
+def test_kpi_of_410_through_two_agents(backend, receiver, name, monkeypatch, *, agent, share):
+    monkeypatch.setenv(PREFERENCE, "delta")
+    send_totals(receiver, name, [100, 200, 300, 400, 410])
+    bodies = [body for body, target in zip(receiver.bodies, "aaaabbbbaa", strict=True) if target == agent]
+    assert count(backend.store, name, bodies) == (share, share)
+
+
+@pytest.mark.parametrize(("status", "accepted"), [(400, True), (403, False)])
+def test_a_kpi_waits_for_its_zero_unless_that_is_invalid(receiver, status, accepted):
+    receiver.statuses.append(status)
+    row, transport = KpiRow(1, OLD + 1, "orders", 5, {}), OtlpKpiTransport(receiver.settings)
+    assert transport.send(OUTBOX, [row], {row.series: 5}) is accepted
+    transport.close()
+    assert len(receiver.bodies) == accepted
+
+
+def build_request(name, kind, start, at, value):
+    """Return cumulative points of two series, as from an SDK without zeros."""
+    values = {
+        "sum": {"as_int": value},
+        "summary": {"count": value},
+        "histogram": {"count": value, "bucket_counts": [value, 0], "explicit_bounds": [1]},
+        "exponential_histogram": {"count": value, "zero_count": value},
+    }[kind] | {"start_time_unix_nano": start * 10**9, "time_unix_nano": at * 10**9}
+    data = {"data_points": [{**values, "attributes": [{"key": "n", "value": {"int_value": n}}]} for n in (1, 2)]}
+    if kind != "summary":
+        data["aggregation_temporality"] = "AGGREGATION_TEMPORALITY_CUMULATIVE"
+    if kind == "sum":
+        data["is_monotonic"] = True
+    return Request(
+        resource_metrics=[{"scope_metrics": [{"metrics": [{"name": name, kind: data}]}]}]
+    ).SerializeToString()
+
+
+HISTORIES = {
+    "old": [(OLD, OLD + 1, 25), (OLD, OLD + 2, 30)],
+    "new": [(NEW, NEW + 1, 25), (NEW, NEW + 3, 30), (NEW, NEW + 2, 27)],
+    "baseline": [(NEW, NEW, 25), (NEW, NEW + 2, 30)],
+    "reset": [(0, NEW + 1, 25), (0, NEW + 2, 3), (0, NEW + 3, 10)],
+    "workers": [(NEW, NEW + 2, 25), (NEW + 1, NEW + 3, 7), (NEW, NEW + 4, 30)],
+}
+
+
+@pytest.mark.parametrize("history", HISTORIES)
+@pytest.mark.parametrize("kind", ["sum", "summary", "histogram", "exponential_histogram"])
+def test_other_senders(backend, name, kind, history):
+    bodies = [build_request(name, kind, *point) for point in HISTORIES[history]]
+    count(backend.store, name, bodies, "count" if "histogram" in kind else "sum", ".count" * (kind == "summary"))
+
+
+def test_status_names_what_the_agent_would_lose(backend, capsys):
+    body = build_request("lost", "histogram", OLD, OLD + 1, 25)
+    assert backend.send("otlp", "POST", "/v1/metrics", body, content_type="application/x-protobuf").status == 200
+    assert run(["local", "status", "--url", backend.addresses["api"]]) == 0
+    assert "Agent would count 50 less of 'lost'" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("preference", ["cumulative", "delta"])
+@pytest.mark.parametrize("meter_type", [OtelMeter, DogstatsdMeter])
+def test_gauge(backend, name, monkeypatch, meter_type, preference):
+    """The age of the queue arrives through both meters."""
+    monkeypatch.setenv(PREFERENCE, preference)
+    settings = Settings(name, otlp_url=backend.addresses["otlp"], dogstatsd=f"udp://{backend.addresses['dogstatsd']}")
+    meter = OtelMeter(settings, "one") if meter_type is OtelMeter else DogstatsdMeter(settings)
+    meter.emit(signals.INSTRUMENTS["shop.orders.queue.age"], 12.5, {})
+    meter.shutdown(5)
+    until(lambda: total(backend.store, f"min:shop.orders.queue.age{{service:{name}}}") == 12.5)
