@@ -100,6 +100,8 @@ spec:
           value: /vault/secrets/database-url
         - name: SIGHTLINE_TELEMETRY
           value: ddtrace
+        - name: OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE
+          value: delta
         - name: SIGHTLINE_KPI_HOST
           value: shop
         - name: DD_TRACE_AGENT_URL

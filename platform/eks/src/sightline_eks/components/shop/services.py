@@ -103,6 +103,8 @@ def _list_variables(service: Service) -> list[Json]:
             for file in list_files(service.name)
         },
         "SIGHTLINE_TELEMETRY": "ddtrace",
+        # For the mode `otel`: an Agent that restarts has no totals to subtract from.
+        "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE": "delta",
         "SIGHTLINE_KPI_HOST": NAMESPACE,
         **SOCKET_VARIABLES,
     }
