@@ -41,6 +41,11 @@ def find_unsupported(objects: Objects, slo: Body, types: Collection[str]) -> lis
     return [monitor_id for monitor_id in ids if (objects.get("monitor", monitor_id) or {}).get("type") not in types]
 
 
+def has_unknown_parts(objects: Objects, query: str) -> bool:
+    """Return whether the query of a composite names a monitor that does not exist."""
+    return any(objects.get("monitor", monitor_id) is None for monitor_id in _NUMBER.findall(query))
+
+
 def _reason(objects: Objects, monitor_id: str, kind: str, who: list[str]) -> str:
     name = (objects.get("monitor", monitor_id) or {}).get("name", "")
     return f"monitor [{monitor_id},{name}] is referenced in {kind}: {','.join(who)}"

@@ -14,7 +14,7 @@ from sightline_local.api.answers import Refusal, answer, integer, json_body, loa
 from sightline_local.api.envelope import iso
 from sightline_local.api.monitor_body import check_slo_alert, checked, grouped
 from sightline_local.api.monitor_groups import add_overall_state, shown_groups
-from sightline_local.api.monitor_references import find_unsupported, references
+from sightline_local.api.monitor_references import find_unsupported, has_unknown_parts, references
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -183,6 +183,8 @@ class Monitors:
 
     async def _checked(self, body: Mapping[str, Any]) -> dict[str, Any]:
         made = checked(body)
+        if made["type"] == "composite" and await run_in_threadpool(has_unknown_parts, self._objects, made["query"]):
+            raise Refusal(400, "Some monitor IDs are invalid")  # DataDog/terraform-provider-datadog#2440
         query, _ = parse_monitor_query(made["type"], made["query"])
         if isinstance(query, tree.BurnRate | tree.ErrorBudget):
             slo = await run_in_threadpool(self._objects.get, "slo", query.slo_id)
