@@ -77,8 +77,8 @@ def serve(folder: Path, workers: int, port: int, environ: dict[str, str]) -> sub
 
 @pytest.mark.extended
 @pytest.mark.parametrize("workers", [1, 2, 4])
-@pytest.mark.parametrize("mode", ["otel", "ddtrace"])
-def test_the_backend_counts_what_the_database_holds(mode: Mode, workers: int, tmp_path: Path) -> None:
+@pytest.mark.parametrize(("mode", "preference"), [("otel", "cumulative"), ("otel", "delta"), ("ddtrace", "delta")])
+def test_the_backend_counts_what_the_database_holds(mode: Mode, preference: str, workers: int, tmp_path: Path) -> None:
     """800 carts by four buyers, while workers end by kill -9."""
     port, chance, pool = ports.free(1)[0], random.Random(workers), urllib3.PoolManager(maxsize=4, retries=False)
 
@@ -90,6 +90,7 @@ def test_the_backend_counts_what_the_database_holds(mode: Mode, workers: int, tm
     with process(tmp_path / "backend") as backend:
         environ = {
             "SIGHTLINE_TELEMETRY": mode,
+            "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE": preference,
             "SIGHTLINE_ENV": "test",
             "SIGHTLINE_LOG_FILE": str(tmp_path / "shop.jsonl"),
             "SIGHTLINE_OTLP_URL": backend.addresses["otlp"],

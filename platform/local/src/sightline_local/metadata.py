@@ -27,6 +27,7 @@ _DECLARED = {
     "sightline.journey.failing": "location",
     "sightline.journey.blind": "location",
     "shop.orders.fulfilment.duration": "second",
+    "shop.orders.queue.age": "second",
     "shop.orders.revenue": MINOR_UNIT,
     "shop.checkout.started": "checkout",
     "shop.checkout.completed": "checkout",

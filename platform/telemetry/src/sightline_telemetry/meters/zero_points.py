@@ -78,7 +78,7 @@ def _replace_points(data: MetricsData, choose: Callable[[Metric], list[Any]]) ->
         scopes = []
         for scope in resource.scope_metrics:
             metrics = [
-                replace(metric, data=replace(metric.data, data_points=points))
+                replace(metric, data=replace(metric.data, data_points=points))  # type: ignore[arg-type]  # of its own kind
                 for metric in scope.metrics
                 if (points := choose(metric))
             ]
