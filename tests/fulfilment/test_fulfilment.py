@@ -76,6 +76,18 @@ def test_a_dropped_message_ships_nothing_and_says_so(worker: Worker) -> None:
     assert (line["level"], line["order"]) == ("error", "dropped-1")
 
 
+@pytest.mark.slow
+def test_a_stopped_consumer_is_healthy_and_catches_up(worker: Worker) -> None:
+    worker.service.fault("stopped_consumer")
+    wait_for(lambda: worker.redis.info("clients")["blocked_clients"] == 0)
+    worker.send("waiting")
+    assert worker.service.client.get("/readyz").status_code == 200
+    assert not worker.shipped("waiting")
+    assert not worker.done()
+    worker.service.mend("stopped_consumer")
+    wait_for(lambda: worker.shipped("waiting"))
+
+
 def test_traffic_goes_with_the_message(worker: Worker) -> None:
     """A load test's order counts as a load test's; a message that merely claims to be one is a customer's."""
     worker.send("real", **{traffic.HEADER: traffic.create_token("load", TRAFFIC_KEY, 4_000_000_000)})

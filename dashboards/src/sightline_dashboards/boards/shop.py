@@ -59,6 +59,7 @@ def _business() -> Group:
         "completed": _sum("shop.checkout.completed"),
     }
     stages = (("carts", "carts created"), ("started", "checkouts started"), ("completed", "checkouts completed"))
+    age = "max:shop.orders.queue.age{$env} by {queue}"
     failed = "sum:shop.payments.failed{" + _KPI + "} by {failure_reason}.as_count()"
     return Group(
         "Business",
@@ -82,6 +83,7 @@ def _business() -> Group:
             timeseries("Orders by outcome", orders, display="bars", unit="orders"),
             timeseries("Carts and checkouts", funnel, formulas=stages),
             toplist("Failed payments by reason", {"failed": failed}, "failed", unit="payments"),
+            timeseries("Age of the oldest order in the queue", {"age": age}, width=12, unit="s"),
         ),
     )
 

@@ -34,6 +34,7 @@ class Consumer:
     Args:
         key: returns the business key of a message; a message published twice has two IDs and one key.
         handle: handles a message in the given transaction; called once per key.
+        paused: while it returns true, no messages are read.
     """
 
     @renamed_arguments(kit="shared_tables")
@@ -47,6 +48,7 @@ class Consumer:
         group: str,
         key: Callable[[Message], str],
         handle: Callable[[Connection, Message], None],
+        paused: Callable[[], bool] = lambda: False,
     ) -> None:
         self._database = database
         self._shared_tables = shared_tables
@@ -55,6 +57,7 @@ class Consumer:
         self._group = group
         self._key = key
         self._handle = handle
+        self._paused = paused
 
     def run(self, stop: Event) -> None:
         """Consume until stopped."""
@@ -66,6 +69,7 @@ class Consumer:
             stop=stop,
             block_ms=BLOCK_MS,
             claim_idle_ms=CLAIM_IDLE_MS,
+            paused=self._paused,
         )
 
     def _handle_with_retry(self, message: Message, stop: Event) -> None:

@@ -94,19 +94,41 @@ class Broker:
         batch: int = 16,
         claim_idle_ms: int = 30_000,
         max_deliveries: int = 5,
+        paused: Callable[[], bool] = lambda: False,
     ) -> None:
         """Handle messages one by one until `stop` is set; returns within `block_ms` and one handler call.
 
         If the handler raises, the message is delivered again after `claim_idle_ms`, and moved to `<stream>.dead` after
-        `max_deliveries`. If the connection is lost, it reconnects.
+        `max_deliveries`. If the connection is lost, it reconnects; if the group is lost, it creates it again.
+        While `paused` returns true, no new read starts.
         """
-        loop = _ConsumerLoop(self, _Subscription(stream, group, consumer, claim_idle_ms, max_deliveries), handler)
+        subscription = _Subscription(stream, group, consumer, claim_idle_ms, max_deliveries)
+        loop = _ConsumerLoop(self, subscription, handler)
         while not stop.is_set():
+            if paused():
+                stop.wait(0.1)
+                continue
             try:
                 loop.poll(stop, batch, block_ms)
-            except redis.ConnectionError as error:
+            except (redis.ConnectionError, redis.TimeoutError) as error:
                 _log.warning("broker unreachable", stream=stream, reason=str(error))
                 stop.wait(1.0)
+            except redis.ResponseError as error:
+                if not str(error).startswith(("NOGROUP", "UNBLOCKED")):
+                    raise
+                _log.warning("consumer group lost", stream=stream, group=group)
+                loop = _ConsumerLoop(self, subscription, handler)
+
+    def peek(self, stream: str, group: str) -> Mapping[str, str] | None:
+        """Return the fields of the oldest message that the group has not read or not acknowledged, if there is one."""
+        start = "-"  # a group that does not exist yet will read everything
+        for info in self._redis.xinfo_groups(stream) if self._redis.exists(stream) else ():
+            if _text(info["name"]) == group:
+                pending = self._redis.xpending(stream, group)["min"]
+                start = _text(pending) if pending else f"({_text(info['last-delivered-id'])}"
+        for _, values in _parse_entries(self._redis.xrange(stream, min=start, count=1)):
+            return {key: value for key, value in values.items() if key not in CARRIER_KEYS}
+        return None
 
     @property
     def redis(self) -> Any:

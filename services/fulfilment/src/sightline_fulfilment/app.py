@@ -13,7 +13,7 @@ from sightline_service.consumer import Consumer
 from sightline_service.database import OUTAGES, Database
 from sightline_service.faults import Faults
 from sightline_service.problems import not_found
-from sightline_telemetry import get_logger, span
+from sightline_telemetry import get_logger, record_error, span
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -25,7 +25,12 @@ if TYPE_CHECKING:
 
 STREAM = "orders.placed"
 DROPPED = "dropped_message"
+STOPPED = "stopped_consumer"
 _log = get_logger(__name__)
+
+
+class MessageDroppedError(Exception):
+    """A message was acknowledged, and its order was not shipped."""
 
 
 def create(settings: ServiceSettings) -> Flask:
@@ -36,12 +41,14 @@ def create(settings: ServiceSettings) -> Flask:
     app, telemetry = make_app(settings, __package__ or "", ready, outages=OUTAGES)
     telemetry.instrument_engine(database.engine)
     store = Store(database)
-    faults = Faults((DROPPED,), settings.admin_token)
+    faults = Faults((DROPPED, STOPPED), settings.admin_token)
     app.register_blueprint(faults.blueprint())
 
     def ship(connection: Connection, message: Message) -> None:
         order_id = message.fields["order_id"]
         if faults.check(DROPPED, order_id):
+            # Not raised: the message would be delivered again.
+            record_error(MessageDroppedError("the order was not shipped"))
             _log.error("message dropped", order=order_id)
             return
         _log.info("shipping", order=order_id, deliveries=message.deliveries)
@@ -60,6 +67,7 @@ def create(settings: ServiceSettings) -> Flask:
         group="fulfilment",
         key=lambda message: message.fields["order_id"],
         handle=ship,
+        paused=lambda: faults.check(STOPPED, STREAM) is not None,
     )
     upkeep.start(Background(app), telemetry, store.kpis, consumer)
 

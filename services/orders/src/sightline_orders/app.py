@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_orders import settle
+from sightline_orders import queue_age, settle
 from sightline_orders.checkout import Checkout
 from sightline_orders.fingerprints import prepare_fingerprints
 from sightline_orders.payment import Payments
-from sightline_orders.store import Order, Store
+from sightline_orders.store import STREAM, Order, Store
 from sightline_orders.tables import REJECTED, SHARED_TABLES
 from sightline_service import body, broker, upkeep
 from sightline_service.app import make_app
@@ -46,6 +46,10 @@ def create(settings: ServiceSettings) -> Flask:
     upkeep.start(background, telemetry, store.kpis)
     background.run("outbox", OutboxRelay(database, SHARED_TABLES, queue).run)
     background.every("settle", settle.EVERY_S, settle.Settler(store, payments).sweep)
+    # A thread for each queue, so that a hanging Redis does not silence the gauge of the outbox.
+    queues = {"outbox": lambda: queue_age.peek_outbox(database), "stream": lambda: queue.peek(STREAM, queue_age.GROUP)}
+    for name, peek in queues.items():
+        background.every(f"{name}-age", queue_age.INTERVAL_S, queue_age.QueueAge(telemetry.metrics, name, peek).report)
 
     @app.post("/orders")
     def place() -> ResponseReturnValue:

@@ -42,7 +42,7 @@ class Payments:
         try:
             response = self._http.post(f"{self._url}/payments", json=request_body, timeout_s=PAY_TIMEOUT_S)
         except HttpClientError as error:
-            _log.warning("payment without an response", order=order.id, timeout=error.timeout)
+            _log.warning("payment without a response", order=order.id, timeout=error.timeout)
             return self.cancel(order, "timeout" if error.timeout else "unreachable")
         if response.status == 422:
             return PaymentResult("invalid")
