@@ -1,4 +1,5 @@
-# The same shop in containers: six services from one Dockerfile, PostgreSQL, Redis and the local backend.
+# The same shop in containers: six services from one Dockerfile, PostgreSQL, Redis and the local backend,
+# with SLOs, a dashboard and customers. See docs/compose.md.
 #
 #   docker-compose up --build                      the console is at http://127.0.0.1:4280 (key: local), the shop at :4300
 #   docker-compose --env-file services/datadog.env --profile datadog up      to Datadog, by the vendor's agent (set DD_API_KEY)
@@ -24,6 +25,7 @@ x-environment: &environment
   SIGHTLINE_AGENT_URL: ${SIGHTLINE_AGENT_URL:-http://backend:8126}
   SIGHTLINE_OTLP_URL: ${SIGHTLINE_OTLP_URL:-http://backend:4318}
   SIGHTLINE_DOGSTATSD: ${SIGHTLINE_DOGSTATSD:-udp://backend:8125}
+  OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE: ${OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE:-cumulative}
   SIGHTLINE_REDIS_URL: redis://redis:6379/0
   SIGHTLINE_TRAFFIC_KEY: ${SIGHTLINE_TRAFFIC_KEY:-}
   SIGHTLINE_ADMIN_TOKEN: ${SIGHTLINE_ADMIN_TOKEN:-}
@@ -37,6 +39,12 @@ x-build: &build
   context: .
   dockerfile: services/Dockerfile
   network: ${BUILD_NETWORK:-default}
+
+x-tool: &tool
+  build: {<<: *build, args: {EXTRAS: datadog load, BASE_IMAGE: "${BASE_IMAGE:-python:3.11-slim}", VERSION: "${VERSION:-0.1.0.dev0}"}}
+  working_dir: /data
+  mem_limit: 384m
+  healthcheck: {disable: true}
 
 services:
   storefront:
@@ -120,6 +128,31 @@ services:
     ports: ["127.0.0.1:${CONSOLE_PORT:-4280}:4280"]
     volumes: ["logs:/var/log/sightline", "backend:/data"]
 
+  push:
+    <<: *tool
+    image: sightline/push
+    command: ["sh", "-ec", "sightline slo push /specs --project shop; sightline dashboards push --project shop"]
+    # Always to the local backend: no DD_* variable comes from the shell. Keys are sent without TLS only to loopback.
+    network_mode: service:backend
+    environment:
+      DD_HOST: http://127.0.0.1:4280
+      DD_API_KEY: ${SIGHTLINE_API_KEY:-local}
+      DD_APP_KEY: ${SIGHTLINE_API_KEY:-local}
+    volumes: ["./slo/specs/shop:/specs:ro"]
+    depends_on:
+      backend: {condition: service_healthy}
+
+  customers:
+    <<: *tool
+    image: sightline/customers
+    restart: unless-stopped
+    command: ["sightline", "load", "run", "--target", "http://storefront:4300", "--rate", "1", "--as", "customer",
+              "--ledger", "/dev/null", "--stop-timeout", "5s"]
+    depends_on:
+      push: {condition: service_completed_successfully}
+      storefront: {condition: service_healthy}
+      payments: {condition: service_healthy}
+
   journeys:
     profiles: [journeys]
     build:
@@ -179,6 +212,8 @@ services:
     environment:
       DD_API_KEY: ${DD_API_KEY:-}
       DD_SITE: ${DD_SITE:-datadoghq.com}
+      # Without a name or Docker's socket, the Agent exits: it does not trust a container's host name.
+      DD_HOSTNAME: sightline-compose
       DD_APM_NON_LOCAL_TRAFFIC: "true"
       DD_DOGSTATSD_NON_LOCAL_TRAFFIC: "true"
       DD_OTLP_CONFIG_RECEIVER_PROTOCOLS_HTTP_ENDPOINT: 0.0.0.0:4318

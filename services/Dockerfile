@@ -11,13 +11,14 @@ COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
 # uv's own metadata has the time of the installation.
 ENV UV_NO_INSTALLER_METADATA=1
+ARG EXTRAS="otel ddtrace postgres"
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && python3 -m venv --without-pip /opt/venv && python3 -m venv tools \
     && awk '/^uv==/ {keep = 1; print; next} /^[^ ]/ {keep = 0} keep' requirements.lock > tools.txt \
     && tools/bin/pip install --quiet --require-hashes --requirement tools.txt \
     && tools/bin/uv pip install --quiet --python /opt/venv/bin/python --constraint requirements.lock \
-         --requirement pyproject.toml --extra otel --extra ddtrace --extra postgres
+         --requirement pyproject.toml $(printf ' --extra %s' ${EXTRAS})
 COPY dashboards /build/dashboards
 COPY platform /build/platform
 COPY services /build/services

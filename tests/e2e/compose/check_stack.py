@@ -7,6 +7,7 @@ import os
 import time
 import uuid
 from typing import TYPE_CHECKING, Any
+from urllib.parse import urlencode
 
 import pytest
 import urllib3
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
 
 SHOP = f"http://127.0.0.1:{os.environ['STOREFRONT_PORT']}"
 CONSOLE = f"http://127.0.0.1:{os.environ['CONSOLE_PORT']}"
-KEY = {"DD-API-KEY": os.environ["SIGHTLINE_API_KEY"]}
+KEY = dict.fromkeys(("DD-API-KEY", "DD-APPLICATION-KEY"), os.environ["SIGHTLINE_API_KEY"])
 HEALTHY_WITHIN_S = 120
 ARRIVES_WITHIN_S = 30
 
@@ -86,6 +87,39 @@ def test_the_order_is_one_trace_from_the_shop_to_the_worker(trace_id: str) -> No
         lambda: everyone <= {log["service"] for log in (look() or {"logs": []})["logs"]}, ARRIVES_WITHIN_S
     )
     assert logged, f"services with lines: {sorted({log['service'] for log in (look() or found)['logs']})}"
+
+
+def query(text: str) -> list[list[float]]:
+    """Return the values of each series in the last ten minutes."""
+    now = int(time.time())
+    parameters = urlencode({"query": text, "from": now - 600, "to": now})
+    status, found = ask("GET", f"{CONSOLE}/api/v1/query?{parameters}", headers=KEY)
+    assert status == 200, found
+    return [[value for _, value in series["pointlist"] if value is not None] for series in found["series"]]
+
+
+def test_customers_buy_by_themselves() -> None:
+    """These tests place only one order."""
+    shipped = "sum:shop.orders.fulfilled{traffic:customer}.as_count()"
+    assert eventually(lambda: sum(map(sum, query(shipped))) >= 3, HEALTHY_WITHIN_S)
+
+
+def test_the_slos_of_every_service_have_data() -> None:
+    def find_services_without_data() -> set[str]:
+        missing = {f"service:{name}" for name in ("storefront", "catalog", "cart", "orders", "payments", "fulfilment")}
+        for slo in ask("GET", f"{CONSOLE}/api/v1/slo", headers=KEY)[1]["data"]:
+            _, page = ask("GET", f"{CONSOLE}/api/local/v1/slos/{slo['id']}", headers=KEY)
+            if any(good and total for _, good, total in page["series"]["points"]):
+                missing -= set(slo["tags"])
+        return missing
+
+    assert eventually(lambda: not find_services_without_data(), HEALTHY_WITHIN_S), find_services_without_data()
+
+
+def test_the_dashboard_is_pushed_and_both_queues_have_an_age() -> None:
+    _, found = ask("GET", f"{CONSOLE}/api/v1/dashboard", headers=KEY)
+    assert "Shop: SLOs, business, services" in {board["title"] for board in found["dashboards"]}
+    assert eventually(lambda: len(query("max:shop.orders.queue.age{*} by {queue}")) == 2, ARRIVES_WITHIN_S)
 
 
 def test_the_console_asks_strangers_for_the_key() -> None:
