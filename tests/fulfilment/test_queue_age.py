@@ -16,13 +16,16 @@ from sightline_service.broker import is_available
 from sightline_service.database import Database
 from sightline_service.redis import arguments
 from sightline_telemetry.broker import Broker
+from sightline_telemetry.checks import Checker
+from sightline_telemetry.metrics import Metrics
 from tests.support.redis import redis_server
 from tests.support.service import running, wait_for
 
 
 def measure(peek):
     ages = []
-    QueueAge(SimpleNamespace(gauge=lambda _name, age, _tags: ages.append(age)), "stream", peek, lambda: 100).report()
+    meter = SimpleNamespace(emit=lambda _instrument, age, _tags: ages.append(age))
+    QueueAge(Metrics(meter, Checker(strict=True)), "stream", peek, lambda: 100).report()
     return ages
 
 
