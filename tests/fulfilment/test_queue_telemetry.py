@@ -19,7 +19,7 @@ def test_a_dropped_message_fails_its_span_and_a_waiting_one_has_an_age(tmp_path,
             "SIGHTLINE_TELEMETRY": mode,
             "SIGHTLINE_AGENT_URL": local_backend.agent,
             "SIGHTLINE_OTLP_URL": local_backend.otlp,
-            "SIGHTLINE_DOGSTATSD": local_backend.dogstatsd,
+            "SIGHTLINE_DOGSTATSD": f"udp://{local_backend.dogstatsd}",
         }
         with process("fulfilment", tmp_path, environ) as worker:
             headers = {"Authorization": f"Bearer {TOKEN}"}
