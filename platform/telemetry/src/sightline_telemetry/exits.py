@@ -84,9 +84,7 @@ class _End:
             return
         self._noticed.set()
         # In a thread, because the interrupted code may hold a lock that the work needs.
-        worker = threading.Thread(target=self._run, name="telemetry-exit", daemon=True)
-        worker.start()
-        worker.join(WITHIN_S)
+        run_limited(self._run)
         _die(number)
 
     def _run(self) -> None:
@@ -105,6 +103,22 @@ os.register_at_fork(after_in_child=_end.leave_parent)
 def at_exit(work: Callable[[], None]) -> None:
     """Call `work` once at the end of this process, and of each process that is forked from it."""
     _end.add(work)
+
+
+def finish() -> None:
+    """Do the work now, in a process that is about to call `os._exit`."""
+    _end.finish()
+
+
+def run_limited(work: Callable[[], object], timeout_s: float = WITHIN_S) -> None:
+    """Call `work` in a thread, and wait at most `timeout_s` for it."""
+    worker = threading.Thread(target=work, name="telemetry-exit", daemon=True)
+    try:
+        worker.start()
+    except RuntimeError:  # Python 3.12 starts no thread in an exit handler
+        work()
+    else:
+        worker.join(timeout_s)
 
 
 def handle_sigterm() -> None:

@@ -32,6 +32,8 @@ class Origin:
 def to_event(record: logging.LogRecord) -> dict[str, Any]:
     """Return the structlog event of a record; a field whose name is taken gets the suffix `_`."""
     ids = getattr(record, "sightline_ids", None)
+    if ids is None and isinstance(record.exc_info, tuple):
+        ids = getattr(record.exc_info[1], "sightline_ids", None)
     message, fields = _read_message(record)
     fields |= {
         key: value

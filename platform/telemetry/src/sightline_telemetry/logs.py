@@ -6,6 +6,7 @@ is written by one `write` call, so that several processes can append to one file
 
 import logging
 import os
+import sys
 import time
 from collections.abc import Callable
 from datetime import UTC, datetime
@@ -14,7 +15,7 @@ from typing import Any, cast
 import structlog
 from structlog.types import EventDict, Processor
 
-from . import log_records, scrub
+from . import log_records, scope, scrub
 from .ids import SpanIds
 from .jsonlines import dumps
 from .log_records import Origin
@@ -22,6 +23,9 @@ from .settings import Settings
 
 FindIds = Callable[[], SpanIds | None]
 Clock = Callable[[], float]
+
+_SERVER_LOGGERS = ("uvicorn", "gunicorn.error", "django.server", "rq.")
+_handler: "JsonLogHandler | None" = None
 
 
 class LineWriter:
@@ -33,6 +37,7 @@ class LineWriter:
 
     def __init__(self, path: str, on_recovery: Callable[[int], None] = lambda _: None) -> None:
         self._path = path
+        self.is_console = not path
         self._on_recovery = on_recovery
         self._fd = self._open() if path else 1
         self._file = _file_identity(os.fstat(self._fd)) if path else None
@@ -178,6 +183,7 @@ class JsonLogHandler(logging.Handler):
         super().__init__()
         self._chain = chain
         self._writer = writer
+        self.is_console = writer.is_console
 
     def emit(self, record: logging.LogRecord) -> None:
         """Write a record; errors are reported by `logging`'s `handleError`."""
@@ -194,6 +200,7 @@ class JsonLogHandler(logging.Handler):
 
 def configure(settings: Settings, find_ids: FindIds) -> None:
     """Configure structlog and `logging` to write JSON to the log file or standard output."""
+    global _handler
     level = getattr(logging, settings.log_level.upper(), logging.INFO)
     writer = LineWriter(settings.log_file, lambda lost: get_logger(__name__).warning("log lines lost", lines=lost))
     chain = EventFormatter(settings, find_ids).processors()
@@ -204,14 +211,50 @@ def configure(settings: Settings, find_ids: FindIds) -> None:
         cache_logger_on_first_use=True,
     )
     root = logging.getLogger()
-    for handler in list(root.handlers):
-        if isinstance(handler, JsonLogHandler):
-            root.removeHandler(handler)
-    root.addHandler(JsonLogHandler(chain, writer))
+    before, _handler = _handler, JsonLogHandler(chain, writer)
+    for logger in _list_loggers():
+        if logger is root or before in logger.handlers:
+            logger.handlers = [*(kept for kept in logger.handlers if not isinstance(kept, JsonLogHandler)), _handler]
     root.setLevel(max(level, logging.INFO))
     # These log every request, which our own access log does already.
     for name in ("werkzeug", "urllib3", "ddtrace", "opentelemetry"):
         logging.getLogger(name).setLevel(logging.WARNING)
+
+
+def restore() -> None:
+    """Write JSON again after a framework has set up `logging`, also for loggers that only write to the console.
+
+    The program's levels and handlers stay. A server's console handler goes if it would print each line a second time.
+    """
+    if _handler is None:
+        return
+    streams = (sys.stdout, sys.stderr, sys.__stdout__, sys.__stderr__)
+    for logger in _list_loggers():
+        consoles = [handler for handler in logger.handlers if getattr(handler, "stream", False) in streams]
+        if logger.parent is not None and (logger.propagate or logger.name == "gunicorn.access"):
+            logger.removeHandler(_handler)
+        elif consoles or logger.name in {"root", "celery.task"}:
+            logger.addHandler(_handler)
+            for handler in consoles if _handler.is_console else ():
+                if logger.name.startswith(_SERVER_LOGGERS) or type(handler.formatter).__module__.startswith("celery."):
+                    logger.removeHandler(handler)
+    logging.getLogger("uvicorn.access").addFilter(_is_outside_request)  # ours logs it, without the query
+
+
+def restore_after(setup: Callable[..., Any], *args: Any, **kwargs: Any) -> Any:
+    """Call a framework's setup of `logging`, then `restore`."""
+    result = setup(*args, **kwargs)
+    restore()
+    return result
+
+
+def _is_outside_request(_record: logging.LogRecord) -> bool:
+    return scope.current() is None
+
+
+def _list_loggers() -> list[logging.Logger]:
+    found = [logging.root, *logging.root.manager.loggerDict.values()]
+    return [logger for logger in found if isinstance(logger, logging.Logger)]
 
 
 def get_logger(name: str) -> structlog.stdlib.BoundLogger:

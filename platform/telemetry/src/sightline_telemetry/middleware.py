@@ -1,159 +1,117 @@
-"""Request metrics, access logs and traffic verification for Flask apps, the same in each mode.
+"""The WSGI middleware. It lies around the tracer's, so that a request is measured until its response is closed."""
 
-A WSGI middleware around the tracer's verifies the traffic header, measures the request and logs it after its end. A
-`before_request` hook, which runs inside the span, reads the IDs and the route.
-"""
-
-import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import nullcontext
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import structlog
 
-from . import load_runs, signals, traffic
 from . import scope as scopes
-from .health import is_health
-from .logs import get_logger
-from .metrics import Metrics
-from .tracing import Tracing
+from . import traffic
+from .request import Reporter, Request, current_request
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import StartResponse, WSGIEnvironment
-    from flask import Flask
 
 ENVIRON_KEY = "sightline.scope"
 
-_log = get_logger("sightline.request")
+FindRoute = Callable[[Any], str | None]
+"""Returns the route of a WSGI environment or an ASGI scope; None if it has none."""
 
 
 class RequestMiddleware:
-    """WSGI middleware around the instrumented app."""
+    """Measures and logs the requests of `app`, and traces them unless `has_spans`."""
 
-    def __init__(self, inner: Any, tracing: Tracing, metrics: Metrics, traffic_key: str, *, access_log: bool) -> None:
-        self._inner = inner
-        self._tracing = tracing
-        self._metrics = metrics
-        self._key = traffic_key
+    def __init__(
+        self, app: Any, reporter: Reporter, *, access_log: bool, has_spans: bool, route: FindRoute | None = None
+    ) -> None:
+        self.app = app
+        self._traced = None if has_spans else reporter.tracing.wrap_wsgi(self._call_in_span)
+        self._reporter = reporter
         self._access_log = access_log
+        self._route = route
 
-    def __call__(self, environ: "WSGIEnvironment", start_response: "StartResponse") -> Iterable[bytes]:
+    def __call__(self, environ: "WSGIEnvironment", start_response: "StartResponse") -> Any:
         """Serve a request."""
+        outer = current_request()
+        if outer is not None and (outer.is_asgi or environ.get(ENVIRON_KEY) is outer):
+            return self.app(environ, start_response)  # wrapped twice, or mounted in another app
         structlog.contextvars.clear_contextvars()  # left by the last request of this thread
-        kind = traffic.verify(environ.get(traffic.WSGI_KEY), self._key, time.time())
-        if kind == "customer":
+        token, baggage = environ.get(traffic.WSGI_KEY), environ.get("HTTP_BAGGAGE", "")
+        request = Request(self._reporter, environ["REQUEST_METHOD"], environ.get("PATH_INFO", ""), token, baggage)
+        if request.traffic == "customer":
             environ.pop(traffic.WSGI_KEY, None)
-        is_health_check = is_health(environ.get("PATH_INFO", ""))
-        request = _Request(self, environ, scopes.Scope(traffic=kind, traced=not is_health_check))
-        scopes.push(request.scope)
-        environ[ENVIRON_KEY] = request.scope
-        try:
-            with self._tracing.suppress_tracing() if is_health_check else nullcontext():
-                body = self._inner(environ, request.wrap_start_response(start_response))
-        except BaseException:
-            request.finish()
-            raise
-        return _Body(body, request)
+        if self._route is not None:
+            request.find_route = partial(self._route, environ)
+        scopes.push(request)
+        environ[ENVIRON_KEY] = request
+        tracing, app = self._reporter.tracing, self.app
+        if self._traced is not None and request.traced:
+            request.adopt(tracing.server_span())
+            app = self._traced if request.entry is None else app
 
-    def report(self, environ: "WSGIEnvironment", scope: scopes.Scope, status: int, seconds: float) -> None:
-        """Record the metrics of a finished request and log it."""
-        if not scope.traced:
-            return
-        method = environ["REQUEST_METHOD"]
-        route = scope.route or signals.UNMATCHED
-        common = {
-            "http.route": route,
-            "http.request.method": method if method in signals.METHODS else "_OTHER",
-            "status_class": f"{status // 100}xx",
-            "traffic": scope.traffic,
-        }
-        self._metrics.distribution(signals.HTTP_DURATION.name, seconds, common)
-        outcome = "bad" if status >= 500 else "good"
-        self._metrics.count(signals.HTTP_REQUESTS.name, 1, {**common, "outcome": outcome})
-        if self._access_log:
-            _log.info(
-                "request",
-                method=method,
-                route=route,
-                path=environ.get("PATH_INFO", ""),
-                status=status,
-                duration_ms=round(seconds * 1000, 3),
-                traffic=scope.traffic,
-                **({"faults": scope.faults} if scope.faults else {}),
-            )
-
-
-class _Request:
-    """A request in progress."""
-
-    __slots__ = ("_environ", "_middleware", "_started", "_status", "scope")
-
-    def __init__(self, middleware: RequestMiddleware, environ: "WSGIEnvironment", scope: scopes.Scope) -> None:
-        self._middleware = middleware
-        self._environ = environ
-        self._started = time.perf_counter()
-        self._status = 500  # if the app raises before it responds
-        self.scope = scope
-
-    def wrap_start_response(self, start_response: "StartResponse") -> Any:
         def start(status: str, headers: list[tuple[str, str]], exc_info: Any = None) -> Any:
-            self._status = int(status[:3])
+            request.status = int(status[:3])
+            request.name_span()
             return start_response(status, headers, exc_info) if exc_info else start_response(status, headers)
 
-        return start
+        def finish() -> None:
+            try:
+                request.finish(access_log=self._access_log)
+            finally:
+                scopes.pop(request)
 
-    def finish(self) -> None:
-        seconds = time.perf_counter() - self._started
         try:
-            self._middleware.report(self._environ, self.scope, self._status, seconds)
-        finally:
-            scopes.pop(self.scope)
+            with nullcontext() if request.traced else tracing.suppress_tracing():
+                return Body(app(environ, start), finish, request.fail)
+        except BaseException as error:
+            request.fail(error)
+            finish()
+            raise
+
+    def _call_in_span(self, environ: "WSGIEnvironment", start_response: "StartResponse") -> Iterable[bytes]:
+        request = environ[ENVIRON_KEY]
+        request.adopt(self._reporter.tracing.current())
+        request.owns_span = True
+
+        def fail(error: BaseException) -> None:
+            request.name_span()
+            if request.entry is not None:
+                request.entry.record_error(error)
+
+        try:
+            return Body(self.app(environ, start_response), request.name_span, fail)
+        except BaseException:
+            request.name_span()
+            raise
 
 
-class _Body:
-    """The response body; the request ends when it is closed."""
+class Body:
+    """A response body that tells when it fails and when it is closed."""
 
-    __slots__ = ("_body", "_request")
+    __slots__ = ("_body", "_on_close", "_on_error")
 
-    def __init__(self, body: Any, request: _Request) -> None:
+    def __init__(
+        self, body: Any, on_close: Callable[[], None], on_error: Callable[[Exception], None] = lambda _: None
+    ) -> None:
         self._body = body
-        self._request = request
+        self._on_close = on_close
+        self._on_error = on_error
 
     def __iter__(self) -> Iterator[bytes]:
-        return iter(self._body)
+        try:
+            for chunk in self._body:  # noqa: UP028 - `yield from` would close the body a second time
+                yield chunk
+        except Exception as error:
+            self._on_error(error)
+            raise
 
     def close(self) -> None:
+        """Close the body."""
         try:
             close = getattr(self._body, "close", None)
             if close is not None:
                 close()
         finally:
-            self._request.finish()
-
-
-def install(app: "Flask", tracing: Tracing, metrics: Metrics, traffic_key: str, *, access_log: bool) -> None:
-    """Instrument `app`. Call it right after creating the app: earlier hooks run outside the span."""
-    # Imported here, so that gunicorn's master, which only logs, does not hold a copy of Flask.
-    import flask
-
-    tracing.instrument_flask(app)
-
-    def enter() -> None:
-        scope = scopes.current()
-        if scope is None or not scope.traced:
-            return
-        entry = tracing.entry()
-        rule = flask.request.url_rule
-        scope.route = signals.route_tag(rule.rule) if rule is not None else signals.UNMATCHED
-        if entry is not None:
-            scope.entry, scope.ids = entry, entry.ids
-            entry.set_attribute("sightline.traffic", scope.traffic)
-            if run_id := load_runs.read_run_id(flask.request.environ.get("HTTP_BAGGAGE", "")):
-                entry.set_attribute(load_runs.KEY, run_id)
-            if rule is not None:
-                entry.set_attribute("http.route", scope.route)
-
-    app.before_request(enter)
-    app.wsgi_app = RequestMiddleware(  # type: ignore[method-assign]
-        app.wsgi_app, tracing, metrics, traffic_key, access_log=access_log
-    )
+            self._on_close()

@@ -3,18 +3,21 @@
 import os
 import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from . import exits, logs, middleware, scope, traffic
+from . import exits, logs, scope, traffic
 from .checks import Checker
+from .frameworks import hooks, web
 from .heirs import Heirloom, hand_down
 from .http_client import HttpClient, TokenSource
 from .ids import SpanIds
 from .metrics import Meter, Metrics
+from .middleware import FindRoute
 from .modes import create_kpi_transport, create_tracing_and_meter
+from .request import Reporter
 from .settings import Mode, Settings, from_env
 from .tracing import Attributes, AttributeValue, Kind, RemoteContext, SpanHandle, Tracing
 
@@ -38,13 +41,37 @@ class Telemetry:
         self.metrics = Metrics(meter, Checker(strict=settings.strict_signals))
         self.http = HttpClient(tracing, TokenSource(settings.traffic_key, scope.traffic, time.time, CALL_TOKEN_S))
         self.carrier_token = TokenSource(settings.traffic_key, scope.traffic, time.time, CARRIER_TOKEN_S)
+        self.reporter = Reporter(tracing, self.metrics, settings.traffic_key)
         self._relays: list[KpiRelay] = []
         self._stopped = threading.Lock()
 
     def instrument_flask(self, app: "Flask", *, access_log: bool | None = None) -> None:
         """Trace, measure and log every request of `app`. Call it right after creating the app."""
-        wanted = os.environ.get("SIGHTLINE_ACCESS_LOG", "1") == "1" if access_log is None else access_log
-        middleware.install(app, self.tracing, self.metrics, self.settings.traffic_key, access_log=wanted)
+        web.instrument_flask(app, self.reporter, access_log=_wants_access_log(given=access_log))
+
+    def instrument_wsgi(self, app: Any, *, route: FindRoute | None = None, access_log: bool | None = None) -> Any:
+        """Return the WSGI app to serve instead of `app`, which traces, measures and logs every request.
+
+        `route` is for frameworks other than Flask and Django. It gets the environment when the response starts, and
+        returns a template such as `/items/{id}`, or None.
+        """
+        return web.instrument(app, self.reporter, route, asgi=False, access_log=_wants_access_log(given=access_log))
+
+    def instrument_asgi(self, app: Any, *, route: FindRoute | None = None, access_log: bool | None = None) -> Any:
+        """Like `instrument_wsgi`; `route` gets the scope. An app of FastAPI or Starlette is changed and returned."""
+        return web.instrument(app, self.reporter, route, asgi=True, access_log=_wants_access_log(given=access_log))
+
+    def inject(self) -> dict[str, str]:
+        """Return the current context as a carrier."""
+        carrier: dict[str, str] = {}
+        self.tracing.inject(carrier)
+        if token := self.carrier_token():
+            carrier[traffic.HEADER] = token
+        return carrier
+
+    def traffic_of(self, carrier: Mapping[str, str]) -> traffic.TrafficKind:
+        """Return the kind of traffic of a carrier."""
+        return traffic.verify(carrier.get(traffic.HEADER), self.settings.traffic_key, time.time())
 
     def instrument_engine(self, engine: "Engine") -> None:
         """Trace every statement of `engine`."""
@@ -87,6 +114,11 @@ class Telemetry:
         self.http.close()
 
 
+def _wants_access_log(*, given: bool | None) -> bool:
+    return os.environ.get("SIGHTLINE_ACCESS_LOG", "1") == "1" if given is None else given
+
+
+Active = Callable[[], Telemetry]
 _active: Telemetry | None = None
 _inherited: Settings | None = None
 _lock = threading.Lock()
@@ -101,7 +133,7 @@ def configure(
 ) -> Telemetry:
     """Start the telemetry of `service`; what is not given comes from environment variables, except for the mode.
 
-    Call it once per process, before creating the Flask app and the engine. With gunicorn, call it in the worker, such
+    Call it once per process, before creating the app and the engine. With gunicorn, call it in the worker, such
     as in an app factory: threads and sockets do not survive the fork. A second call with equal settings returns the
     same telemetry; ddtrace cannot be started again with other settings.
     """
@@ -133,6 +165,7 @@ def start(settings: Settings) -> Telemetry:
         exits.at_exit(_active.shutdown)
         if settings.mode != "none":
             exits.handle_sigterm()
+        hooks.install(active)
         return _active
 
 
@@ -214,13 +247,7 @@ def current_traffic() -> traffic.TrafficKind:
 
 def inject() -> dict[str, str]:
     """Return the current context as a carrier: W3C and Datadog headers, and a long-lived traffic token."""
-    carrier: dict[str, str] = {}
-    telemetry = active()
-    telemetry.tracing.inject(carrier)
-    token = telemetry.carrier_token()
-    if token:
-        carrier[traffic.HEADER] = token
-    return carrier
+    return active().inject()
 
 
 def extract(carrier: Mapping[str, str]) -> RemoteContext:
@@ -230,4 +257,4 @@ def extract(carrier: Mapping[str, str]) -> RemoteContext:
 
 def traffic_of(carrier: Mapping[str, str]) -> traffic.TrafficKind:
     """Return the kind of traffic of a carrier."""
-    return traffic.verify(carrier.get(traffic.HEADER), active().settings.traffic_key, time.time())
+    return active().traffic_of(carrier)

@@ -48,6 +48,9 @@ class SpanHandle(Protocol):
 class Tracing(Protocol):
     """A tracer. Its methods are thread-safe and do not raise if the receiver is unavailable."""
 
+    library: str
+    """The package of the tracer's integrations; empty if it has none."""
+
     def span(
         self,
         name: str,
@@ -82,6 +85,34 @@ class Tracing(Protocol):
 
     def instrument_flask(self, app: "Flask") -> None:
         """Trace every request of `app` except health checks."""
+        ...
+
+    def wrap_wsgi(self, app: Any) -> Any:
+        """Return a WSGI app that runs each request of `app` in a server span."""
+        ...
+
+    def wrap_asgi(self, app: Any) -> Any:
+        """Return an ASGI app that runs each request of `app` in a server span."""
+        ...
+
+    def server_span(self) -> SpanHandle | None:
+        """Return the server span that a middleware further out has opened, if any."""
+        ...
+
+    def rename(self, span: Any, name: str) -> None:
+        """Set the name by which a span of this tracer is grouped."""
+        ...
+
+    def context(self) -> Any:
+        """Return the current context, for `use_context`."""
+        ...
+
+    def use_context(self, context: Any) -> AbstractContextManager[None]:
+        """Run the block in `context`; with None, outside of any trace."""
+        ...
+
+    def instrument_celery(self) -> None:
+        """Trace the tasks that are published and run."""
         ...
 
     def instrument_engine(self, engine: "Engine") -> None:

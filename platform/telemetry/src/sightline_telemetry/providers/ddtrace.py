@@ -13,6 +13,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any
 
 from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.request import current_request
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 
@@ -89,13 +90,22 @@ class _Handle:
         self._span.set_exc_info(type(error), error, error.__traceback__)
 
 
+def _adopt(span: Any) -> None:
+    if span.span_type == "web" and (request := current_request()):
+        request.adopt(_Handle(span))
+
+
 class DdTracing:
     """Creates spans by ddtrace."""
+
+    library = "ddtrace"
 
     def __init__(self, settings: Settings) -> None:
         imported = "ddtrace" in sys.modules
         prepare(settings)
         import ddtrace
+        from ddtrace.internal import core
+        from ddtrace.internal.module import ModuleWatchdog
         from ddtrace.propagation.http import HTTPPropagator
         from ddtrace.trace import tracer
 
@@ -113,9 +123,12 @@ class DdTracing:
             ddtrace.config.env = settings.env
             ddtrace.config.version = settings.version
             tracer.set_tags(dict(settings.tags))
-        tracer.configure(trace_processors=[ScrubbingFilter()])
+        # `configure` replaces the program's own filters.
+        filters = tracer._span_aggregator.user_processors  # noqa: SLF001 - no public way
+        tracer.configure(trace_processors=[*filters, ScrubbingFilter()])
+        core.on("trace.span_start", _adopt)
         ddtrace.patch(flask=True, urllib3=True)
-        remove_unneeded_wrappers()
+        ModuleWatchdog.register_module_hook("flask", remove_unneeded_wrappers)  # runs after the hook of `patch`
 
     @contextmanager
     def span(
@@ -149,7 +162,7 @@ class DdTracing:
     def current(self) -> _Handle | None:
         """Return the active span; for the integration's WSGI span, that of the request."""
         span = self._tracer.current_span()
-        if span is not None and span.name == "flask.application":
+        if span is not None and span.name in {"flask.application", "wsgi.application"}:
             span = self._tracer.current_root_span()
         return _Handle(span) if span is not None else None
 
@@ -164,7 +177,7 @@ class DdTracing:
 
     def inject(self, carrier: dict[str, str]) -> None:
         """Write W3C and Datadog headers."""
-        span = self._tracer.current_span()
+        span = self.context()
         if span is not None:
             self._http.inject(span, carrier)
 
@@ -184,6 +197,68 @@ class DdTracing:
                 entry.record_error(exception)
 
         flask.got_request_exception.connect(failed, app, weak=False)
+
+    def wrap_wsgi(self, app: Any) -> Any:
+        """Trace requests by ddtrace's WSGI middleware."""
+        from ddtrace.contrib.wsgi import DDWSGIMiddleware
+
+        traced = DDWSGIMiddleware(app, app_is_iterator=True)  # otherwise it does not close the body
+
+        def serve(environ: Any, start_response: Any) -> Any:
+            self._tracer.context_provider.activate(None)  # the caller of this thread's last request
+            return traced(environ, start_response)
+
+        return serve
+
+    def wrap_asgi(self, app: Any) -> Any:
+        """Trace requests by ddtrace's ASGI middleware."""
+        from ddtrace.contrib.asgi import TraceMiddleware
+
+        async def serve(scope: Any, receive: Any, send: Any) -> None:
+            span = self._tracer.current_span()
+
+            async def send_and_stay(message: Any) -> None:
+                await send(message)
+                if span is not None and span.finished:  # background tasks would start traces of their own
+                    self._tracer.context_provider.activate(span.context)
+
+            try:
+                await app(scope, receive, send_and_stay)
+            finally:
+                self._tracer.context_provider.activate(span)
+
+        return TraceMiddleware(serve)
+
+    def server_span(self) -> _Handle | None:
+        """Return the local root span if it is that of a request."""
+        span = self._tracer.current_root_span()
+        return _Handle(span) if span is not None and span.span_type == "web" else None
+
+    def rename(self, span: _Handle, name: str) -> None:
+        """Set the resource of the span."""
+        span._span.resource = name  # noqa: SLF001 - a class of this module
+
+    def context(self) -> Any:
+        """Return the active span or remote context."""
+        return self._tracer.context_provider.active()
+
+    @contextmanager
+    def use_context(self, context: Any) -> Iterator[None]:
+        """Run the block in `context`."""
+        before = self.context()
+        self._tracer.context_provider.activate(context)
+        try:
+            yield
+        finally:
+            self._tracer.context_provider.activate(before)
+
+    def instrument_celery(self) -> None:
+        """Trace tasks by the Celery integration, which by default starts a new trace for each."""
+        import ddtrace
+
+        ddtrace.patch(celery=True)
+        if "DD_CELERY_DISTRIBUTED_TRACING" not in os.environ:
+            ddtrace.config.celery["distributed_tracing"] = True
 
     def instrument_engine(self, engine: "Engine") -> None:
         """Trace the statements of an engine by ddtrace's SQLAlchemy integration."""

@@ -10,10 +10,8 @@ import signal
 import threading
 from types import ModuleType
 
-import flask
-
-_UNNEEDED: dict[type, tuple[str, ...]] = {
-    flask.Flask: (
+_UNNEEDED: dict[str, tuple[str, ...]] = {
+    "Flask": (
         "preprocess_request",
         "dispatch_request",
         "process_response",
@@ -30,7 +28,7 @@ _UNNEEDED: dict[type, tuple[str, ...]] = {
         "teardown_request",
         "teardown_appcontext",
     ),
-    flask.Blueprint: (
+    "Blueprint": (
         "after_app_request",
         "after_request",
         "before_app_request",
@@ -53,11 +51,11 @@ _SIGNALS = (
 )
 
 
-def remove_unneeded_wrappers() -> None:
+def remove_unneeded_wrappers(flask: ModuleType) -> None:
     """Remove the integration's wrappers that only add spans; missing ones are ignored."""
     for owner, names in _UNNEEDED.items():
         for name in names:
-            _unwrap(owner, name)
+            _unwrap(getattr(flask, owner), name)
     _unwrap(flask, "jsonify")
     for name in _SIGNALS:
         _unwrap(getattr(flask, name), "receivers_for")

@@ -4,10 +4,11 @@ from typing import Any
 
 from ddtrace.trace import TraceFilter
 
-from sightline_telemetry import scrub
+from sightline_telemetry import scope, scrub
 from sightline_telemetry.health import is_health
-from sightline_telemetry.signals import route_tag
+from sightline_telemetry.routes import from_template
 
+_OWN_ROOTS = frozenset({"wsgi.request", "asgi.request"})
 # Tags set by ddtrace that never contain user input.
 _SAFE_TAGS = frozenset(
     {
@@ -32,17 +33,26 @@ class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no ty
     """Drops health checks, scrubs all other spans, and names routes as in the metrics."""
 
     def process_trace(self, trace: list[Any]) -> list[Any] | None:
-        """Scrub the spans in place and return them; None for a health check."""
-        rule = trace[0].get_tag("flask.url_rule")
-        if rule and is_health(rule):
-            return None
+        """Scrub the spans in place and return those to keep.
+
+        They may be of several requests: ddtrace holds a trace back until all of its spans in this process have ended.
+        """
+        held = scope.current()
+        in_health_check = held is not None and not held.traced
+        kept = []
         for span in trace:
+            root = span._local_root  # noqa: SLF001 - no public way
+            if is_health(root.get_tag("flask.url_rule")) or (in_health_check and root.span_type != "web"):
+                continue
             _scrub_span(span)
-        if rule:
-            route = route_tag(rule)
-            trace[0].set_tag("http.route", route)
-            trace[0].resource = f"{trace[0].get_tag('http.method')} {route}"
-        return trace
+            if rule := span.get_tag("flask.url_rule"):
+                route = from_template(rule)
+                span.set_tag("http.route", route)
+                span.resource = f"{span.get_tag('http.method') or root.get_tag('http.method')} {route}"
+            if span is not root and root.name in _OWN_ROOTS and span.get_tag("span.kind") == "server":
+                span.set_tag("span.kind", "internal")  # `wsgi.start_response` or a mounted app: not a second request
+            kept.append(span)
+        return kept or None
 
 
 def _scrub_span(span: Any) -> None:

@@ -5,22 +5,25 @@ generated. Uses non-recording spans of the OpenTelemetry API, without the SDK.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
-from typing import TYPE_CHECKING
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
+from typing import TYPE_CHECKING, Any
 
 from opentelemetry import context as otel_context
 from opentelemetry import trace
 from opentelemetry.trace import NonRecordingSpan, SpanContext, TraceFlags
 
 from sightline_telemetry.ids import SpanIds, new_span_id, new_trace_id
-from sightline_telemetry.propagation import create_propagator
+from sightline_telemetry.middleware import Body
+from sightline_telemetry.propagation import CONTEXT_KEYS, create_propagator
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 
-from .wsgi_span import trace_requests
+from .otel_context import OtelContext
 
 if TYPE_CHECKING:
     from flask import Flask
     from sqlalchemy import Engine
+
+_WSGI_KEYS = {f"HTTP_{key.upper().replace('-', '_')}": key for key in CONTEXT_KEYS}
 
 
 class _Handle:
@@ -36,8 +39,10 @@ class _Handle:
         """Do nothing."""
 
 
-class NoTracing:
+class NoTracing(OtelContext):
     """Propagates IDs without recording spans."""
+
+    library = ""
 
     def __init__(self) -> None:
         self._propagator = create_propagator()
@@ -96,7 +101,37 @@ class NoTracing:
 
     def instrument_flask(self, app: "Flask") -> None:
         """Set the IDs of every request."""
-        trace_requests(app, self)
+        app.wsgi_app = self.wrap_wsgi(app.wsgi_app)  # type: ignore[method-assign]  # as Flask documents it
+
+    def wrap_wsgi(self, app: Any) -> Any:
+        """Set the IDs of every request until its response is closed."""
+
+        def traced(environ: Any, start_response: Any) -> Body:
+            carrier = {key: environ[wsgi] for wsgi, key in _WSGI_KEYS.items() if wsgi in environ}
+            with ExitStack() as stack:
+                stack.enter_context(self.span("request", parent=self.extract(carrier)))
+                return Body(app(environ, start_response), stack.pop_all().close)
+
+        return traced
+
+    def wrap_asgi(self, app: Any) -> Any:
+        """Set the IDs of every request."""
+
+        async def traced(scope: Any, receive: Any, send: Any) -> None:
+            carrier = {key.decode("latin-1"): value.decode("latin-1") for key, value in scope.get("headers", ())}
+            with self.span("request", parent=self.extract(carrier)):
+                await app(scope, receive, send)
+
+        return traced
+
+    def server_span(self) -> None:
+        """Return None."""
+
+    def rename(self, span: Any, name: str) -> None:
+        """Do nothing."""
+
+    def instrument_celery(self) -> None:
+        """Do nothing."""
 
     def instrument_engine(self, engine: "Engine") -> None:
         """Do nothing."""

@@ -3,25 +3,28 @@
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
-import flask
 from opentelemetry import context as otel_context
 from opentelemetry import propagate, trace
 from opentelemetry.instrumentation.utils import suppress_instrumentation
-from opentelemetry.metrics import NoOpMeterProvider
+from opentelemetry.metrics import NoOpMeterProvider, get_meter_provider
 from opentelemetry.sdk.resources import Resource
-from opentelemetry.sdk.trace import TracerProvider
+from opentelemetry.sdk.trace import SpanProcessor, TracerProvider
 from opentelemetry.sdk.trace.export import BatchSpanProcessor
 from opentelemetry.trace import Link, Span, SpanKind, Status, StatusCode
 
+from sightline_telemetry.exits import run_limited
 from sightline_telemetry.health import EXCLUDED_URLS
 from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.logs import get_logger
 from sightline_telemetry.propagation import create_propagator
+from sightline_telemetry.request import current_request
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.signals import METHODS, route_tag
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 
+from .otel_context import OtelContext
 from .otel_scrub import ScrubbingExporter
 
 if TYPE_CHECKING:
@@ -52,6 +55,8 @@ def resource(settings: Settings, instance: str) -> Resource:
 
 
 def _set_span_name(span: Span, environ: Mapping[str, object]) -> None:
+    import flask
+
     # The instrumentation would name requests without a route by their path: unlimited names, set by the client.
     rule = flask.request.url_rule
     method = str(environ["REQUEST_METHOD"])
@@ -89,8 +94,34 @@ class _Processor(BatchSpanProcessor):
         self._batch_processor.shutdown(int(self.timeout_s * 1000))
 
 
-class OtelTracing:
+class _Adopter(SpanProcessor):
+    """Tells requests their spans, if the program's own provider opens them, as under `opentelemetry-instrument`."""
+
+    _checked = False
+
+    def on_start(self, span: Any, parent_context: Any = None) -> None:
+        """Hand a server span to the current request."""
+        del parent_context
+        if span.kind is not SpanKind.SERVER:
+            return
+        if request := current_request():
+            request.adopt(_Handle(span))
+        # With the stable conventions, the program's histogram has the name of ours. Either may be in use.
+        if not self._checked and "http.request.method" in span.attributes and hasattr(get_meter_provider(), "shutdown"):
+            help_ = "filter queries by the tag `traffic`, which only Sightline's has"
+            get_logger(__name__).warning("OpenTelemetry records http.server.request.duration, too", help=help_)
+        self._checked = True
+
+    def force_flush(self, timeout_millis: int = 0) -> bool:
+        """Return True, or the provider would skip the processors after this one."""
+        del timeout_millis
+        return True
+
+
+class OtelTracing(OtelContext):
     """Creates spans by the OpenTelemetry SDK and exports them over OTLP/HTTP."""
+
+    library = "opentelemetry"
 
     def __init__(self, settings: Settings, instance: str) -> None:
         # The instrumentations read this variable once, when the first of them starts.
@@ -105,7 +136,10 @@ class OtelTracing:
         self._propagator = create_propagator()
         propagate.set_global_textmap(self._propagator)
         self._no_metrics = NoOpMeterProvider()
+        self._providers: dict[str, Any] = {"tracer_provider": self._provider, "meter_provider": self._no_metrics}
         self._instrument_urllib3()
+        if isinstance(theirs := trace.get_tracer_provider(), TracerProvider):
+            theirs.add_span_processor(_Adopter())
 
     @contextmanager
     def span(
@@ -173,6 +207,32 @@ class OtelTracing:
             enable_commenter=False,
         )
 
+    def wrap_wsgi(self, app: Any) -> Any:
+        """Trace requests by the WSGI instrumentation."""
+        from opentelemetry.instrumentation.wsgi import OpenTelemetryMiddleware
+
+        return OpenTelemetryMiddleware(app, **self._providers)
+
+    def wrap_asgi(self, app: Any) -> Any:
+        """Trace requests by the ASGI instrumentation, without its span for each message."""
+        from opentelemetry.instrumentation.asgi import OpenTelemetryMiddleware
+
+        return OpenTelemetryMiddleware(app, exclude_spans=["receive", "send"], **self._providers)
+
+    def server_span(self) -> _Handle | None:
+        """Return the current span if it is a server's, or not sampled: then it has no kind."""
+        return self.current() if getattr(trace.get_current_span(), "kind", SpanKind.SERVER) is SpanKind.SERVER else None
+
+    def rename(self, span: _Handle, name: str) -> None:
+        """Set the name of the span."""
+        span._span.update_name(name)  # noqa: SLF001 - a class of this module
+
+    def instrument_celery(self) -> None:
+        """Trace tasks by the Celery instrumentation."""
+        from opentelemetry.instrumentation.celery import CeleryInstrumentor
+
+        self._instrument(CeleryInstrumentor)
+
     def instrument_engine(self, engine: "Engine") -> None:
         """Trace the statements of an engine by the tracer class of the SQLAlchemy instrumentation.
 
@@ -188,15 +248,25 @@ class OtelTracing:
 
     def flush(self, timeout_s: float) -> None:
         """Export the buffered spans."""
-        self._provider.force_flush(int(timeout_s * 1000))
+        for provider in (self._provider, trace.get_tracer_provider()):
+            if isinstance(provider, TracerProvider):
+                provider.force_flush(int(timeout_s * 1000))
 
     def shutdown(self, timeout_s: float) -> None:
         """Export the buffered spans and stop."""
         # No flush before it: the SDK's has no time limit, and `shutdown` exports the remaining spans.
         self._processor.timeout_s = timeout_s
         self._provider.shutdown()
+        if isinstance(theirs := trace.get_tracer_provider(), TracerProvider):  # it has the parents of our spans
+            run_limited(theirs.force_flush, timeout_s)
 
     def _instrument_urllib3(self) -> None:
         from opentelemetry.instrumentation.urllib3 import URLLib3Instrumentor
 
-        URLLib3Instrumentor().instrument(tracer_provider=self._provider, meter_provider=self._no_metrics)
+        self._instrument(URLLib3Instrumentor)
+
+    def _instrument(self, instrumentor: Any) -> None:
+        # They are singletons, and creating one again would reset it.
+        found = instrumentor._instance or instrumentor()  # noqa: SLF001 - no public way
+        if not found.is_instrumented_by_opentelemetry:
+            found.instrument(**self._providers)

@@ -1,0 +1,95 @@
+"""What is done when a library is imported, and the hooks of servers and thread pools."""
+
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from functools import cache, partial
+from typing import TYPE_CHECKING, Any
+
+from wrapt import register_post_import_hook
+
+from sightline_telemetry import exits, logs, scope
+
+from . import jobs, web
+from .patching import around
+
+if TYPE_CHECKING:
+    from sightline_telemetry.telemetry import Active
+
+# A function that runs for each request: its module, class and name, and the protocol of the app.
+_SERVERS = (
+    ("gunicorn.http.wsgi", "Response", "start_response", "wsgi"),
+    ("wsgiref.handlers", "BaseHandler", "start_response", "wsgi"),
+    ("waitress.task", "WSGITask", "execute", "wsgi"),
+    ("uvicorn.protocols.http.h11_impl", "RequestResponseCycle", "__init__", "asgi"),
+    ("uvicorn.protocols.http.httptools_impl", "RequestResponseCycle", "__init__", "asgi"),
+    ("hypercorn.protocol.http_stream", "HTTPStream", "__init__", "asgi"),
+    ("starlette.applications", "Starlette", "build_middleware_stack", "asgi"),
+)
+
+
+@cache
+def install(active: "Active") -> None:
+    """Register the hooks, once; `active` returns the telemetry of the process."""
+    hooks: dict[str, Callable[[Active, Any], None]] = {
+        "celery": jobs.patch_celery,
+        "rq": jobs.patch_rq,
+        "django.core.handlers.base": web.patch_django,
+        "django.core.handlers.wsgi": web.patch_django_wsgi,
+        "django.core.handlers.asgi": web.patch_django_asgi,
+        "django.utils.log": lambda _, module: around(module, "configure_logging")(logs.restore_after),
+        "starlette.routing": lambda _, module: web.patch_routes(module.Route, module.Mount),
+        "fastapi.routing": lambda _, module: web.patch_routes(module.APIRoute),
+        "uvicorn.server": _patch_uvicorn,
+        **{module: partial(_warn_without_app, *place) for module, *place in _SERVERS},
+    }
+    for name, hook in hooks.items():
+        register_post_import_hook(partial(_run_hook, hook, active), name)
+
+    # Not the whole context: frameworks keep things in it that threads must not share.
+    @around(ThreadPoolExecutor, "submit")
+    def submit(original: Any, pool: Any, function: Any, /, *args: Any, **kwargs: Any) -> Any:
+        held = scope.current()
+        if held is None:
+            return original(pool, function, *args, **kwargs)
+        tracing = active().tracing
+        context = tracing.context()
+
+        def run() -> Any:
+            with scope.enter(held), tracing.use_context(context):
+                return function(*args, **kwargs)
+
+        return original(pool, run)
+
+
+def _run_hook(hook: Callable[["Active", Any], None], active: "Active", module: Any) -> None:
+    try:
+        hook(active, module)
+    except (AttributeError, ImportError) as error:  # another version: the program must still start
+        logs.get_logger(__name__).warning("library not instrumented", library=module.__name__, reason=str(error))
+
+
+def _patch_uvicorn(active: "Active", module: Any) -> None:
+    around(module.Config, "configure_logging")(logs.restore_after)
+    logs.restore()
+
+    # After its shutdown, uvicorn raises SIGTERM again with the handler that it found before it loaded the app.
+    @around(module.Server, "shutdown")
+    async def shutdown(original: Any, *args: Any, **kwargs: Any) -> None:
+        try:
+            await original(*args, **kwargs)
+        finally:
+            exits.run_limited(active().flush)
+
+
+def _warn_without_app(owner: str, name: str, protocol: str, active: "Active", module: Any) -> None:
+    @around(getattr(module, owner), name)
+    def serve(original: Any, *args: Any, **kwargs: Any) -> Any:
+        if not active().reporter.has_app and active().settings.mode != "none":
+            _warn_once(protocol)
+        return original(*args, **kwargs)
+
+
+@cache
+def _warn_once(protocol: str) -> None:
+    help_ = f"after `telemetry = configure_from_env()`, add `app = telemetry.instrument_{protocol}(app)`"
+    logs.get_logger(__name__).warning("requests are neither traced nor counted", help=help_)

@@ -1,0 +1,115 @@
+"""Jobs of Celery and RQ: they continue the trace and the kind of traffic of who enqueued them.
+
+Both end their child processes by `os._exit`, which runs no exit handler.
+"""
+
+import os
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, nullcontext
+from contextvars import ContextVar
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+from sightline_telemetry import exits, logs, scope
+
+from .patching import around
+from .web import is_patched_by_ddtrace
+
+if TYPE_CHECKING:
+    from sightline_telemetry.telemetry import Active, Telemetry
+
+CARRIER_KEY = "sightline"
+"""The header of Celery's messages, and the key in `meta` of RQ's jobs."""
+_performing: ContextVar[Any] = ContextVar("sightline_rq_job")  # by a worker, not by a synchronous queue
+
+
+def _read_carrier(value: object) -> dict[str, str]:
+    return {str(key): str(text) for key, text in value.items()} if isinstance(value, dict) else {}
+
+
+@contextmanager
+def _run_job(telemetry: "Telemetry", name: str, carrier: dict[str, str], *, has_span: bool) -> Iterator[None]:
+    tracing = telemetry.tracing
+    kind = telemetry.traffic_of(carrier) if carrier else scope.traffic()  # an eager task has no message
+    with nullcontext() if has_span else tracing.span(name, kind="consumer", parent=tracing.extract(carrier)):
+        entry = tracing.current()
+        if entry is not None:
+            entry.set_attribute("sightline.traffic", kind)
+        with scope.enter(scope.Scope(kind, entry.ids if entry else None, entry)):
+            yield
+
+
+def patch_celery(active: "Active", _module: Any) -> None:
+    """Trace tasks by the tracer's integration, and keep the JSON logs, whose handler a worker removes."""
+    signals = import_module("celery.signals")
+    around(import_module("celery.app.log").Logging, "setup_logging_subsystem")(logs.restore_after)
+
+    def publish(headers: dict[str, Any], **_: Any) -> None:
+        headers[CARRIER_KEY] = active().inject()
+
+    def begin(task: Any, **_: Any) -> None:
+        carrier = _read_carrier(task.request.get(CARRIER_KEY))
+        stack = running[id(task.request)] = ExitStack()
+        stack.enter_context(_run_job(active(), task.name, carrier, has_span=active().settings.mode != "none"))
+
+    def end(task: Any, **_: Any) -> None:
+        running.pop(id(task.request), ExitStack()).close()
+
+    running: dict[int, ExitStack] = {}
+    signals.worker_process_shutdown.connect(lambda **_: exits.finish(), weak=False)
+    active().tracing.instrument_celery()  # first, so that its span is open in `begin`
+    signals.before_task_publish.connect(publish, weak=False)
+    signals.task_prerun.connect(begin, weak=False)
+    signals.task_postrun.connect(end, weak=False)
+
+
+def patch_rq(active: "Active", rq: Any) -> None:
+    """Trace jobs, for which OpenTelemetry has no integration, and send their telemetry before their process ends."""
+
+    @around(rq.Queue, "create_job")
+    def create(original: Any, *args: Any, **kwargs: Any) -> Any:
+        job = original(*args, **kwargs)
+        if carrier := active().inject():
+            job.meta = {**job.meta, CARRIER_KEY: carrier}
+        return job
+
+    @around(next(owner for owner in rq.Worker.__mro__ if "perform_job" in vars(owner)), "perform_job")
+    def perform(original: Any, worker: Any, job: Any, *args: Any, **kwargs: Any) -> Any:
+        telemetry, carrier = active(), _read_carrier(job.meta.get(CARRIER_KEY))
+        has_span = telemetry.settings.mode == "ddtrace" and is_patched_by_ddtrace("rq")
+        parent = telemetry.tracing.extract(carrier)
+        logs.restore()
+        _performing.set(job)
+        if worker.is_horse:
+            exits.handle_sigterm()  # RQ has reset it
+        try:
+            with (
+                telemetry.tracing.use_context(parent.native if parent.ids else None),
+                _run_job(telemetry, "rq.job", carrier, has_span=has_span),
+            ):
+                return original(worker, job, *args, **kwargs)
+        finally:
+            if worker.is_horse:
+                exits.finish()
+
+    # The name is read here, where RQ handles a job that cannot be deserialised.
+    @around(rq.job.Job, "perform")
+    def run(original: Any, job: Any) -> Any:
+        held = scope.current()
+        if held is None or held.entry is None or job is not _performing.get(None):
+            return original(job)
+        try:
+            active().tracing.rename(held.entry, f"run/{job.func_name}")
+            held.entry.set_attribute("messaging.destination.name", job.origin)
+            return original(job)
+        except Exception as error:
+            held.entry.record_error(error)
+            raise
+
+    if rq.get_current_job() is not None:  # configured by the import of a job, which is past the hooks above
+        logs.restore()
+
+        @around(os, "_exit")
+        def leave(original: Any, status: int) -> None:
+            exits.run_limited(exits.finish)
+            original(status)

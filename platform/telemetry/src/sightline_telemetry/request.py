@@ -1,0 +1,130 @@
+"""A request that is being served, with its metrics and its access log: the same for each framework and mode."""
+
+import threading
+import time
+from collections.abc import Callable
+from typing import cast
+
+from . import load_runs, scope, signals, traffic
+from .health import is_health
+from .logs import get_logger
+from .metrics import Metrics
+from .tracing import SpanHandle, Tracing
+
+OTHER_ROUTES = "other"
+MAX_ROUTES = cast("signals.RuntimeValues", signals.HTTP_REQUESTS.attributes["http.route"]).limit - 1
+
+
+class Reporter:
+    """Records the finished requests of a process."""
+
+    def __init__(self, tracing: Tracing, metrics: Metrics, traffic_key: str) -> None:
+        self.tracing = tracing
+        self.traffic_key = traffic_key
+        self.has_app = False
+        self._metrics = metrics
+        self._routes: set[str] = set()
+        self._lock = threading.Lock()
+        self._log = get_logger("sightline.request")
+
+    def report(self, request: "Request", seconds: float, *, access_log: bool) -> None:
+        """Record the metrics of a request and log it."""
+        route = request.route or signals.UNMATCHED
+        common = {
+            "http.route": route if route in self._routes else self._admit(route),
+            "http.request.method": request.method if request.method in signals.METHODS else "_OTHER",
+            "status_class": f"{min(max(request.status // 100, 2), 5)}xx",
+            "traffic": request.traffic,
+        }
+        self._metrics.distribution(signals.HTTP_DURATION.name, seconds, common)
+        outcome = "bad" if request.status >= 500 else "good"
+        self._metrics.count(signals.HTTP_REQUESTS.name, 1, {**common, "outcome": outcome})
+        if access_log:
+            self._log.info(
+                "request",
+                method=request.method,
+                route=route,
+                path=request.path,
+                status=request.status,
+                duration_ms=round(seconds * 1000, 3),
+                traffic=request.traffic,
+                **({"faults": request.faults} if request.faults else {}),
+            )
+
+    def _admit(self, route: str) -> str:
+        """Return the tag of a new route. Beyond the limit they share one, because their requests must still count."""
+        with self._lock:
+            if len(self._routes) >= MAX_ROUTES and route not in self._routes:
+                if OTHER_ROUTES not in self._routes:
+                    self._log.warning("too many routes: metrics tag further ones `other`", limit=MAX_ROUTES)
+                route = OTHER_ROUTES
+            self._routes.add(route)
+        return route
+
+
+class Request(scope.Scope):
+    """A request in progress. `mount` is the route of the mounts that it has passed so far."""
+
+    status = 500  # if the app raises before it responds
+    mount = ""
+    routed = False
+    finished = False
+    is_asgi = False
+    owns_span = False
+    find_route: Callable[[], str | None] | None = None
+
+    def __init__(self, reporter: Reporter, method: str, path: str, token: str | None, baggage: str) -> None:
+        super().__init__(traffic.verify(token, reporter.traffic_key, time.time()), traced=not is_health(path))
+        self.method = method
+        self.path = path
+        self._baggage = baggage
+        self._reporter = reporter
+        self._started = time.perf_counter()
+
+    def adopt(self, entry: SpanHandle | None) -> None:
+        """Take `entry` as the span of the request, unless it has one."""
+        if self.entry is None and entry is not None and self.traced:
+            self.entry, self.ids = entry, entry.ids
+            entry.set_attribute("sightline.traffic", self.traffic)
+            if run_id := load_runs.read_run_id(self._baggage):
+                entry.set_attribute(load_runs.KEY, run_id)
+
+    def set_route(self, route: str) -> None:
+        """Set the route. The first one counts: a view may call another app in this process."""
+        if not self.routed:
+            self.route, self.routed = self.mount + route, True
+            if self.entry is None:  # a span that is not sampled has not announced its start
+                self.adopt(self._reporter.tracing.entry())
+
+    def name_span(self) -> None:
+        """Settle the route and name the span by it. Spans of the team's own setup keep the names that monitors use."""
+        find_route, self.find_route = self.find_route, None
+        if find_route is not None and not self.routed:
+            try:
+                self.route = find_route() or self.route
+            except Exception:  # noqa: BLE001 - telemetry must not fail a request
+                get_logger(__name__).exception("cannot find the route of the request")
+        if self.owns_span and self.entry is not None:
+            self.owns_span = False
+            method = self.method if self.method in signals.METHODS else "HTTP"
+            self._reporter.tracing.rename(self.entry, f"{method} {self.route}".rstrip())
+            if self.route:
+                self.entry.set_attribute("http.route", self.route)
+
+    def fail(self, error: BaseException) -> None:
+        """Count the request as failed, also if its status has been sent."""
+        self.status = 500
+        vars(error)["sightline_ids"] = self.ids  # the server logs it after the request
+
+    def finish(self, *, access_log: bool) -> None:
+        """Report the request, once."""
+        finished, self.finished = self.finished, True
+        if self.traced and not finished:
+            self.name_span()
+            self._reporter.report(self, time.perf_counter() - self._started, access_log=access_log)
+
+
+def current_request() -> Request | None:
+    """Return the request that is being served, if any."""
+    found = scope.current()
+    return found if isinstance(found, Request) and not found.finished else None
