@@ -18,10 +18,16 @@ from sightline_core import installation
 from sightline_core.errors import SightlineError
 
 PROJECT = tomllib.loads((Path(__file__).resolve().parents[2] / "pyproject.toml").read_text())["project"]
-DECLARED = {
-    extra: {canonicalize_name(Requirement(line).name) for line in lines}
-    for extra, lines in PROJECT["optional-dependencies"].items()
-}
+
+
+def list_declared(extra):
+    """The distributions of an extra, with those of the extras that it includes."""
+    wanted = [Requirement(line) for line in PROJECT["optional-dependencies"][extra]]
+    included = [list_declared(name) for item in wanted if item.name == PROJECT["name"] for name in item.extras]
+    return {canonicalize_name(item.name) for item in wanted}.union(*included)
+
+
+DECLARED = {extra: list_declared(extra) for extra in PROJECT["optional-dependencies"]}
 
 
 class _Distribution:

@@ -2,7 +2,6 @@
 
 import sys
 from contextlib import nullcontext
-from functools import partial
 from typing import Any
 
 import structlog
@@ -33,6 +32,8 @@ class AsgiMiddleware:
     async def __call__(self, scope: Any, receive: Any, send: Any) -> None:
         """Serve a request; pass on WebSockets, lifespan events and what an outer middleware counts."""
         if scope["type"] != "http" or (ENVIRON_KEY in scope and not scope[ENVIRON_KEY].finished):
+            if ENVIRON_KEY in scope:
+                scope[ENVIRON_KEY].offer_route(self._route, scope)
             await self.app(scope, receive, send)
             return
         request = scope[ENVIRON_KEY] = self._read_request(scope)
@@ -65,8 +66,7 @@ class AsgiMiddleware:
         request.is_asgi = True
         if token and request.traffic == "customer":
             scope["headers"] = [header for header in scope["headers"] if header[0] != _TRAFFIC]
-        if self._route is not None:
-            request.find_route = partial(self._route, scope)
+        request.offer_route(self._route, scope)
         return request
 
     async def _call_in_span(self, scope: Any, receive: Any, send: Any) -> None:

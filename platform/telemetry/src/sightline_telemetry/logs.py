@@ -10,6 +10,7 @@ import sys
 import time
 from collections.abc import Callable
 from datetime import UTC, datetime
+from functools import lru_cache
 from typing import Any, cast
 
 import structlog
@@ -92,7 +93,7 @@ class NamedWriter:
 
     def __init__(self, writer: LineWriter, name: str) -> None:
         self.name = name
-        self.msg = writer.msg
+        self.msg = self.info = writer.msg
 
     def __getattr__(self, level: str) -> Callable[[str], None]:
         """Return the same method for every level; levels are filtered earlier."""
@@ -144,11 +145,13 @@ class EventFormatter:
             line["span_id"] = ids.span_id
             line["dd.span_id"] = ids.dd_span_id
         for key, value in event.items():
-            name = scrub.as_text(key)
+            name = key if type(key) is str else scrub.as_text(key)
             while name in line:  # a field cannot overwrite a standard one
                 name += "_"
             line[name] = scrub.field(name, value)
-        return line | {key: value for key, value in self._tags.items() if key not in line}
+        for key, value in self._tags.items():
+            line.setdefault(key, value)
+        return line
 
 
 def _find_own_processors() -> list[Processor]:
@@ -173,7 +176,13 @@ def render(_logger: Any, _method: str, event: EventDict) -> str:
 
 def rfc3339(seconds: float) -> str:
     """Format Unix seconds as `2026-01-31T12:00:00.000000Z`."""
-    return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+    whole, microseconds = divmod(round(seconds * 1e6), 1_000_000)
+    return f"{_format_second(whole)}.{microseconds:06d}Z"
+
+
+@lru_cache(maxsize=1)
+def _format_second(second: int) -> str:
+    return datetime.fromtimestamp(second, UTC).strftime("%Y-%m-%dT%H:%M:%S")
 
 
 class JsonLogHandler(logging.Handler):

@@ -3,7 +3,7 @@
 They are kept in memory; KPIs, which must survive a crash, use the outbox instead (`kpi.py`).
 """
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Protocol
 
 from .checks import Checker
@@ -44,6 +44,11 @@ class Metrics:
     def gauge(self, name: str, value: float, attributes: Mapping[str, str] | None = None) -> None:
         """Set a gauge."""
         self._emit(name, "gauge", value, attributes or {})
+
+    def bind(self, instrument: Instrument, attributes: Mapping[str, str]) -> Callable[[float], None]:
+        """Return a function that records values of one series, which is checked only now."""
+        checked = self.checker.check(instrument.name, instrument.kind, 0, attributes, kpi=False)
+        return lambda value: self._meter.emit(checked[0], value, checked[1]) if checked else None
 
     def flush(self, timeout_s: float = 5.0) -> None:
         """Send the buffered values."""

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import nullcontext
-from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import structlog
@@ -36,19 +35,20 @@ class RequestMiddleware:
         """Serve a request."""
         outer = current_request()
         if outer is not None and (outer.is_asgi or environ.get(ENVIRON_KEY) is outer):
+            outer.offer_route(self._route, environ)
             return self.app(environ, start_response)  # wrapped twice, or mounted in another app
         structlog.contextvars.clear_contextvars()  # left by the last request of this thread
         token, baggage = environ.get(traffic.WSGI_KEY), environ.get("HTTP_BAGGAGE", "")
         request = Request(self._reporter, environ["REQUEST_METHOD"], environ.get("PATH_INFO", ""), token, baggage)
         if request.traffic == "customer":
             environ.pop(traffic.WSGI_KEY, None)
-        if self._route is not None:
-            request.find_route = partial(self._route, environ)
+        request.offer_route(self._route, environ)
         scopes.push(request)
         environ[ENVIRON_KEY] = request
         tracing, app = self._reporter.tracing, self.app
         if self._traced is not None and request.traced:
-            request.adopt(tracing.server_span())
+            if outer is None:  # else the span is that of a response which was never closed
+                request.adopt(tracing.server_span())
             app = self._traced if request.entry is None else app
 
         def start(status: str, headers: list[tuple[str, str]], exc_info: Any = None) -> Any:
@@ -90,27 +90,35 @@ class RequestMiddleware:
 class Body:
     """A response body that tells when it fails and when it is closed."""
 
-    __slots__ = ("_body", "_on_close", "_on_error")
+    __slots__ = ("_body", "_chunks", "_on_close", "_on_error")
 
     def __init__(
         self, body: Any, on_close: Callable[[], None], on_error: Callable[[Exception], None] = lambda _: None
     ) -> None:
         self._body = body
+        self._chunks: Iterator[bytes] | None = None
         self._on_close = on_close
         self._on_error = on_error
 
     def __iter__(self) -> Iterator[bytes]:
+        return self  # ddtrace closes the iterator, not the body
+
+    def __next__(self) -> bytes:
         try:
-            for chunk in self._body:  # noqa: UP028 - `yield from` would close the body a second time
-                yield chunk
+            if self._chunks is None:
+                self._chunks = iter(self._body)
+            return next(self._chunks)
+        except StopIteration:
+            raise
         except Exception as error:
             self._on_error(error)
             raise
 
     def close(self) -> None:
-        """Close the body."""
+        """Close the body, once."""
+        body, self._body = self._body, ()
         try:
-            close = getattr(self._body, "close", None)
+            close = getattr(body, "close", None)
             if close is not None:
                 close()
         finally:

@@ -3,7 +3,8 @@
 import threading
 import time
 from collections.abc import Callable
-from typing import cast
+from functools import cache, partial
+from typing import Any, cast
 
 from . import load_runs, scope, signals, traffic
 from .health import is_health
@@ -23,6 +24,7 @@ class Reporter:
         self.traffic_key = traffic_key
         self.has_app = False
         self._metrics = metrics
+        self._find_series = cache(self._bind_series)
         self._routes: set[str] = set()
         self._lock = threading.Lock()
         self._log = get_logger("sightline.request")
@@ -30,15 +32,14 @@ class Reporter:
     def report(self, request: "Request", seconds: float, *, access_log: bool) -> None:
         """Record the metrics of a request and log it."""
         route = request.route or signals.UNMATCHED
-        common = {
-            "http.route": route if route in self._routes else self._admit(route),
-            "http.request.method": request.method if request.method in signals.METHODS else "_OTHER",
-            "status_class": f"{min(max(request.status // 100, 2), 5)}xx",
-            "traffic": request.traffic,
-        }
-        self._metrics.distribution(signals.HTTP_DURATION.name, seconds, common)
-        outcome = "bad" if request.status >= 500 else "good"
-        self._metrics.count(signals.HTTP_REQUESTS.name, 1, {**common, "outcome": outcome})
+        count, record = self._find_series(
+            route if route in self._routes else self._admit(route),
+            request.method if request.method in signals.METHODS else "_OTHER",
+            min(max(request.status // 100, 2), 5),
+            request.traffic,
+        )
+        record(seconds)
+        count(1)
         if access_log:
             self._log.info(
                 "request",
@@ -50,6 +51,13 @@ class Reporter:
                 traffic=request.traffic,
                 **({"faults": request.faults} if request.faults else {}),
             )
+
+    def _bind_series(self, route: str, method: str, hundreds: int, kind: str) -> tuple[Callable[[float], None], ...]:
+        common = {"http.route": route, "http.request.method": method, "status_class": f"{hundreds}xx", "traffic": kind}
+        return (
+            self._metrics.bind(signals.HTTP_REQUESTS, {**common, "outcome": "bad" if hundreds == 5 else "good"}),
+            self._metrics.bind(signals.HTTP_DURATION, common),
+        )
 
     def _admit(self, route: str) -> str:
         """Return the tag of a new route. Beyond the limit they share one, because their requests must still count."""
@@ -71,12 +79,12 @@ class Request(scope.Scope):
     finished = False
     is_asgi = False
     owns_span = False
-    find_route: Callable[[], str | None] | None = None
 
     def __init__(self, reporter: Reporter, method: str, path: str, token: str | None, baggage: str) -> None:
         super().__init__(traffic.verify(token, reporter.traffic_key, time.time()), traced=not is_health(path))
         self.method = method
         self.path = path
+        self.route_finders: list[Callable[[], str | None]] = []
         self._baggage = baggage
         self._reporter = reporter
         self._started = time.perf_counter()
@@ -96,14 +104,20 @@ class Request(scope.Scope):
             if self.entry is None:  # a span that is not sampled has not announced its start
                 self.adopt(self._reporter.tracing.entry())
 
+    def offer_route(self, find: Callable[[Any], str | None] | None, source: Any) -> None:
+        """Ask `find(source)` for the route if no router has set one by the start of the response."""
+        if find is not None and not self.mount:
+            self.route_finders.append(partial(find, source))
+
     def name_span(self) -> None:
         """Settle the route and name the span by it. Spans of the team's own setup keep the names that monitors use."""
-        find_route, self.find_route = self.find_route, None
-        if find_route is not None and not self.routed:
+        while self.route_finders and not self.routed:
             try:
-                self.route = find_route() or self.route
+                if route := self.route_finders.pop()():
+                    self.route, self.routed = route, True
             except Exception:  # noqa: BLE001 - telemetry must not fail a request
                 get_logger(__name__).exception("cannot find the route of the request")
+        self.route_finders.clear()  # they refer to the environment, which refers to this request
         if self.owns_span and self.entry is not None:
             self.owns_span = False
             method = self.method if self.method in signals.METHODS else "HTTP"

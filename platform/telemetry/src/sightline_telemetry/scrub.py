@@ -5,6 +5,7 @@ or durations are not searched for card numbers; all others are.
 """
 
 import re
+from functools import lru_cache
 
 CARD, TOKEN, EMAIL, SECRET = "[card]", "[token]", "[email]", "[redacted]"
 
@@ -38,9 +39,10 @@ _TRAFFIC = re.compile(r"\b(?:synthetic|load)\.\d{1,20}\.[0-9a-f]{64}\b")
 _BEARER = re.compile(r"(?i)\b(bearer|basic|token)\s+[a-z0-9._~+/=-]{8,}")
 _JWT = re.compile(r"\beyJ[A-Za-z0-9_-]{6,4000}\.[A-Za-z0-9_-]{4,8000}\.[A-Za-z0-9_-]*")
 _KEYED = re.compile(r"\b(?:sk|pk|rk)_(?:live|test)_[A-Za-z0-9]{8,}|\bgh[pousr]_[A-Za-z0-9]{20,}|\bAKIA[0-9A-Z]{16}\b")
-# At least one of these occurs in any match of the patterns above, so that most text is searched only once.
+# One of these occurs in any match of the patterns above but `_LOGIN`, so that most text is searched only once.
+# In lower case: a search that ignores case is several times slower.
 _WORDS = re.compile(
-    r"(?i)bearer|basic|token|eyJ|_live_|_test_|gh[pousr]_|AKIA|passw|secret|ap[ip](?:lication)?[_-]?key|sig|cv[vc]|session|cookie|://|load\.|synth"
+    r"bearer|basic|token|eyj|_live_|_test_|gh[pousr]_|akia|passw|secret|ap[ip](?:lication)?[_-]?key|sig|cv[vc]|session|cookie|load\.|synth"
 )
 # Limited lengths: otherwise the search takes quadratic time for some inputs.
 _EMAIL = re.compile(r"[A-Za-z0-9._%+-]{1,64}(?:@|%40)[A-Za-z0-9-]{1,63}(?:\.[A-Za-z0-9-]{1,63})+")
@@ -54,11 +56,24 @@ _NO_DIGIT = re.compile(r"%20|\D")
 _HEX = frozenset("0123456789abcdefABCDEF-")
 _HEX_LETTERS = frozenset("abcdefABCDEF")
 _ID_LENGTH = 24  # hex digits of this length are a trace ID or a UUID, not a card number
+_MAX_CLEAN, _MAX_CLEAN_LENGTH = 4096, 256
+_clean: set[str] = set()  # most texts recur, such as hosts and routes; one with a secret is never kept
 
 
 def text(value: str) -> str:
     """Return `value` without card numbers, secrets and e-mail addresses."""
-    if _WORDS.search(value):
+    if value in _clean:
+        return value
+    cleaned = _scrub(value)
+    if cleaned == value and len(value) <= _MAX_CLEAN_LENGTH:
+        if len(_clean) >= _MAX_CLEAN:
+            _clean.clear()
+        _clean.add(value)
+    return cleaned
+
+
+def _scrub(value: str) -> str:
+    if "@" in value or not value.isascii() or _WORDS.search(value.lower()):
         value = _PAIR.sub(lambda match: f"{match[1]}{SECRET}", value)
         value = _LOGIN.sub(SECRET, _COOKIE.sub(lambda match: f"{match[1]} {SECRET}", value))
         value = _BEARER.sub(lambda match: f"{match[1]} {TOKEN}", value)
@@ -106,9 +121,12 @@ def attribute(key: str, value: str) -> str:
     """Scrub the value of an attribute: fields known to be IDs or times are kept, secrets replaced."""
     if key in KNOWN_NUMERIC:
         return value
-    if _SECRET_KEYS.search(key):
-        return SECRET
-    return text(value)
+    return SECRET if _is_secret(key) else text(value)
+
+
+@lru_cache(maxsize=1024)
+def _is_secret(key: str) -> bool:
+    return _SECRET_KEYS.search(key) is not None
 
 
 def luhn(digits: str) -> bool:

@@ -107,9 +107,9 @@ def patch_rq(active: "Active", rq: Any) -> None:
             raise
 
     if rq.get_current_job() is not None:  # configured by the import of a job, which is past the hooks above
-        logs.restore()
+        around(os, "_exit")(_finish_and_exit)
 
-        @around(os, "_exit")
-        def leave(original: Any, status: int) -> None:
-            exits.run_limited(exits.finish)
-            original(status)
+
+def _finish_and_exit(original: Any, status: int) -> None:
+    exits.run_limited(exits.finish)
+    original(status)

@@ -202,7 +202,7 @@ class DdTracing:
         """Trace requests by ddtrace's WSGI middleware."""
         from ddtrace.contrib.wsgi import DDWSGIMiddleware
 
-        traced = DDWSGIMiddleware(app, app_is_iterator=True)  # otherwise it does not close the body
+        traced = DDWSGIMiddleware(app)
 
         def serve(environ: Any, start_response: Any) -> Any:
             self._tracer.context_provider.activate(None)  # the caller of this thread's last request

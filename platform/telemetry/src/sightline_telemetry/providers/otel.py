@@ -3,6 +3,7 @@
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from opentelemetry import context as otel_context
@@ -20,8 +21,9 @@ from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.propagation import create_propagator
 from sightline_telemetry.request import current_request
+from sightline_telemetry.routes import from_template
 from sightline_telemetry.settings import Settings
-from sightline_telemetry.signals import METHODS, route_tag
+from sightline_telemetry.signals import METHODS
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 
 from .otel_context import OtelContext
@@ -61,7 +63,7 @@ def _set_span_name(span: Span, environ: Mapping[str, object]) -> None:
     rule = flask.request.url_rule
     method = str(environ["REQUEST_METHOD"])
     known = method if method in METHODS else "HTTP"
-    span.update_name(f"{known} {route_tag(rule.rule)}" if rule is not None else known)
+    span.update_name(f"{known} {from_template(rule.rule)}" if rule is not None else known)
 
 
 class _Handle:
@@ -94,23 +96,27 @@ class _Processor(BatchSpanProcessor):
         self._batch_processor.shutdown(int(self.timeout_s * 1000))
 
 
+@cache
+def _warn_of_second_histogram() -> None:
+    help_ = "filter queries by the tag `traffic`, which only Sightline's has"
+    get_logger(__name__).warning("OpenTelemetry records http.server.request.duration, too", help=help_)
+
+
+def _take_over(span: Span) -> _Handle:
+    """Return a server span of the program's own setup, whose histogram has our name with the stable conventions."""
+    if "http.request.method" in getattr(span, "attributes", ()) and hasattr(get_meter_provider(), "shutdown"):
+        _warn_of_second_histogram()  # neither can be dropped: monitors may use the one, and SLOs need the other
+    return _Handle(span)
+
+
 class _Adopter(SpanProcessor):
     """Tells requests their spans, if the program's own provider opens them, as under `opentelemetry-instrument`."""
-
-    _checked = False
 
     def on_start(self, span: Any, parent_context: Any = None) -> None:
         """Hand a server span to the current request."""
         del parent_context
-        if span.kind is not SpanKind.SERVER:
-            return
-        if request := current_request():
-            request.adopt(_Handle(span))
-        # With the stable conventions, the program's histogram has the name of ours. Either may be in use.
-        if not self._checked and "http.request.method" in span.attributes and hasattr(get_meter_provider(), "shutdown"):
-            help_ = "filter queries by the tag `traffic`, which only Sightline's has"
-            get_logger(__name__).warning("OpenTelemetry records http.server.request.duration, too", help=help_)
-        self._checked = True
+        if span.kind is SpanKind.SERVER and (request := current_request()):
+            request.adopt(_take_over(span))
 
     def force_flush(self, timeout_millis: int = 0) -> bool:
         """Return True, or the provider would skip the processors after this one."""
@@ -221,7 +227,9 @@ class OtelTracing(OtelContext):
 
     def server_span(self) -> _Handle | None:
         """Return the current span if it is a server's, or not sampled: then it has no kind."""
-        return self.current() if getattr(trace.get_current_span(), "kind", SpanKind.SERVER) is SpanKind.SERVER else None
+        span = trace.get_current_span()
+        context, kind = span.get_span_context(), getattr(span, "kind", SpanKind.SERVER)
+        return _take_over(span) if context.is_valid and not context.is_remote and kind is SpanKind.SERVER else None
 
     def rename(self, span: _Handle, name: str) -> None:
         """Set the name of the span."""

@@ -54,7 +54,10 @@ def scrub_span(span: ReadableSpan) -> ReadableSpan:
 
 
 def _attributes(attributes: Mapping[str, AttributeValue] | None) -> dict[str, AttributeValue]:
-    return {key: _value(key, value) for key, value in (attributes or {}).items()}
+    if not attributes:
+        return {}
+    plain = getattr(attributes, "copy", lambda: attributes)()  # the SDK's mapping is slow to iterate
+    return {key: _value(key, value) for key, value in plain.items()}
 
 
 def _value(key: str, value: AttributeValue) -> AttributeValue:

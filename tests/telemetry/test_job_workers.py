@@ -1,0 +1,70 @@
+"""Celery's prefork pool and RQ's forking workers, on a real Redis, stopped by SIGTERM."""
+
+from contextlib import ExitStack
+
+import pytest
+
+from tests.support.redis import redis_server
+from tests.support.service import wait_for
+
+from .receivers import receiver
+from .servers import LAUNCHERS, count, read_log, running, stop
+
+CELERY = "celery -A job_app worker --concurrency 2 --without-mingle --without-gossip"
+WORKERS = {
+    "celery": [CELERY],
+    "celery-recycled": [f"{CELERY} --max-tasks-per-child 1"],
+    "celery-threads": [f"{CELERY} --pool threads"],
+    "rq": ["rq worker -c job_app"] * 2,
+    "rq-simple": ["rq worker -c job_app -w rq.SimpleWorker"],
+}
+ACTIONS = ["work", "fail", "work", "work", "hold"]
+IN_CI = {("celery", "otel", ""), ("rq", "otel", "")}
+CASES = [
+    pytest.param(worker, *setup, marks=pytest.mark.slow if (worker, *setup) in IN_CI else pytest.mark.extended)
+    for worker in WORKERS
+    for setup in [("none", ""), ("otel", ""), ("ddtrace", ""), *LAUNCHERS.items()]
+]
+
+
+def run_jobs(commands, mode, launcher, folder):
+    with redis_server() as (url, _), receiver() as state, ExitStack() as stack:
+        client, *workers = (
+            stack.enter_context(running(f"{launcher} {command}", folder, state, mode, BROKER=url, RQ_REDIS_URL=url))
+            for command in (f"python -m job_app {commands[0].split()[0]} {' '.join(ACTIONS)}", *commands)
+        )
+        assert client.wait(60) == 0
+        wait_for(lambda: len(read_log(folder, message="note")) == len(ACTIONS) + 1, 60)
+        stop(folder, *workers)
+    return state
+
+
+@pytest.mark.parametrize(("worker", "mode", "launcher"), CASES)
+def test_jobs_continue_their_traces_and_lose_nothing(worker, mode, launcher, tmp_path):
+    """Also the job that is running at SIGTERM, and also under the tracer's own launcher."""
+    state = run_jobs(WORKERS[worker], mode, launcher, tmp_path)
+    notes = [line for line in read_log(tmp_path) if "wanted" in line]
+    assert len(notes) == 3 * len(ACTIONS) + 2
+    assert [line.get("trace_id") for line in notes] == [line["wanted"] for line in notes]
+    assert "ann@" not in (tmp_path / "log.jsonl").read_text()
+    if mode == "none":
+        return
+    assert count(state, "jobs.done", "traffic") == {("load",): len(ACTIONS)}
+    spans = {span.span_id: span for span in state.spans()}
+    assert len(spans) == len(state.spans())
+    assert {line["span_id"] for line in notes} <= spans.keys()
+    jobs = [span for span in spans.values() if span.kind == "consumer"]
+    assert sorted(span.trace_id for span in jobs) == sorted({line["wanted"] for line in notes})
+    assert all(span.parent_id in spans and span.resource.endswith("job_app.work") for span in jobs)
+    assert sum(span.error for span in jobs) == 1
+    if not launcher:
+        assert {span.service for span in jobs} == {"app"}
+        assert b"ann@" not in state.every_byte()
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("mode", ["otel", "ddtrace"])
+def test_rq_loses_nothing_if_only_the_job_configures(mode, tmp_path):
+    state = run_jobs(["rq worker"], mode, "", tmp_path)
+    assert count(state, "jobs.done") == {(): len(ACTIONS)}
+    assert sum(span.name == "job" for span in state.spans()) == len(ACTIONS)
