@@ -111,10 +111,10 @@ def test_what_follows_a_response_does_not_change_it():
 
 OVERLAPPING = """
 import threading
-from flask import Flask
 from sightline_telemetry import configure_from_env
 
 telemetry = configure_from_env("payments")
+from flask import Flask
 app = Flask("payments")
 telemetry.instrument_flask(app)
 telemetry.instrument_flask(app)
@@ -138,5 +138,6 @@ def test_overlapping_requests_of_one_trace_are_each_named(tmp_path):
     """The filter gets them from ddtrace together, such as a payment that hangs and its cancellation."""
     with receiver() as state:
         run_script(OVERLAPPING, tmp_path, environment(state, "ddtrace"))
+    assert {span.name for span in state.spans()} == {"flask.request", "flask.application", "flask.response"}
     entries = sorted((span.resource, span.attributes["http.route"]) for span in state.spans() if span.kind == "server")
     assert entries == [("DELETE /payments/:key", "/payments/:key"), ("POST /payments/:key", "/payments/:key")]

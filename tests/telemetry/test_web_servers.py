@@ -11,13 +11,13 @@ from contextlib import closing, contextmanager, suppress
 import pytest
 
 from sightline_telemetry import traffic
-from tests.support.servers import ports
 from tests.support.service import wait_for
 
 from .receivers import receiver
 from .servers import KEY, LAUNCHERS, count, read_log, running, stop
 
-GUNICORN, UVICORN = "gunicorn --bind 127.0.0.1:{port}", "uvicorn --host 127.0.0.1 --port {port}"
+GUNICORN = "gunicorn --bind 127.0.0.1:{port}"
+UVICORN = "uvicorn --host 127.0.0.1 --port {port} --timeout-worker-healthcheck 60"
 SERVERS = {
     "django-wsgi": f"{GUNICORN} --workers 2 --threads 2 django_app:wsgi",
     "django-preload": f"{GUNICORN} --workers 2 --preload django_app:wsgi",
@@ -60,7 +60,8 @@ def get(port, path):
 
 @contextmanager
 def serving(command, folder, mode, **variables):
-    [port] = ports.free(1)
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = probe.getsockname()[1]
 
     def answers():
         assert process.poll() is None
@@ -92,7 +93,8 @@ def test_each_request_is_counted_traced_and_logged_once(server, mode, launcher, 
     # The launchers' spans end before these, so that a span in them starts a trace.
     assert strays <= ({"background", "stream"} if launcher else set())
     assert all(line["trace_id"] == line["wanted"] for line in read_log(tmp_path, message="note", place="stream"))
-    errors = [line for line in read_log(tmp_path) if "RuntimeError" in line.get("exception", "")]
+    # asyncio logs an exception that nobody retrieved when it is collected, outside of the request.
+    errors = [line for line in read_log(tmp_path) if "exception" in line and line["logger"] != "asyncio"]
     assert {sent[line["trace_id"]] for line in errors} == {("/boom", 500), ("/stream", 500)}
     assert bool(read_log(tmp_path, message="lifespan ended")) == ("fastapi" in server)
     assert "ann@" not in (tmp_path / "log.jsonl").read_text()
@@ -164,3 +166,16 @@ def test_fastapi_s_own_telemetry_is_kept_and_its_histogram_is_named(tmp_path):
     assert entries == ["GET /items/{id}"]
     assert count(state, "http.server.request.duration", "traffic")["load",] == 1
     assert len(read_log(tmp_path, message="OpenTelemetry records http.server.request.duration, too")) == 1
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("mode", LAUNCHERS)
+@pytest.mark.parametrize("mounted", [False, True])
+def test_flask_counts_once_under_a_launcher_or_in_another_app(mode, mounted, tmp_path):
+    command = f"{UVICORN} --factory flask_app:mount" if mounted else f"{LAUNCHERS[mode]} {GUNICORN} flask_app:wsgi"
+    with serving(command, tmp_path, mode) as (state, process, port):
+        trace = get(port, "/items/1?")
+        stop(tmp_path, process)
+    assert count(state, "http.server.requests", "http.route") == {("/items/:id",): 1}
+    assert sum(span.kind == "server" and span.trace_id == trace for span in state.spans()) == 1
+    assert [line["trace_id"] for line in read_log(tmp_path, message="request")] == [trace]

@@ -27,7 +27,7 @@ def guard(app):
 
 
 @app.get("/items/{id:int}")
-@router.get("/items/{id}")
+@router.get("/items/{id:str}")
 async def item(trace: str, tasks: BackgroundTasks):
     await asyncio.sleep(0)
     note("view", trace)

@@ -247,7 +247,8 @@ def restore() -> None:
             for handler in consoles if _handler.is_console else ():
                 if logger.name.startswith(_SERVER_LOGGERS) or type(handler.formatter).__module__.startswith("celery."):
                     logger.removeHandler(handler)
-    logging.getLogger("uvicorn.access").addFilter(_is_outside_request)  # ours logs it, without the query
+        if logger.name == "uvicorn.access" and set(logger.handlers) <= {_handler, *consoles}:
+            logger.addFilter(_is_outside_request)  # our access log has the others
 
 
 def restore_after(setup: Callable[..., Any], *args: Any, **kwargs: Any) -> Any:

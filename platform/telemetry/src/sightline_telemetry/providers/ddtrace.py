@@ -12,6 +12,8 @@ from collections.abc import Iterator, Mapping, MutableMapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any
 
+from wrapt import register_post_import_hook
+
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.request import current_request
 from sightline_telemetry.settings import Settings
@@ -105,7 +107,6 @@ class DdTracing:
         prepare(settings)
         import ddtrace
         from ddtrace.internal import core
-        from ddtrace.internal.module import ModuleWatchdog
         from ddtrace.propagation.http import HTTPPropagator
         from ddtrace.trace import tracer
 
@@ -128,7 +129,7 @@ class DdTracing:
         tracer.configure(trace_processors=[*filters, ScrubbingFilter()])
         core.on("trace.span_start", _adopt)
         ddtrace.patch(flask=True, urllib3=True)
-        ModuleWatchdog.register_module_hook("flask", remove_unneeded_wrappers)  # runs after the hook of `patch`
+        register_post_import_hook(remove_unneeded_wrappers, "flask")  # runs after the hook of `patch`
 
     @contextmanager
     def span(
