@@ -40,7 +40,7 @@ def install(active: "Active") -> None:
         "starlette.routing": lambda _, module: web.patch_routes(module.Route, module.Mount),
         "fastapi.routing": lambda _, module: web.patch_routes(module.APIRoute),
         "uvicorn.server": _patch_uvicorn,
-        **{module: partial(_warn_without_app, *place) for module, *place in _SERVERS},
+        **{server[0]: partial(_warn_without_app, *server[1:]) for server in _SERVERS},
     }
     for name, hook in hooks.items():
         register_post_import_hook(partial(_run_hook, hook, active), name)
