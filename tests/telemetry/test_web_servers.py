@@ -95,7 +95,8 @@ def test_each_request_is_counted_traced_and_logged_once(server, mode, launcher, 
     assert all(line["trace_id"] == line["wanted"] for line in read_log(tmp_path, message="note", place="stream"))
     # asyncio logs an exception that nobody retrieved when it is collected, outside of the request.
     errors = [line for line in read_log(tmp_path) if "exception" in line and line["logger"] != "asyncio"]
-    assert {sent[line["trace_id"]] for line in errors} == {("/boom", 500), ("/stream", 500)}
+    # By route: under ddtrace-run with uvloop, a complete stream logs an error, too, also without Sightline.
+    assert {sent[line["trace_id"]][0] for line in errors} == {"/boom", "/stream"}
     assert bool(read_log(tmp_path, message="lifespan ended")) == ("fastapi" in server)
     assert "ann@" not in (tmp_path / "log.jsonl").read_text()
     assert not [line for line in read_log(tmp_path, level="warning") if line["logger"].startswith(("sightl", "opent"))]
