@@ -29,6 +29,9 @@ PROCESS_TAGS = {"service": "job", "env": "deployment_environment_name", "version
 Prometheus always has `job`, and the others only if `otlp.promote_resource_attributes` lists them.
 """
 
+_LONG_SECONDS = tuple(map(float, (15, 20, 30, 45, 60, 90, 120, 180, 240, 300, 450, 600, 900, 1200, 1800, 2700, 3600)))
+_HOURS = tuple(3600.0 * hours for hours in (1.5, 2, 3, 4, 6, 8, 12, 18, 24))
+
 METRICS = {
     each.name: each
     for each in (
@@ -45,7 +48,7 @@ METRICS = {
             "s",
             "http_server_request_duration_seconds",
             ("http.route", "http.request.method", "status_class", "traffic"),
-            (0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.3, 0.5, 0.75, 1.0, 2.5, 5.0, 7.5, 10.0),
+            (0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.3, 0.5, 0.75, 1.0, 2.5, 5.0, 7.5, 10.0, *_LONG_SECONDS),
         ),
         Metric(
             "sightline.journey.runs",
@@ -60,7 +63,7 @@ METRICS = {
             "s",
             "sightline_journey_duration_seconds",
             ("journey", "outcome", "location", "traffic"),
-            (0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 7.5, 10.0, 15.0, 20.0, 30.0, 60.0, 120.0),
+            (0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 7.5, 10.0, *_LONG_SECONDS),
         ),
         Metric(
             "sightline.journey.flaky",
@@ -92,7 +95,7 @@ METRICS = {
             "s",
             "shop_orders_fulfilment_duration_seconds",
             ("traffic",),
-            (0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1800.0, 3600.0),
+            (0.5, 1.0, 2.5, 5.0, 10.0, *_LONG_SECONDS, *_HOURS),
         ),
         Metric(
             "shop.payments.attempted", "counter", "{payment}", "shop_payments_attempted_total", ("provider", "traffic")
