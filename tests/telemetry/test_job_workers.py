@@ -19,7 +19,7 @@ WORKERS = {
     "rq-simple": ["rq worker -c job_app -w rq.SimpleWorker"],
 }
 ACTIONS = ["work", "fail", "work", "work", "hold"]
-IN_CI = {("celery", "otel", ""), ("rq", "otel", "")}
+IN_CI = {("celery", "otel", "")}
 CASES = [
     pytest.param(worker, *setup, marks=pytest.mark.slow if (worker, *setup) in IN_CI else pytest.mark.extended)
     for worker in WORKERS

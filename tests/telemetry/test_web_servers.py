@@ -37,7 +37,7 @@ REQUESTS = [
     ("/boom?", "/boom", 500),
     ("/hold?", "/hold", 200),
 ]
-IN_CI = {("django-wsgi", "ddtrace", ""), ("fastapi-single", "otel", "")}
+IN_CI = {("fastapi-single", "otel", "")}
 SETUPS = [("none", ""), ("otel", ""), ("ddtrace", ""), *LAUNCHERS.items()]
 CASES = [
     pytest.param(server, *setup, marks=pytest.mark.slow if (server, *setup) in IN_CI else pytest.mark.extended)

@@ -27,7 +27,7 @@ def guard(app):
 
 
 @app.get("/items/{id:int}")
-@router.get("/items/{id:str}")
+@router.get("/items/{id}")  # noqa: FAST003 - only the route matters
 async def item(trace: str, tasks: BackgroundTasks):
     await asyncio.sleep(0)
     note("view", trace)
