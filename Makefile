@@ -113,7 +113,7 @@ images: # build the container images (ARGS="vault-helper --registry registry.exa
 release: install # build the release of this commit in dist/ (ARGS="build", "sbom", "sign", or --help)
 	@$(CLEAN) $(PY) .make/release $(ARGS)
 
-compose-test: install # build the images and serve an order, where a Docker engine is
+compose-test: install # start the shop in containers and see an SLO with data, where a Docker engine is
 	@$(CLEAN) .make/compose-test
 
 clean: ## remove what make built

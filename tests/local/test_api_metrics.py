@@ -135,3 +135,20 @@ def test_several_queries_in_one_request_and_top(backend):
     query = "sum:nothing{*},sum:invoices.sent{*}.as_count()," + lowest
     series = backend.api("GET", f"/api/v1/query?query={quote(query)}")["series"]
     assert [(line["query_index"], line["pointlist"][0][1]) for line in series] == [(1, 97), (2, 7)]
+
+
+def test_a_part_of_a_guarded_alert_is_an_incident_only_with_that_alert(backend):
+    def create(**body):
+        created = backend.api("POST", "/api/v1/monitor", {"name": "Guarded", **body})["id"]
+        until(lambda: backend.api("GET", f"/api/local/v1/monitors/{created}")["state"] == "ALERT")
+        return created
+
+    def list_alerts():
+        incidents = backend.api("GET", "/api/local/v1/incidents")["incidents"]
+        return {alert["id"] for incident in incidents for alert in incident["alerts"] if alert["name"] == "Guarded"}
+
+    query = "sum(last_10m):sum:invoices.sent{*}.as_count() > 1"
+    first, second = (create(type="query alert", query=query, tags=[tag]) for tag in ("part:events", "part:failures"))
+    assert list_alerts() == set()
+    whole = create(type="composite", query=f"{first} && {second}")
+    assert list_alerts() == {first, second, whole}

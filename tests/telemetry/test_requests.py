@@ -141,3 +141,19 @@ def test_overlapping_requests_of_one_trace_are_each_named(tmp_path):
     assert {span.name for span in state.spans()} == {"flask.request", "flask.application", "flask.response"}
     entries = sorted((span.resource, span.attributes["http.route"]) for span in state.spans() if span.kind == "server")
     assert entries == [("DELETE /payments/:key", "/payments/:key"), ("POST /payments/:key", "/payments/:key")]
+
+
+@pytest.mark.parametrize(
+    ("waited_s", "uploading", "expected"), [(1, False, "4xx"), (5, False, "5xx"), (5, True, "4xx")]
+)
+def test_a_client_that_gives_up_on_a_hanging_view_is_a_bad_request(monkeypatch, waited_s, uploading, expected):
+    messages = [{"type": "http.request", "more_body": uploading}, {"type": "http.disconnect"}]
+
+    async def inner(_scope, receive, _send):
+        while messages:
+            await receive()
+
+    monkeypatch.setattr("sightline_telemetry.request.Request.elapsed_s", waited_s)
+    app, counted = instrument(inner, "asgi")
+    asyncio.run(app({"type": "http", "method": "GET", "path": "/"}, lambda: asyncio.sleep(0, messages.pop(0)), None))
+    assert counted == {("unmatched", expected): 1}

@@ -13,6 +13,8 @@ from .request import Reporter, Request
 
 CLIENT_CLOSED = 499
 """nginx' status for a request whose client has left before the response."""
+TIMEOUT_S = 4.0
+"""A client that leaves after waiting so long has timed out. Otherwise, a hanging view would count as good."""
 _TRAFFIC = traffic.HEADER.encode()
 _BODIES = frozenset({"http.response.body", "http.response.pathsend", "http.response.zerocopysend"})
 
@@ -103,7 +105,8 @@ class _Exchange:
         if message["type"] == "http.disconnect":
             self.disconnected = True
             if not self._started:
-                self._request.status = CLIENT_CLOSED
+                timed_out = self._uploaded and self._request.elapsed_s >= TIMEOUT_S
+                self._request.status = 504 if timed_out else CLIENT_CLOSED
         elif not message.get("more_body"):
             self._uploaded = True
         return message

@@ -76,7 +76,7 @@ def declare_distribution(
     unit: str = "s",
     bounds: Sequence[float] = (),
 ) -> Distribution:
-    """Declare a distribution. `bounds` are the limits of its histogram with OpenTelemetry; for seconds 5 ms to 10 s."""
+    """Declare a distribution. `bounds` are the limits of its histogram with OpenTelemetry; for seconds 5 ms to 1 h."""
     limits = tuple(bounds) or (SECONDS if unit == "s" else ())
     return Distribution(_declare(name, "distribution", description, attributes, unit=unit, bounds=limits))
 

@@ -27,6 +27,7 @@ Clock = Callable[[], float]
 
 _SERVER_LOGGERS = ("uvicorn", "gunicorn.error", "django.server", "rq.")
 _handler: "JsonLogHandler | None" = None
+_plain: "tuple[dict[str, Any], EventFormatter, LineWriter] | None" = None
 
 
 class LineWriter:
@@ -104,7 +105,7 @@ class EventFormatter:
     """The structlog processors that format an event as JSON."""
 
     def __init__(self, settings: Settings, find_ids: FindIds, clock: Clock = time.time) -> None:
-        self._service_fields = {
+        self.service_fields = {
             "service": settings.service,
             "env": settings.env,
             "version": settings.version,
@@ -112,9 +113,9 @@ class EventFormatter:
             "dd.env": settings.env,
             "dd.version": settings.version,
         }
-        self._tags = dict(settings.tags)
-        self._find_ids = find_ids
-        self._clock = clock
+        self.tags = dict(settings.tags)
+        self.find_ids = find_ids
+        self.clock = clock
 
     def processors(self) -> list[Processor]:
         """Return the processors in order, after those of the program; the last one returns the line."""
@@ -131,15 +132,15 @@ class EventFormatter:
         origin = event.pop(log_records.ORIGIN, None)
         if not isinstance(origin, Origin):
             level = "error" if method == "exception" else method
-            origin = Origin(self._clock(), level, getattr(logger, "name", ""))
+            origin = Origin(self.clock(), level, getattr(logger, "name", ""))
         line: dict[str, Any] = {
             "timestamp": rfc3339(origin.created),
             "level": origin.level,
             "logger": origin.logger,
             "message": scrub.text(scrub.as_text(event.pop("event", ""))),
-            **self._service_fields,
+            **self.service_fields,
         }
-        ids = self._find_ids() or origin.ids
+        ids = self.find_ids() or origin.ids
         if ids is not None:
             line["trace_id"] = line["dd.trace_id"] = ids.trace_id
             line["span_id"] = ids.span_id
@@ -149,7 +150,7 @@ class EventFormatter:
             while name in line:  # a field cannot overwrite a standard one
                 name += "_"
             line[name] = scrub.field(name, value)
-        for key, value in self._tags.items():
+        for key, value in self.tags.items():
             line.setdefault(key, value)
         return line
 
@@ -209,16 +210,19 @@ class JsonLogHandler(logging.Handler):
 
 def configure(settings: Settings, find_ids: FindIds) -> None:
     """Configure structlog and `logging` to write JSON to the log file or standard output."""
-    global _handler
+    global _handler, _plain  # noqa: PLW0603 - logging is set up for the whole process
     level = getattr(logging, settings.log_level.upper(), logging.INFO)
     writer = LineWriter(settings.log_file, lambda lost: get_logger(__name__).warning("log lines lost", lines=lost))
-    chain = EventFormatter(settings, find_ids).processors()
+    formatter = EventFormatter(settings, find_ids)
+    chain = formatter.processors()
     structlog.configure(
         processors=chain,
         wrapper_class=structlog.make_filtering_bound_logger(level),
         logger_factory=lambda name="": NamedWriter(writer, name),
         cache_logger_on_first_use=True,
     )
+    is_plain = level <= logging.INFO and not _find_own_processors()
+    _plain = ({**structlog.get_config(), "processors": [*chain]}, formatter, writer) if is_plain else None
     root = logging.getLogger()
     before, _handler = _handler, JsonLogHandler(chain, writer)
     for logger in _list_loggers():
@@ -228,6 +232,13 @@ def configure(settings: Settings, find_ids: FindIds) -> None:
     # These log every request, which our own access log does already.
     for name in ("werkzeug", "urllib3", "ddtrace", "opentelemetry"):
         logging.getLogger(name).setLevel(logging.WARNING)
+
+
+def find_plain_output() -> tuple[EventFormatter, LineWriter] | None:
+    """Return what formats and writes info lines; None if the program's level, processors or context affect them."""
+    if _plain is None or structlog.get_config() != _plain[0] or structlog.contextvars.get_contextvars():
+        return None
+    return _plain[1:]
 
 
 def restore() -> None:

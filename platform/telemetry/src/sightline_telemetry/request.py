@@ -7,6 +7,7 @@ from functools import cache, partial
 from typing import Any, cast
 
 from . import load_runs, scope, signals, traffic
+from .access_log import AccessLog
 from .health import is_health
 from .logs import get_logger
 from .metrics import Metrics
@@ -27,6 +28,7 @@ class Reporter:
         self._find_series = cache(self._bind_series)
         self._routes: set[str] = set()
         self._lock = threading.Lock()
+        self._access_log = AccessLog()
         self._log = get_logger("sightline.request")
 
     def report(self, request: "Request", seconds: float, *, access_log: bool) -> None:
@@ -41,15 +43,8 @@ class Reporter:
         record(seconds)
         count(1)
         if access_log:
-            self._log.info(
-                "request",
-                method=request.method,
-                route=route,
-                path=request.path,
-                status=request.status,
-                duration_ms=round(seconds * 1000, 3),
-                traffic=request.traffic,
-                **({"faults": request.faults} if request.faults else {}),
+            self._access_log.write(
+                request, method=request.method, route=route, path=request.path, status=request.status, seconds=seconds
             )
 
     def _bind_series(self, route: str, method: str, hundreds: int, kind: str) -> tuple[Callable[[float], None], ...]:
@@ -88,6 +83,11 @@ class Request(scope.Scope):
         self._baggage = baggage
         self._reporter = reporter
         self._started = time.perf_counter()
+
+    @property
+    def elapsed_s(self) -> float:
+        """The time since its arrival."""
+        return time.perf_counter() - self._started
 
     def adopt(self, entry: SpanHandle | None) -> None:
         """Take `entry` as the span of the request, unless it has one."""
@@ -135,7 +135,7 @@ class Request(scope.Scope):
         finished, self.finished = self.finished, True
         if self.traced and not finished:
             self.name_span()
-            self._reporter.report(self, time.perf_counter() - self._started, access_log=access_log)
+            self._reporter.report(self, self.elapsed_s, access_log=access_log)
 
 
 def current_request() -> Request | None:

@@ -91,7 +91,7 @@ JOURNEY_SECONDS = (0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 7.5, 10.0, *_LONG_SECONDS)
 DEFAULT_BOUNDS = (0.0, 5.0, 10.0, *(step * 10.0**power for power in range(1, 9) for step in (2.5, 5, 7.5, 10)))
 """For other units, such as bytes: OpenTelemetry's default bounds, continued from 10,000 to a billion."""
 
-_ROUTE = RuntimeValues(64)
+_ROUTE = RuntimeValues(256)
 _JOURNEY = RuntimeValues(64)
 _LOCATION = RuntimeValues(16)
 
@@ -191,7 +191,7 @@ QUEUE_AGE = Instrument(
     "s",
     "gauge",
     "Age of the oldest order that waits for fulfilment; 0 if none waits.",
-    {"queue": frozenset({"outbox", "stream"})},
+    {"queue": frozenset({"outbox", "stream"}), "traffic": TRAFFIC},
 )
 PAYMENTS_ATTEMPTED = _kpi("shop.payments.attempted", "{payment}", "Payments attempted.", provider=PROVIDERS)
 PAYMENTS_FAILED = _kpi(

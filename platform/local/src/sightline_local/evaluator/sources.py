@@ -5,10 +5,9 @@ from __future__ import annotations
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.composite import monitors_of
+from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.machine import worst_group
-from sightline_datadog.query import alerts, read_monitor_query
 from sightline_local.corrections import find_corrections
 
 if TYPE_CHECKING:
@@ -58,13 +57,8 @@ def sort_by_dependency(monitors: Iterable[Mapping[str, Any]]) -> list[Mapping[st
 
 def read_part_values(monitor: Mapping[str, Any], snapshot: Snapshot) -> dict[str, Any]:
     """Return the values of a composite monitor's parts by letter, in the order of its query."""
-    if monitor["type"] != "composite":
-        return {}
-    query, _ = read_monitor_query("composite", str(monitor["query"]))
-    if not isinstance(query, alerts.Composite):
-        return {}
     found = {}
-    for letter, monitor_id in zip("abcdefghij", dict.fromkeys(monitors_of(query.condition)), strict=False):
+    for letter, monitor_id in zip("abcdefghij", dict.fromkeys(list_part_ids(monitor)), strict=False):
         group_state = worst_group(snapshot.group_states.get(monitor_id, {}))
         if group_state is not None:
             found[letter] = group_state.values.get("value")

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from starlette.routing import Route
 
+from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.machine import worst_group
 from sightline_datadog.evaluate.monitor import prepare
 from sightline_datadog.query import canonical, parse_monitor_query, tree
@@ -32,6 +33,7 @@ MAX_LINES = 10
 # Each point of a chart is an evaluation of all groups.
 _POINTS, _POINTS_OF_MANY_GROUPS = 60, 12
 _SLICE_S = 10
+_GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
 _STATES = ("OK", "WARN", "ALERT", "NO DATA", "NOT EVALUATED")
 
 
@@ -68,7 +70,15 @@ class MonitorPages:
 
     def list_incidents(self, _request: Request) -> Response:
         """Return the alerts that fire, grouped by their cause."""
-        groups = (group for groups in self._explain_all(firing=True) for group in groups)
+        firing = list(self._explain_all(firing=True))
+        # One condition of an SLO's guarded alert is no incident, until the alert fires.
+        confirmed = {part for groups in firing for part in list_part_ids(groups[0].body)}
+        groups = (
+            group
+            for groups in firing
+            if _GUARD_PARTS.isdisjoint(groups[0].body["tags"]) or str(groups[0].body["id"]) in confirmed
+            for group in groups
+        )
         return answer({"incidents": find_incidents(self._backend.store, groups, self._backend.now_s())})
 
     def show_monitor(self, request: Request) -> Response:
