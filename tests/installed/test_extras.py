@@ -45,6 +45,7 @@ JOBS = [
     ("", ("slo", "test", f"{SPECS}/cart.yaml"), 0),
     ("", ("dashboards", "compile"), 0),
     ("", ("datadog", "query", "check", "avg:system.cpu.user{*}"), 0),
+    ("", ("drill", "list"), 0),
     ("", ("kube", "check", SPECS), 1),
     ("datadog", ("slo", "push", SPECS, "--project", "shop"), 2),
     ("browser", ("journeys", "list"), 0),
@@ -61,6 +62,7 @@ JOBS = [
     ("sbom", ("sbom", "python", str(Path(__file__).parents[2] / "requirements.lock"), "--out", "sbom.json"), 0),
     ("secops", ("secops", "replay", AUDIT_LOG), 1),
     ("sigma", ("secops", "sigma", "run", str(SECOPS / "examples/sigma"), AUDIT_LOG), 1),
+    ("demo", ("drill", "run", "no-fault"), 2),
     ("demo", ("demo", "--rate", "3", "--dir", "/dev/null/no"), 2),
 ]
 """An extra, a command that needs it, and how it ends where the extra is there."""
@@ -126,3 +128,22 @@ def test_a_service_and_its_tracer_import(mode: str, tmp_path: Path) -> None:
     code = f"import sightline_orders.app, sightline_telemetry.providers.{mode}"
     done = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
+
+
+PLAIN_APP = """
+from wsgiref.util import setup_testing_defaults
+from sightline_telemetry import configure_from_env
+
+app = configure_from_env("plain").instrument_wsgi(lambda _, start: start("200 OK", []) or [b""])
+setup_testing_defaults(environ := {})
+app(environ, lambda *_: None).close()
+__import__("os")._exit(0)  # nobody receives the export
+"""
+
+
+@pytest.mark.skipif(not EXTRA.startswith("telemetry"), reason="optional: only for the extras without Flask")
+def test_a_request_is_traced_without_flask(tmp_path):
+    env = {"SIGHTLINE_TELEMETRY": EXTRA.partition("-")[2] or "none", "SIGHTLINE_DOGSTATSD": "udp://127.0.0.1:1"}
+    env |= {"SIGHTLINE_AGENT_URL": NOBODY, "SIGHTLINE_OTLP_URL": NOBODY}
+    lines = subprocess.check_output([sys.executable, "-c", PLAIN_APP], cwd=tmp_path, env=env).splitlines()
+    assert [len(line["trace_id"]) for line in map(json.loads, lines) if line["message"] == "request"] == [32]

@@ -47,11 +47,7 @@ def create(settings: ServiceSettings) -> Flask:
     def ship(connection: Connection, message: Message) -> None:
         order_id = message.fields["order_id"]
         if faults.check(DROPPED, order_id):
-            # Raised, because ddtrace ignores an error without a traceback; caught, or the message would come again.
-            try:
-                raise MessageDroppedError("the order was not shipped")  # noqa: TRY301 - see above
-            except MessageDroppedError as error:
-                record_error(error)
+            record_error(MessageDroppedError("the order was not shipped"))
             _log.error("message dropped", order=order_id)
             return
         _log.info("shipping", order=order_id, deliveries=message.deliveries)

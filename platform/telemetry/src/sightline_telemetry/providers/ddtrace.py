@@ -89,7 +89,12 @@ class _Handle:
         self._span.set_tag(key, str(value).lower() if isinstance(value, bool) else value)
 
     def record_error(self, error: BaseException) -> None:
-        self._span.set_exc_info(type(error), error, error.__traceback__)
+        if error.__traceback__ is None:  # it was never raised, and ddtrace would ignore it
+            self._span.error = 1
+            name = f"{type(error).__module__}.{type(error).__name__}"
+            self._span.set_tags({"error.type": name, "error.message": str(error)})
+        else:
+            self._span.set_exc_info(type(error), error, error.__traceback__)
 
 
 def _adopt(span: Any) -> None:
