@@ -42,6 +42,7 @@ def serving(folder: Path, openmetrics: str) -> AbstractContextManager[str]:
         address = f"127.0.0.1:{ports.free(1)[0]}"
         command = [program("prometheus"), "--config.file=prometheus.yml", "--storage.tsdb.path=data"]
         command += [f"--web.listen-address={address}", "--storage.tsdb.retention.time=90d", "--log.level=error"]
+        command += ["--web.enable-otlp-receiver"]
         process = subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         try:
             _wait(f"http://{address}/-/ready")
