@@ -147,7 +147,7 @@ def measure(framework: str, mode: str, turns: int, env: dict[str, str]) -> list[
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--turns", type=int, default=21)
+    parser.add_argument("--turns", type=int, default=41)
     parser.add_argument("--child", nargs=3, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.child:

@@ -42,7 +42,7 @@ class AccessLog:
             return
         formatter, writer = output
         head, middle, tail = _encode_constants(formatter, method, route, request.traffic)
-        if ids := formatter.find_ids():
+        if ids := request.ids or formatter.find_ids():
             head += (
                 f',"trace_id":"{ids.trace_id}","dd.trace_id":"{ids.trace_id}"'
                 f',"span_id":"{ids.span_id}","dd.span_id":"{ids.dd_span_id}"'

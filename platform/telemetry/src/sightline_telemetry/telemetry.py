@@ -235,8 +235,8 @@ def current_ids() -> SpanIds | None:
         return None
     if _active is not None:
         current = _active.tracing.current()
-        if current is not None and current.ids is not None:
-            return current.ids
+        if current is not None and (ids := current.ids) is not None:
+            return ids
     return held.ids if held else None
 
 
