@@ -110,3 +110,13 @@ def test_the_shop_has_the_monitors_of_its_drills_a_runbook_for_each_and_a_measur
     for drill in file.drills:
         assert select_monitors(drill, monitors, file.monitor_tags)
         assert f"| `{drill.name}` |" in (ROOT / "docs/drills.md").read_text()
+
+
+def test_a_project_never_defaults_to_the_shop(cli, monkeypatch):
+    cli("init --service billing")
+    monkeypatch.chdir("slos")
+    assert "has no drills.yaml" in cli("drill run --yes", 2).text
+    Path("../drills.yaml").write_text(json.dumps({"version": VERSION, "drills": [DRILL]}))
+    assert [drill["name"] for drill in cli("drill list --json").data["drills"]] == ["a"]
+    monkeypatch.chdir(ROOT)
+    assert "dead-storefront" in cli("drill list").out

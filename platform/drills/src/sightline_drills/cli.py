@@ -13,10 +13,13 @@ from sightline_core.atomic import write_text
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.duration_option import DurationOption
+from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
 from sightline_core.formats import emit, junit
 from sightline_core.formats.report import Report
+from sightline_core.project.discovery import find_project
+from sightline_core.shop import shop_path
 from sightline_core.suggest import suggestion
 from sightline_demo.interrupt import Interrupt
 from sightline_drills.actions import ActionRunner
@@ -33,7 +36,7 @@ if TYPE_CHECKING:
 DEFAULT_FILES = ("drills.yaml", "drills.yml")
 
 _file = click.option("-f", "--file", type=click.Path(path_type=Path, dir_okay=False),
-                     help="File of drills. Default: drills.yaml; without it, those of the sample shop.")  # fmt: skip
+                     help="File of drills. Default: drills.yaml; without it or a project, the shop's.")  # fmt: skip
 _shop = click.option("--shop", is_flag=True, help="Use the sample shop, which is started anew for each drill.")
 _json = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 
@@ -109,7 +112,7 @@ def run_drills(
 ) -> int:
     """Run the named drills, or all, and report the time to detect.
 
-    Monitors are read from DD_SITE or DD_HOST, else from the local backend. A fault is always ended, also after Ctrl-C.
+    Monitors are read from DD_SITE or DD_HOST, else from the local backend. `stop` also runs after errors and Ctrl-C.
 
     Exit code 0 if every drill passed, 1 if one failed, 2 if one was invalid or not completed, 130 if interrupted.
     """
@@ -142,7 +145,20 @@ def run_drills(
 
 
 def _find_file(given: Path | None, *, shop: bool) -> Path:
-    return given or next((file for file in map(Path, DEFAULT_FILES) if not shop and os.path.lexists(file)), SHOP_DRILLS)
+    if given or shop:
+        return given or SHOP_DRILLS
+    project = find_project()
+    folders = [Path(), project.file.parent] if project else [Path()]
+    if found := next(filter(os.path.lexists, (folder / name for folder in folders for name in DEFAULT_FILES)), None):
+        return found
+    # In a team's pipeline, the shop's drills would pass in place of the missing ones.
+    if project and not project.file.parent.samefile(shop_path("")):
+        raise SightlineError(
+            "the project has no drills.yaml",
+            where=str(project.file),
+            help="write one beside it, name another with --file, or use --shop for the sample shop",
+        )
+    return SHOP_DRILLS
 
 
 def _parse_variable(text: str) -> tuple[str, str]:
