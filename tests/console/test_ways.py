@@ -50,7 +50,7 @@ def test_another_page_takes_the_focus_to_its_heading(desk: Desk) -> None:
     """After a link, a screen reader is at the new page's heading; the first page leaves the focus alone."""
     desk.visit("")
     assert desk.page.evaluate("document.activeElement === document.body")
-    desk.page.get_by_role("link", name="fulfilment").first.click()
+    desk.page.get_by_role("link", name="fulfilment", exact=True).first.click()
     desk.page.get_by_role("heading", name="fulfilment").wait_for()
     assert desk.focused() == "fulfilment"
     assert desk.page.get_by_role("link", name="Overview").get_attribute("aria-current") == "page"
