@@ -75,7 +75,8 @@ def build(backend: Backend) -> World:
     world = World(backend, int(time.time()))
     _metrics(world)
     _traces(world)
-    sightline(backend, "slo", "push", "slo/specs", "--project", "shop", "--yes")
+    # The data ends now, and what alerts must not depend on how long the tests take.
+    sightline(backend, "slo", "push", "slo/specs", "--project", "shop", "--yes", "--var", "max_silence=12h")
     sightline(backend, "dashboards", "push", "--project", "shop", "--yes")
     backend.ask("/api/v1/dashboard", BOARD)
     for name, (query, critical, warning) in METRIC_MONITORS.items():

@@ -152,3 +152,15 @@ def test_a_part_of_a_guarded_alert_is_an_incident_only_with_that_alert(backend):
     assert list_alerts() == set()
     whole = create(type="composite", query=f"{first} && {second}")
     assert list_alerts() == {first, second, whole}
+
+
+def test_an_slo_lists_its_alert_on_traffic_but_not_that_of_another_project(backend):
+    count, tags = "sum:invoices.sent{*}.as_count()", ["slo:invoices", "sightline_project:prod"]
+    slo = {"name": "Invoices", "type": "metric", "query": {"numerator": count, "denominator": count}, "tags": tags}
+    (created,) = backend.api("POST", "/api/v1/slo", {**slo, "thresholds": [{"timeframe": "7d", "target": 99}]})["data"]
+    for name, own in {"Own": tags, "Part": [*tags, "part:events"], "Other": [tags[0], "sightline_project:dev"]}.items():
+        body = {"name": name, "type": "query alert", "query": f"sum(last_10m):{count} < 1000000", "tags": own}
+        path = f"/api/local/v1/monitors/{backend.api('POST', '/api/v1/monitor', body)['id']}"
+        until(lambda path=path: backend.api("GET", path)["state"] == "ALERT")
+    for query in ("", f"?id={created['id']}"):
+        assert [row["alerting"] for row in backend.api("GET", f"/api/local/v1/slos{query}")["slos"]] == [["Own"]]

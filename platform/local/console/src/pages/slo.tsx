@@ -62,6 +62,10 @@ function Detail({ page }: { page: Page }): JSX.Element {
                   state="ALERT"
                   text={`${alerting.length} of ${page.burn.length}${Number.isFinite(since) ? `, for ${ago(since)}` : ""}`}
                 />
+              ) : row.alerting.length > 0 ? (
+                <span title={row.alerting.join("\n")}>
+                  <Badge state="ALERT" text={`${row.alerting.length} firing`} />
+                </span>
               ) : (
                 <span>none of {page.burn.length}</span>
               )}

@@ -19,6 +19,9 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.source import MetricSource
     from sightline_datadog.evaluate.states import GroupState
 
+GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
+"""The tags of the conditions of a guarded alert, which notify nobody."""
+
 
 def list_slos(
     slos: Sequence[Mapping[str, Any]],
@@ -31,10 +34,18 @@ def list_slos(
     alerting: dict[str, list[str]] = {}
     for monitor in monitors:
         group_state = group_states.get(str(monitor["id"]))
-        if group_state is not None and group_state.state == "ALERT" and (slo_id := find_slo_id(monitor)):
-            alerting.setdefault(slo_id, []).append(monitor["name"])
+        if (
+            group_state is not None
+            and group_state.state == "ALERT"
+            and GUARD_PARTS.isdisjoint(monitor["tags"])
+            and (key := find_slo_id(monitor) or find_slo_tags(monitor))
+        ):
+            alerting.setdefault(key, []).append(monitor["name"])
     measured = compute_statuses(slos, now, sources, primary_only=True)
-    return [_row(slo, measured[slo["id"]], alerting.get(slo["id"], [])) for slo in slos]
+    return [
+        _row(slo, measured[slo["id"]], alerting.get(slo["id"], []) + alerting.get(find_slo_tags(slo), []))
+        for slo in slos
+    ]
 
 
 def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequence[str]) -> dict[str, Any]:
@@ -58,6 +69,12 @@ def find_slo_id(monitor: Mapping[str, Any]) -> str | None:
     """Return the ID of a monitor's SLO, or None if it is not an SLO alert."""
     query, _ = parse_monitor_query(monitor["type"], monitor["query"])
     return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
+
+
+def find_slo_tags(body: Mapping[str, Any]) -> str:
+    """Return the tags that a compiled SLO shares with its monitors, such as that on traffic; empty without them."""
+    tags = sorted(tag for tag in body["tags"] or () if tag.startswith(("sightline_project:", "slo:")))
+    return ",".join(tags) if len(tags) > 1 else ""
 
 
 def list_timeframes(slo: Slo, now: int, sources: Sources) -> list[dict[str, Any]]:

@@ -33,7 +33,6 @@ MAX_LINES = 10
 # Each point of a chart is an evaluation of all groups.
 _POINTS, _POINTS_OF_MANY_GROUPS = 60, 12
 _SLICE_S = 10
-_GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
 _STATES = ("OK", "WARN", "ALERT", "NO DATA", "NOT EVALUATED")
 
 
@@ -76,7 +75,7 @@ class MonitorPages:
         groups = (
             group
             for groups in firing
-            if _GUARD_PARTS.isdisjoint(groups[0].body["tags"]) or str(groups[0].body["id"]) in confirmed
+            if arithmetic.GUARD_PARTS.isdisjoint(groups[0].body["tags"]) or str(groups[0].body["id"]) in confirmed
             for group in groups
         )
         return answer({"incidents": find_incidents(self._backend.store, groups, self._backend.now_s())})

@@ -29,7 +29,9 @@ if TYPE_CHECKING:
 RECENT_S = 3600
 RECENT_INTERVAL_S = 30
 BUDGET_INTERVAL_S = 3600
-MONITORS_BY_SLO = Index("monitor", lambda monitor: [arithmetic.find_slo_id(monitor)])
+MONITORS_BY_SLO = Index(
+    "monitor", lambda monitor: [arithmetic.find_slo_id(monitor) or arithmetic.find_slo_tags(monitor)]
+)
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -73,7 +75,8 @@ class Pages:
 
     def _row(self, body: Mapping[str, Any], now: int) -> dict[str, Any]:
         backend = self._backend
-        monitors = backend.objects.find(MONITORS_BY_SLO, body["id"])
+        keys = filter(None, (body["id"], arithmetic.find_slo_tags(body)))
+        monitors = [monitor for key in keys for monitor in backend.objects.find(MONITORS_BY_SLO, key)]
         group_states = backend.group_states.all(monitor["id"] for monitor in monitors)
         with open_sources(backend) as sources:
             return arithmetic.list_slos([body], monitors, group_states, now, sources)[0]
