@@ -163,3 +163,20 @@ def test_a_receiver_that_hangs_does_not_prevent_the_end(tmp_path: Path) -> None:
     with receiver() as state, socket.create_server(("127.0.0.1", 0)) as mute:
         url = f"http://127.0.0.1:{mute.getsockname()[1]}"
         assert stop(STOPPED, tmp_path, environment(state, "otel", SIGHTLINE_OTLP_URL=url)) == -signal.SIGTERM
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mode", MODES)
+def test_an_exit_that_allows_no_new_thread_loses_nothing(tmp_path, mode):
+    as_python_3_12 = """
+import atexit, threading
+
+def refuse(thread):
+    raise RuntimeError("can't create new thread at interpreter shutdown")
+
+atexit.register(setattr, threading.Thread, "start", refuse)
+job()
+"""
+    with receiver() as state:
+        run_script(JOB + as_python_3_12, tmp_path, environment(state, mode))
+        assert (len(state.spans()), runs(state)) == (1, 1)

@@ -110,8 +110,8 @@ def finish() -> None:
     _end.finish()
 
 
-def run_limited(work: Callable[[], object], timeout_s: float = WITHIN_S) -> None:
-    """Call `work` in a thread, and wait at most `timeout_s` for it."""
+def run_limited(work: Callable[[], object], timeout_s: float = WITHIN_S) -> bool:
+    """Call `work` in a thread, wait at most `timeout_s` for it, and return whether it has ended."""
     worker = threading.Thread(target=work, name="telemetry-exit", daemon=True)
     try:
         worker.start()
@@ -119,6 +119,7 @@ def run_limited(work: Callable[[], object], timeout_s: float = WITHIN_S) -> None
         work()
     else:
         worker.join(timeout_s)
+    return not worker.is_alive()
 
 
 def handle_sigterm() -> None:

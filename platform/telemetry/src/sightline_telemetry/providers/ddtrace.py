@@ -7,13 +7,13 @@ version are those of all other telemetry; other variables that are set already a
 import logging
 import os
 import sys
-import threading
 from collections.abc import Iterator, Mapping, MutableMapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any
 
 from wrapt import register_post_import_hook
 
+from sightline_telemetry.exits import run_limited
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.request import current_request
 from sightline_telemetry.settings import Settings
@@ -282,11 +282,8 @@ class DdTracing:
 
     def shutdown(self, timeout_s: float) -> None:
         """Send the buffered spans and stop."""
-        if os.getpid() == self._process:
-            # Once it has forked, `shutdown` drops what is not sent yet; `flush` has no time limit. Not in the child,
-            # which would send spans of its parent again.
-            flushing = threading.Thread(target=self._tracer.flush, name="ddtrace-flush", daemon=True)
-            flushing.start()
-            flushing.join(timeout_s)
-            timeout_s = 0.1 if flushing.is_alive() else timeout_s
+        # Once it has forked, `shutdown` drops what is not sent yet; `flush` has no time limit. Not in the child,
+        # which would send spans of its parent again.
+        if os.getpid() == self._process and not run_limited(self._tracer.flush, timeout_s):
+            timeout_s = 0.1
         self._tracer.shutdown(timeout=timeout_s)
