@@ -124,3 +124,9 @@ def test_the_fault_ends_after_a_bug(cli, team, monkeypatch):
     monkeypatch.setattr("sightline_drills.source.MonitorSource.wait", lambda *_: 1 / 0)
     cli("drill run --yes", 2)
     assert (STARTED.exists(), ACTIVE.exists()) == (True, False)
+
+
+def test_a_matching_monitor_that_is_silent_is_named(cli, team):
+    team.add("billing errors, new", "other", "@pagerduty-billing")
+    team.write()
+    assert "also matches, and is not alerting: billing errors, new" in cli("drill run --yes").text

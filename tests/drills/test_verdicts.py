@@ -97,3 +97,13 @@ def test_the_silent_part_of_a_composite_monitor_is_no_alert():
     monitors = [monitor(), monitor(id=2, message="@pagerduty"), monitor(id=3, type="composite", query="1 && 2")]
     by_id = Expectation(id=1, within=60)
     assert select_monitors(Drill("a", fires=(FIRES, by_id)), monitors, ()) == {FIRES: monitors[1:], by_id: monitors[:1]}
+
+
+@pytest.mark.parametrize(
+    ("tag", "monitor_tags", "fix"),
+    [("service:note", [], "did you mean `service:notes`"), ("service:notes", ["env:dev"], "lacks a tag")],
+)
+def test_a_selector_without_a_monitor_says_what_is_near(tag, monitor_tags, fix):
+    with pytest.raises(SightlineError) as raised:
+        select_monitors(Drill("a", quiet=(Selector(tags=(tag,)),)), [monitor(tags=["service:notes"])], monitor_tags)
+    assert fix in raised.value.help

@@ -116,8 +116,9 @@ class Batch:
                 for action in actions:
                     note(f"  {label} {self.actions.describe(action)}")
             for selector, monitors in selections.get(drill.name, {}).items():
-                for monitor in monitors:
-                    note(f"  {'fires' if selector in drill.fires else 'quiet'}: {monitor['name']} ({monitor['id']})")
+                for number, monitor in enumerate(monitors):
+                    role = ("   or" if number else "fires") if selector in drill.fires else "quiet"
+                    note(f"  {role}: {monitor['name']} ({monitor['id']})")
         if self.yes:
             return
         if not sys.stdin.isatty():

@@ -59,11 +59,10 @@ def select_monitors(drill: Drill, monitors: Sequence[Monitor], tags: Sequence[st
     for selector in (*drill.fires, *drill.quiet):
         found = [monitor for monitor in (known if selector.id else notifying) if _matches(selector, monitor)]
         if not found:
-            names = KnownNames(monitor["name"] for monitor in notifying)
             raise SightlineError(
                 f"no monitor matches `{selector}`",
                 why=f"searched {len(known)} monitors" + (f" with {', '.join(tags)}" if tags else ""),
-                help=suggestion(selector.name, names, "correct it, or push the monitor first"),
+                help=_suggest_fix(selector, monitors, notifying, tags),
             )
         if selector in drill.fires:
             expected |= {monitor["id"] for monitor in found}
@@ -106,6 +105,20 @@ def list_states(monitor: Monitor, group_tags: Sequence[str]) -> Iterator[GroupSt
                 muted=monitor.get("draft_status") == "draft" or any(_may_cover(scope, tags) for scope in scopes),
                 has_recipient=bool(handles(monitor.get("message") or "")),
             )
+
+
+def _suggest_fix(
+    selector: Selector, monitors: Sequence[Monitor], searched: Sequence[Monitor], tags: Sequence[str]
+) -> str:
+    for monitor in monitors:
+        if _matches(selector, monitor) and not _contains(monitor.get("tags") or (), tags):
+            return f"`{monitor['name']}` matches, but lacks a tag of `monitor_tags`"
+    fallback = "correct it, or push the monitor first"
+    known_tags = {tag for monitor in searched for tag in monitor.get("tags") or ()}
+    for tag in selector.tags:
+        if not _contains(known_tags, [tag]):
+            return suggestion(tag, KnownNames(sorted(known_tags)), fallback)
+    return suggestion(selector.name, KnownNames(monitor["name"] for monitor in searched), fallback)
 
 
 def _matches(selector: Selector, monitor: Monitor) -> bool:

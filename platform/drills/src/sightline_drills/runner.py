@@ -94,6 +94,10 @@ class Runner:
         for selector, alert in result.alerts.items():
             if alert != before.alerts.get(selector):
                 self.note(f"  alert after {format_time(alert.after_s, simulated=alert.simulated)}: {alert.state.title}")
+                firing = {state.monitor_id for state in states[selector] if state.firing}
+                for monitor in selection[selector] if selector in result.drill.fires else ():
+                    if monitor["id"] not in firing:
+                        self.note(f"  also matches, and is not alerting: {monitor['name']}")
         return result
 
     def _stop(self, result: Result) -> Result:
@@ -105,7 +109,7 @@ class Runner:
         if errors:
             return result
         if result.drill.stop:
-            self.note("  the fault has ended")
+            self.note("  stop has succeeded; whether the service recovers is not checked")
         return replace(result, stopped_at=self.clock())
 
     def _retry(self, action: Action) -> SightlineError | None:
