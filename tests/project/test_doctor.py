@@ -19,11 +19,12 @@ FORBIDDEN = Said(403, {"errors": ["Forbidden"]}, {})
 
 @pytest.fixture(scope="module")
 def metrics(backend):
-    point = {"points": [[int(time.time()) - 120, 3]], "tags": ["env:prod", "service:billing"]}
+    point = {"points": [[int(time.time()) - 120, 3]], "tags": ["env:prod", "service:billing", "outcome:good"]}
+    names = ("trace.flask.request.hits", "http.server.requests", "queue.depth")
     backend.call(
         "POST",
         "/api/v1/series",
-        {"series": [{"metric": name, **point} for name in ("trace.flask.request.hits", "queue.depth")]},
+        {"series": [{"metric": name, **point} for name in names]},
     )
     wait_for(lambda: "queue.depth" in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
 
@@ -33,6 +34,8 @@ def metrics(backend):
     [
         ("avg:queue.depth{env:prod} by {service}", 0, "1 of 1 metric queries have data"),
         ("sum:trace.flask.request.errors{env:prod}", 0, "no request has failed"),
+        ("sum:http.server.requests{env:prod,outcome:bad}", 0, "no request has failed"),
+        ("sum:http.server.requests{outcome:bad,env:prd}", 1, "did you mean `env:prod`"),
         ("default_zero(avg:queue.dept{*})", 1, "the nearest is `queue.depth`"),
         ("avg:queue.depth{env:prd}", 1, "did you mean `env:prod`"),
         ("avg:queue.depth{servce:billing}", 1, "did you mean `service:billing`"),

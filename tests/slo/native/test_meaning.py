@@ -48,6 +48,19 @@ SEMANTIC = [
         "sum:shop.payments.failed{service:pay,traffic:customer,failure_class:system}.as_count()",
     ),
     (
+        "http: {env: prod, traffic: any}",
+        (
+            'sum(rate(http_server_requests_total{job="pay",deployment_environment_name="prod",outcome="bad"}'
+            "[{{.window}}]))"
+        ),
+        "sum:http.server.requests{service:pay,env:prod,outcome:bad}.as_count()",
+    ),
+    (
+        "kpi: {env: prod, traffic: any, bad: {metric: shop.payments.failed}, total: {metric: shop.payments.attempted}}",
+        'sum(rate(shop_payments_failed_total{job="pay",deployment_environment_name="prod"}[{{.window}}]))',
+        "sum:shop.payments.failed{service:pay,env:prod}.as_count()",
+    ),
+    (
         "journey: {name: buy}",
         'sum(rate(sightline_journey_runs_total{journey="buy",outcome="passed"}[{{.window}}]))',
         "sum:sightline.journey.runs{journey:buy,outcome:passed}.as_count()",

@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.cli import run
+from sightline_slo.status.model import SloStatus, State, TriggeredAlert
+from sightline_slo.status.table import counted
 from tests.slo.backend import Backend, Proxy
 
 from .history import month, named
@@ -133,3 +135,8 @@ def test_nothing_and_no_answer(caller: Caller, tmp_path: Path) -> None:
     assert run(["slo", "status", "--project", "nobody", "-o", str(tmp_path / "file" / "x")]) == 2
     caller.monkeypatch.setenv("DD_HOST", "http://127.0.0.1:9")
     assert run(["slo", "status"]) == 2
+
+
+def test_the_summary_tells_of_an_alert_that_uses_no_budget():
+    dead = SloStatus("a", "a", "a", 86400, 99, State.OK, firing=(TriggeredAlert("NoTraffic", "page"),))
+    assert counted([dead, SloStatus("b", "b", "b", 86400, 99, State.OK)]) == "2 ok, of which 1 alerting"

@@ -65,4 +65,6 @@ def command(
     else:
         for explanation in explanations:
             console.out_lines(text.render(explanation, min(console.width, 100)))
+        if any(len(backends) > 1 for _, backends in selected):
+            console.note("Datadog's alerts can differ from those of Prometheus: use --backend datadog")
     return ExitCode.OK if explanations else ExitCode.NOTHING

@@ -55,4 +55,7 @@ def span(seconds: float) -> str:
 def counted(statuses: Sequence[SloStatus]) -> str:
     """Return the number of SLOs in each state: `1 breached, 3 ok`."""
     counts = {state: sum(each.state is state for each in statuses) for state in State}
-    return ", ".join(f"{count} {state}" for state, count in counts.items() if count) or "no SLOs"
+    text = ", ".join(f"{count} {state}" for state, count in counts.items() if count) or "no SLOs"
+    # The state is that of the budget, which a dead service does not use.
+    alerting = sum(status.state is State.OK and bool(status.firing) for status in statuses)
+    return f"{text}, of which {alerting} alerting" if alerting else text

@@ -26,6 +26,7 @@ MAX_QUERIES = 500
 """The hourly limit of queries is shared by the whole organisation."""
 _MIN_TAG_WINDOW_S = 4 * 3600
 _MAX_NAMES = 5
+_FAILED = tree.Term("outcome:bad")
 
 
 class DataCheck:
@@ -76,9 +77,8 @@ class DataCheck:
                     fix = suggestion(key, keys, f"it has {_join(sorted(keys))}")
                     return Verdict("failed", "data", f"{text}: the metric has no tag `{key}`", fix)
             return None
-        operation = query.metric.removesuffix(".errors")
-        if operation.startswith("trace.") and operation != query.metric:
-            whole = replace(whole, metric=f"{operation}.hits")
+        if total := _find_total(whole):
+            whole = total
             if self._has_data(whole) is True:
                 return Verdict("ok", "data", f"{text} has no data, because no request has failed")
         return Verdict("failed", "data", f"no data for {text}", self._explain(whole))
@@ -130,6 +130,16 @@ class DataCheck:
     def _list(self, path: str, parameters: Sequence[tuple[str, str]], read: Callable[[Any], Any]) -> list[str]:
         answer = self._transport.request("GET", path, query=parameters)
         return sorted(extract(answer, read, "list names") or ()) if answer.ok else []
+
+
+def _find_total(query: tree.MetricQuery) -> tree.MetricQuery | None:
+    """Return the query for all requests, if this one counts the failed ones of APM or of Sightline's telemetry."""
+    if query.metric.startswith("trace.") and query.metric.endswith(".errors"):
+        return replace(query, metric=query.metric.removesuffix("errors") + "hits")
+    if query.metric == "http.server.requests" and _FAILED in query.where.parts:
+        parts = tuple(tree.Term("outcome:*") if part == _FAILED else part for part in query.where.parts)
+        return replace(query, where=replace(query.where, parts=parts))
+    return None
 
 
 def _join(names: Sequence[str]) -> str:

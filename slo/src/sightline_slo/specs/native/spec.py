@@ -90,6 +90,7 @@ class HttpSpec:
     route: Annotated[str | None, Doc("Only this route, such as /products/:sku.")] = None
     method: Annotated[str | None, Doc("Only this method, such as POST.")] = None
     traffic: Annotated[Traffic, Doc("Who sent the requests.")] = "customer"
+    env: Annotated[str | None, Doc("Only this environment. Default: all together.")] = None
 
 
 @spec_class
@@ -135,6 +136,7 @@ class KpiSpec:
     good: Annotated[GoodMetricSpec | None, Doc("Counts good events.")] = None
     within: Annotated[Bound | None, Doc("Slower events are bad.")] = None
     traffic: Annotated[Traffic, Doc("Who caused the events.")] = "customer"
+    env: Annotated[str | None, Doc("Only this environment. Default: all together.")] = None
 
 
 @spec_class

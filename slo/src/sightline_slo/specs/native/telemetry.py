@@ -36,6 +36,7 @@ def read_http(spec: Spec[Any], part: HttpSpec, service: str, by: tuple[str, ...]
     slow = part.measure == "latency"
     where = {
         "service": part.service or service,
+        "env": part.env,
         "http.request.method": part.method,
         "http.route": part.route,
         "traffic": None if part.traffic == "any" else part.traffic,
@@ -59,7 +60,8 @@ def read_kpi(spec: Spec[Any], part: KpiSpec, service: str, by: tuple[str, ...]) 
         found = None if metric is None else _find_metric(spec, metric)
         if metric is None or found is None:
             return None
-        where = {"service": service} | ({} if part.traffic == "any" else {"traffic": part.traffic}) | dict(metric.where)
+        given = {"service": service, "env": part.env, "traffic": None if part.traffic == "any" else part.traffic}
+        where = {name: value for name, value in given.items() if value is not None} | dict(metric.where)
         made = Selection(found, where, by)
         return made if _has_attributes(spec, metric, made) else None
 
