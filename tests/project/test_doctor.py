@@ -20,11 +20,12 @@ FORBIDDEN = Said(403, {"errors": ["Forbidden"]}, {})
 @pytest.fixture(scope="module")
 def metrics(backend):
     point = {"points": [[int(time.time()) - 120, 3]], "tags": ["env:prod", "service:billing", "outcome:good"]}
+    foreign = {**point, "metric": "http.server.requests", "tags": ["service:java", "outcome:server_error"]}
     names = ("trace.flask.request.hits", "http.server.requests", "queue.depth")
     backend.call(
         "POST",
         "/api/v1/series",
-        {"series": [{"metric": name, **point} for name in names]},
+        {"series": [foreign, *({"metric": name, **point} for name in names)]},
     )
     wait_for(lambda: "queue.depth" in backend.call("GET", "/api/v1/metrics?from=0")["metrics"])
 
@@ -36,6 +37,7 @@ def metrics(backend):
         ("sum:trace.flask.request.errors{env:prod}", 0, "no request has failed"),
         ("sum:http.server.requests{env:prod,outcome:bad}", 0, "no request has failed"),
         ("sum:http.server.requests{outcome:bad,env:prd}", 1, "did you mean `env:prod`"),
+        ("sum:http.server.requests{service:java,outcome:bad}", 1, "no series matches"),
         ("default_zero(avg:queue.dept{*})", 1, "the nearest is `queue.depth`"),
         ("avg:queue.depth{env:prd}", 1, "did you mean `env:prod`"),
         ("avg:queue.depth{servce:billing}", 1, "did you mean `service:billing`"),

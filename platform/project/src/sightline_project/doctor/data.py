@@ -77,8 +77,8 @@ class DataCheck:
                     fix = suggestion(key, keys, f"it has {_join(sorted(keys))}")
                     return Verdict("failed", "data", f"{text}: the metric has no tag `{key}`", fix)
             return None
-        if total := _find_total(whole):
-            whole = total
+        if traffic := _find_traffic(whole):
+            whole = traffic
             if self._has_data(whole) is True:
                 return Verdict("ok", "data", f"{text} has no data, because no request has failed")
         return Verdict("failed", "data", f"no data for {text}", self._explain(whole))
@@ -132,12 +132,13 @@ class DataCheck:
         return sorted(extract(answer, read, "list names") or ()) if answer.ok else []
 
 
-def _find_total(query: tree.MetricQuery) -> tree.MetricQuery | None:
-    """Return the query for all requests, if this one counts the failed ones of APM or of Sightline's telemetry."""
+def _find_traffic(query: tree.MetricQuery) -> tree.MetricQuery | None:
+    """For a query of failed requests, of APM or Sightline's telemetry, return one that has data without failures."""
     if query.metric.startswith("trace.") and query.metric.endswith(".errors"):
         return replace(query, metric=query.metric.removesuffix("errors") + "hits")
     if query.metric == "http.server.requests" and _FAILED in query.where.parts:
-        parts = tuple(tree.Term("outcome:*") if part == _FAILED else part for part in query.where.parts)
+        # Other libraries have a metric of this name, whose outcome is never `bad`.
+        parts = tuple(tree.Term("outcome:good") if part == _FAILED else part for part in query.where.parts)
         return replace(query, where=replace(query.where, parts=parts))
     return None
 
