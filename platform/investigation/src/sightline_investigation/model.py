@@ -1,0 +1,195 @@
+"""The question, the changes that were found, and the report. `asdict(report)` is the JSON of command and console.
+
+Times are Unix milliseconds. All strings may hold text from telemetry, so every output must escape them.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+Signal = Literal[
+    "errors", "no_answer", "self_time", "network", "latency", "calls", "logs", "cpu", "memory", "traffic", "version"
+]
+Unit = Literal["ratio", "ms", "per_second", "per_request", "cores", "bytes"]
+
+
+@dataclass(frozen=True, slots=True)
+class Window:
+    """A time range, without its end."""
+
+    start: int
+    end: int
+
+    @property
+    def seconds(self) -> float:
+        """The length."""
+        return (self.end - self.start) / 1000
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """An entry of the timeline."""
+
+    at: int
+    kind: Literal["alert", "deployment", "onset", "error"]
+    text: str
+    service: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """What to explain.
+
+    Attributes:
+        services: those with the symptom; empty for the whole system.
+        env: empty lets the source choose, and name its choice.
+        start: None lets the analysis find the onset.
+        end: None is now, or the end of the data in files.
+        symptom: what the alerts measure, if it is known.
+        events: the alerts, and the deployments that the source knows of.
+    """
+
+    services: tuple[str, ...] = ()
+    env: str = ""
+    start: int | None = None
+    end: int | None = None
+    symptom: Literal["errors", "latency", ""] = ""
+    events: tuple[Event, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Chart:
+    """Values from `start` on, one for each `step` milliseconds; None without data."""
+
+    title: str
+    unit: Unit
+    start: int
+    step: int
+    values: tuple[float | None, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """One measure that differs between baseline and window.
+
+    Attributes:
+        service: the service, database or queue that it points to.
+        text: what was measured, without the figures: "self time of GET /stock".
+        before: None without a baseline.
+        score: from 1 on it names a cause; below, it only supports one. Overwhelming evidence is near 10.
+        suffers_from: the services whose own changes would explain this one.
+    """
+
+    service: str
+    signal: Signal
+    text: str
+    before: float | None
+    after: float
+    unit: Unit
+    score: float
+    operation: str = ""
+    suffers_from: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class TagValue:
+    """A tag value that sets bad requests apart, with its share of them and of the others."""
+
+    key: str
+    value: str
+    bad: float
+    others: float
+
+
+@dataclass(frozen=True, slots=True)
+class ExampleSpan:
+    """A span that shows a change. IDs are hexadecimal."""
+
+    trace_id: str
+    span_id: str
+    service: str
+    resource: str
+    at: int
+    duration_ms: float
+    error: str = ""
+    link: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ExampleLog:
+    """A log line that shows a change."""
+
+    at: int
+    service: str
+    level: str
+    message: str
+    trace_id: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Cause:
+    """A service with its changes, the strongest first. `path` leads from the service with the symptom to it."""
+
+    service: str
+    title: str
+    score: float
+    changes: tuple[Change, ...]
+    path: tuple[str, ...] = ()
+    tags: tuple[TagValue, ...] = ()
+    trace: ExampleSpan | None = None
+    log: ExampleLog | None = None
+    charts: tuple[Chart, ...] = ()
+    link: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Requests:
+    """The requests of a service in a time range. `latency_ms` is the mean; None without requests."""
+
+    count: float
+    errors: float
+    per_second: float
+    latency_ms: float | None
+
+
+@dataclass(frozen=True, slots=True)
+class Impact:
+    """The requests of a service with the symptom; `before` is None without a baseline."""
+
+    service: str
+    before: Requests | None
+    after: Requests
+    charts: tuple[Chart, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Gap:
+    """Something that was not compared, or only in part, and why: "logs", "none in the baseline"."""
+
+    signal: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """The answer.
+
+    Attributes:
+        verdict: `unknown` if there was too little to compare; `missing` then says why.
+        onset: when the change began, if the analysis found that itself.
+        causes: at most three, the best first.
+        affected: the services that only suffer from a cause.
+    """
+
+    verdict: Literal["cause", "unchanged", "unknown"]
+    env: str
+    window: Window
+    baseline: Window | None
+    onset: int | None = None
+    impact: tuple[Impact, ...] = ()
+    causes: tuple[Cause, ...] = ()
+    affected: tuple[str, ...] = ()
+    missing: tuple[Gap, ...] = ()
+    timeline: tuple[Event, ...] = ()
+    link: str = ""

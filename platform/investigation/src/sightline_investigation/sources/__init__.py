@@ -1,0 +1,1 @@
+"""Reads telemetry: a question in, a report out."""

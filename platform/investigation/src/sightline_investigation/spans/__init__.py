@@ -1,0 +1,1 @@
+"""Finds changes in spans and their logs, with DuckDB."""
