@@ -7,6 +7,7 @@ interface Contents {
   last: number | null;
   received: boolean;
   services: string[];
+  envs: string[];
 }
 
 const OLD_MS = 300_000;
@@ -15,6 +16,7 @@ const FIRST_ANSWER_MS = 3000;
 const HUES = 10;
 
 export const services = signal<string[]>([]);
+export const environments = signal<string[]>([]);
 /** Where time ranges end if the console was opened on old data; null if they end now. */
 export const dataEnd = signal<number | null>(null);
 
@@ -29,9 +31,10 @@ export function hue(name: string): number {
 
 async function load(opening: boolean): Promise<void> {
   try {
-    const { now, last, received, services: names } = await ask<Contents>(`${LOCAL}/contents`);
+    const { now, last, received, services: names, envs } = await ask<Contents>(`${LOCAL}/contents`);
     names.forEach(hue);
     services.value = names.toSorted();
+    environments.value = envs;
     // A console that is already open stays at the present when data stops: that may be the outage.
     if (opening || dataEnd.value !== null) dataEnd.value = last !== null && (!received || now - last > OLD_MS) ? last : null;
   } catch {

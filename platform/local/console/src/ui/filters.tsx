@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { services } from "../data/contents.ts";
+import { environments, services } from "../data/contents.ts";
 import { place, setQuery } from "../data/router.ts";
 
 export function Filters({ children, label }: { children: ComponentChildren; label: string }): JSX.Element {
@@ -32,6 +32,11 @@ export function Choice(props: { name: string; label: string; options: [string, s
 
 export function ServiceChoice(): JSX.Element {
   return <Choice name="service" label="Service" options={[["", "any"], ...services.value.map((name): [string, string] => [name, name])]} />;
+}
+
+/** Sets `env` in the address. Use it inside `Filters`. */
+export function EnvChoice(): JSX.Element {
+  return <Choice name="env" label="Environment" options={[["", "any"], ...environments.value.map((name): [string, string] => [name, name])]} />;
 }
 
 /** A text that is looked for a moment after the last key, or at once with Enter. */

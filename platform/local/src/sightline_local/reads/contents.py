@@ -18,7 +18,7 @@ _POINTS = (
 
 
 def find_contents(store: Store, now_ms: int) -> dict[str, Any]:
-    """Return `now`, `last` (the end of the second of the newest data, or None; Unix milliseconds) and `services`.
+    """Return `now`, `last` (the end of the newest data's second, or None; Unix milliseconds), `services` and `envs`.
 
     Services are in the order of their first request, so that a new one does not change the colours of the others.
     """
@@ -32,8 +32,9 @@ def find_contents(store: Store, now_ms: int) -> dict[str, Any]:
         "LEFT JOIN operations USING (service) WHERE service <> '' "
         "GROUP BY service ORDER BY min(hits) NULLS LAST, service"
     )
+    envs = store.rows("FROM (SELECT env FROM spans UNION SELECT env FROM logs) WHERE env <> '' ORDER BY env LIMIT 1000")
     last = None if last_s is None else (last_s + 1) * 1000
-    return {"now": now_ms, "last": last, "services": [name for (name,) in services]}
+    return {"now": now_ms, "last": last, "services": [name for (name,) in services], "envs": [name for (name,) in envs]}
 
 
 def find_active_metrics(store: Store, since_s: int, where: tree.Filter) -> list[str]:
