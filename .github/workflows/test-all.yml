@@ -30,7 +30,7 @@ jobs:
         area:
           - architecture aws console core dashboards datadog kube local project released slo support
           - cart catalog fulfilment orders payments service storefront telemetry containers
-          - compliance secops
+          - compliance investigation secops
           - demo drills e2e installed
           - eks
           - signing

@@ -25,7 +25,9 @@ BRINGS = {
     "demo": {"", *EXTRAS} - {"baselines", "compliance", "eks", "postgres", "sbom", "sigma", "signing", "vault"},
     "eks": {"", "eks", "vault"},
     "sigma": {"", "secops", "sigma"},
-    "local": {"", "local", "datadog", "secops"},  # its tests bring the vendor's client; `secops` works on files
+    "investigate": {"", "datadog", "investigate"},
+    # Its tests bring the vendor's client; `secops` works on files.
+    "local": {"", "local", "datadog", "investigate", "secops"},
     "all": {"", *EXTRAS},
 }
 """The extras that come with one, where there are others."""
@@ -52,6 +54,7 @@ JOBS = [
     ("browser", ("journeys", "run", "buy", "--target", NOBODY), 1),
     ("load", ("load", "run", "--target", NOBODY), 2),
     ("local", ("local", "serve", "--data", "/dev/null/no"), 2),
+    ("investigate", ("investigate", "--files", str(Path(__file__).parents[1] / "investigation/exported")), 3),
     ("", ("vault", "status"), 2),
     ("", ("vault", "render", HUB, "--out", "hub"), 0),
     ("vault", ("vault", "snapshot", "verify", HUB, "none.snap", *KEY), 2),

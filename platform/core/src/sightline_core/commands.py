@@ -41,6 +41,7 @@ COMMANDS = {
     "drill": Command("sightline_drills.cli:main", "Start faults, and check that the right monitors alert in time."),
     "eks": Command("sightline_eks.cli:main", "Render, check and bootstrap EKS clusters.", "eks"),
     "init": Command("sightline_project.commands.init:command", "Start a project: SLOs, a dashboard and a workflow."),
+    "investigate": Command("sightline_investigation.cli:main", "Find the cause of an alert.", "investigate"),
     "journeys": Command(
         "sightline_synthetics.cli:journeys", "Run and schedule browser journeys and probes.", "browser"
     ),
@@ -61,7 +62,7 @@ COMMANDS = {
     "verify": Command("sightline_signing.cli:verify", "Verify images, files and releases against a policy.", "signing"),
 }
 SECTIONS = {
-    "Start": ("init", "check", "plan", "push", "drift", "doctor", "demo"),
+    "Start": ("init", "check", "plan", "push", "drift", "doctor", "investigate", "demo"),
     "Areas": ("slo", "dashboards", "journeys", "load", "drill", "datadog", "local"),
     "Platform": ("eks", "vault", "kube", "signing", "sign", "verify", "slsa", "sbom", "compliance", "secops"),
     "Reference": ("rule", "schema"),

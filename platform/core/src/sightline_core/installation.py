@@ -35,6 +35,8 @@ EXTRAS = {
         "uvicorn",
         "uvloop",
     ),
+    # After `local`, which is the one to name for the modules of both.
+    "investigate": ("arro3", "datadog_api_client", "duckdb", "msgspec"),
     "otel": ("opentelemetry",),
     "postgres": ("psycopg",),
     "sbom": ("cyclonedx_py", "packageurl"),

@@ -1,0 +1,121 @@
+"""The command `sightline investigate`."""
+
+from __future__ import annotations
+
+import os
+import time
+from dataclasses import asdict
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.console import Console
+from sightline_core.envelope import dumps, envelope
+from sightline_core.exit_codes import ExitCode
+from sightline_core.http_client import without_credentials
+from sightline_core.loopback import is_loopback
+from sightline_datadog import settings
+from sightline_investigation.model import Question
+from sightline_investigation.output.markdown import format_markdown
+from sightline_investigation.output.text import format_text
+from sightline_investigation.times import parse_time
+
+if TYPE_CHECKING:
+    from sightline_investigation.model import Report
+
+_FILES = click.Path(exists=True, path_type=Path)
+_SOURCES = {"files": "files in", "local": "local backend at", "datadog": "Datadog's API at"}
+
+
+@click.command("investigate")
+@click.option("--monitor", type=click.IntRange(1), metavar="ID", help="Explain the alert of this monitor.")
+@click.option("--slo", metavar="KEY", help="Explain why this SLO burns.")
+@click.option("--service", metavar="NAME", help="Explain what changed for this service.")
+@click.option("--env", default="", metavar="ENV", help="Environment. Default: the alert's, or chosen from the data.")
+@click.option("--from", "start", metavar="TIME", help="Start of the problem. Default: found in the data.")
+@click.option("--to", "end", metavar="TIME", help="End. Default: now, or the end of the files.")
+@click.option("--files", type=_FILES, metavar="DIR", help="Read OTLP JSON lines, also compressed.")
+@click.option("--baseline-files", type=_FILES, metavar="DIR", help="Compare with these, not with the time before.")
+@click.option("--source", type=click.Choice(["local", "datadog"]),
+              help="Default: datadog if DD_SITE or DD_HOST is set, else local.")  # fmt: skip
+@click.option("--format", "form", type=click.Choice(["text", "markdown", "json"]),
+              help="Default: text. markdown has a timeline.")  # fmt: skip
+@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+def main(
+    *,
+    monitor: int | None,
+    slo: str | None,
+    service: str | None,
+    env: str,
+    start: str | None,
+    end: str | None,
+    files: Path | None,
+    baseline_files: Path | None,
+    source: str | None,
+    form: str | None,
+    as_json: bool,
+) -> int:
+    """Find the cause of an alert: what changed, and in which service.
+
+    Without arguments, it explains what fires now. It only reads.
+
+    TIME is ISO 8601 with a zone (2026-05-04T03:02:01Z), Unix seconds or milliseconds, or a time ago (15m).
+
+    Exit code 0 with a cause, 3 without one, 2 after an error.
+    """
+    now_ms = time.time_ns() // 10**6
+    start_ms, end_ms = _read_time("--from", start, now_ms), _read_time("--to", end, now_ms)
+    for wrong, message in (
+        (sum(each is not None for each in (monitor, slo, service)) > 1, "use one of --monitor, --slo and --service"),
+        ("" in {slo, service}, "the name after --slo or --service is empty"),
+        (files and (monitor or slo or source), "--files cannot be used with --monitor, --slo or --source"),
+        (baseline_files and not files, "--baseline-files needs --files"),
+        (files and baseline_files and files.samefile(baseline_files), "--baseline-files must differ from --files"),
+        (start_ms and end_ms and start_ms >= end_ms, "--from must be before --to"),
+        (start_ms and not files and start_ms >= now_ms, "--from must be in the past"),
+        (as_json and form not in {None, "json"}, "use either --json or --format"),
+    ):
+        if wrong:
+            raise click.UsageError(message)
+    question = Question((service,) if service else (), env, start_ms, end_ms)
+    if files:
+        from sightline_investigation.sources.files import investigate
+
+        source, place, report = "files", str(files), investigate(question, files, baseline_files)
+    else:
+        source, place, report = _ask_server(source, question, monitor, slo or "", now_ms)
+    console, named = Console.detect(), f"{_SOURCES[source]} {place}"
+    if as_json or form == "json":
+        console.out(dumps(envelope({"source": source, "location": place, **asdict(report)})), end="")
+    else:
+        console.out_lines(format_markdown(report, named) if form == "markdown" else format_text(report, named, console))
+    return ExitCode.OK if report.causes else ExitCode.NOTHING
+
+
+def _read_time(option: str, text: str | None, now_ms: int) -> int | None:
+    if text is None:
+        return None
+    try:
+        return parse_time(text, now_ms)
+    except ValueError as error:
+        advice = "write 2026-05-04T03:02:01Z, Unix seconds, or a time ago such as 15m"
+        raise click.BadParameter(f"`{text[:40]}`: {error}; {advice}", param_hint=option) from None
+
+
+def _ask_server(
+    source: str | None, question: Question, monitor: int | None, slo: str, now_ms: int
+) -> tuple[str, str, Report]:
+    """Return the source, its address and its report."""
+    host, site = (os.environ.get(f"DD_{key}") or os.environ.get(f"DATADOG_{key}", "") for key in ("HOST", "SITE"))
+    # With `--source local`, DD_HOST can name another port of this machine, and Datadog's settings do not matter.
+    address = settings.LOCAL if source == "local" and not is_loopback(host) else settings.resolve(os.environ).host
+    if source == "datadog" or (source is None and (host + site).strip()):
+        from sightline_investigation.sources import datadog
+
+        report = datadog.investigate(question, monitor=monitor, slo=slo, environ=os.environ, now_ms=now_ms)
+        return "datadog", without_credentials(address), report
+    from sightline_investigation.sources import local
+
+    address = without_credentials(address)
+    return "local", address, local.investigate(question, monitor=monitor, slo=slo, address=address)

@@ -1,0 +1,1 @@
+"""Writes a report for terminals and as Markdown."""

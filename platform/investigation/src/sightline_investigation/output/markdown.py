@@ -1,0 +1,61 @@
+"""A report with its timeline, for an incident's channel or review. Lists only, since chats show no tables."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+from urllib.parse import quote
+
+from sightline_core.http_client import is_http_url
+from sightline_core.outputs.markdown import code
+from sightline_investigation.output import phrases
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_investigation.model import Cause, Event, Report
+
+_LONG = 500
+
+
+def format_markdown(report: Report, source: str) -> str:
+    """Return the document, in which all text from telemetry is in code spans."""
+    verdict = f"Likely cause: {code(report.causes[0].title)}" if report.causes else phrases.VERDICTS[report.verdict]
+    env = f", env {code(report.env)}" if report.env else ""
+    events = sorted(report.timeline, key=lambda event: event.at)
+    sections = {
+        "Timeline (UTC)": [_describe_event(event, report.window.start) for event in events],
+        "Impact": [f"{code(each.service)}: {phrases.describe_impact(each)}" for each in report.impact],
+        **{f"{rank}. {code(cause.title)}": list(_describe_cause(cause)) for rank, cause in enumerate(report.causes, 1)},
+        "Also affected": [code(service) for service in report.affected],
+        "Missing": [code(f"{gap.signal}: {gap.reason}", _LONG) for gap in report.missing],
+    }
+    summary = f"{phrases.describe_times(report)}. Source: {code(source)}{env}{_link('details', report.link)}."
+    lines = [f"## {verdict}", "", summary]
+    for title, items in sections.items():
+        if items:
+            lines += ["", f"### {title}", "", *(f"- {item}" for item in items)]
+    return "\n".join(lines)
+
+
+def _link(label: str, url: str) -> str:
+    target = quote(url, safe="%/:?#&=+,", errors="replace")
+    return f" ([{label}]({target}))" if is_http_url(target) else ""
+
+
+def _describe_event(event: Event, start: int) -> str:
+    service = "" if event.service in event.text else f" in {code(event.service)}"
+    return f"**{phrases.format_time(event.at, beside=start)}** {event.kind}{service}: {code(event.text, _LONG)}"
+
+
+def _describe_cause(cause: Cause) -> Iterator[str]:
+    for change in cause.changes:
+        yield f"{code(change.text, _LONG)}: {phrases.format_change(change.before, change.after, change.unit)}"
+    for tag in cause.tags:
+        yield f"{code(f'{tag.key}={tag.value}')}: {phrases.describe_shares(tag)}"
+    yield f"Path: {' → '.join(map(code, cause.path or (cause.service,)))}{_link('open', cause.link)}"
+    if trace := cause.trace:
+        span = f"{code(trace.resource)}, {phrases.format_value(trace.duration_ms, 'ms')}"
+        error = f", {code(trace.error, _LONG)}" if trace.error else ""
+        yield f"Trace {code(trace.trace_id)}{_link('open', trace.link)}: {span}{error}"
+    if cause.log:
+        yield f"Log: {code(f'{cause.log.level} {cause.log.message}', _LONG)}"

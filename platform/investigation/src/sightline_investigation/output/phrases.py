@@ -1,0 +1,71 @@
+"""The figures and phrases that both outputs use. They have no text from telemetry."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from sightline_investigation.model import Impact, Report, Requests, TagValue, Unit, Window
+
+VERDICTS = {
+    "unchanged": "Nothing changed in what was compared",
+    "unknown": "No answer: too little data to compare",
+}
+_SCALES: dict[Unit, tuple[tuple[float, str], ...]] = {
+    "ratio": ((0.01, " %"),),
+    "ms": ((1000, " s"), (1, " ms")),
+    "per_second": ((1, "/s"),),
+    "per_request": ((1, " per request"),),
+    "cores": ((1, " cores"),),
+    "bytes": ((2**30, " GiB"), (2**20, " MiB"), (2**10, " KiB")),
+}
+
+
+def format_value(value: float, unit: Unit) -> str:
+    """Return a value with about three digits, and its unit."""
+    scale, name = next((pair for pair in _SCALES[unit] if abs(value) >= pair[0]), _SCALES[unit][-1])
+    number = value / scale
+    return f"{number:,.0f}{name}" if abs(number) >= 100 else f"{number:.{3 if abs(number) >= 1 else 2}g}{name}"
+
+
+def format_change(before: float | None, after: float, unit: Unit) -> str:
+    """Return `10 ms → 300 ms`; without a baseline, only the second."""
+    return " → ".join(format_value(value, unit) for value in (before, after) if value is not None)
+
+
+def format_time(at: int, *, beside: int | None = None) -> str:
+    """Return a time in UTC, without its date if that is the date of `beside`."""
+    same_day = beside is not None and at // 86_400_000 == beside // 86_400_000
+    return datetime.fromtimestamp(at // 1000, UTC).strftime("%H:%M:%S" if same_day else "%Y-%m-%d %H:%M:%S")
+
+
+def describe_times(report: Report) -> str:
+    """Return the window and its baseline."""
+
+    def describe(window: Window, beside: int | None = None) -> str:
+        return f"{format_time(window.start, beside=beside)} to {format_time(window.end, beside=window.start)}"
+
+    baseline = f"baseline {describe(report.baseline, report.window.start)}" if report.baseline else "no baseline"
+    return f"{describe(report.window)} UTC, {baseline}"
+
+
+def describe_impact(impact: Impact) -> str:
+    """Return the failed share, mean latency and rate of the requests, before and after."""
+    before, after = impact.before, impact.after
+    rate = format_change(before.per_second if before else None, after.per_second, "per_second")
+    if not after.count:
+        return f"no requests ({rate})"
+    parts = [f"failed {format_change(_share_failed(before), after.errors / after.count, 'ratio')}"]
+    if after.latency_ms is not None:
+        parts.append(f"mean {format_change(before.latency_ms if before else None, after.latency_ms, 'ms')}")
+    return ", ".join([*parts, rate])
+
+
+def describe_shares(tag: TagValue) -> str:
+    """Return how many of the bad and of the other requests have a tag's value."""
+    return f"{format_value(tag.bad, 'ratio')} of bad requests, {format_value(tag.others, 'ratio')} of others"
+
+
+def _share_failed(requests: Requests | None) -> float | None:
+    return requests.errors / requests.count if requests and requests.count else None

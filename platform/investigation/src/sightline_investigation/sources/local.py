@@ -1,0 +1,56 @@
+"""Asks the local backend, which runs the analysis on its own database."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from dataclasses import replace
+from typing import TYPE_CHECKING
+from urllib.parse import urlencode
+
+import msgspec
+
+from sightline_core.errors import SightlineError
+from sightline_core.http_client import HttpClient
+from sightline_investigation.model import Report
+
+if TYPE_CHECKING:
+    from sightline_investigation.model import Question
+
+_HELP = "start it with `sightline local serve`; or set DD_SITE for Datadog, or use --files"
+
+
+class _Refusal(msgspec.Struct):
+    errors: list[str]
+
+
+def investigate(question: Question, *, monitor: int | None, slo: str, address: str) -> Report:
+    """Return the backend's report, with absolute links to its console.
+
+    Raises:
+        SightlineError: the backend does not answer, or refuses the question.
+    """
+    asked = {"monitor": monitor, "slo": slo, "service": question.services, "env": question.env}
+    given = [pair for pair in (*asked.items(), ("from", question.start), ("to", question.end)) if pair[1]]
+    url = f"{address}/api/local/v1/investigation?{urlencode(given, doseq=True, errors='replace')}"
+    with closing(HttpClient("the local backend", help=_HELP, timeout_s=120)) as client:
+        response = client.request("GET", url)
+    try:
+        if not response.ok:
+            raise SightlineError("; ".join(msgspec.json.decode(response.data, type=_Refusal).errors), where=url)
+        report = msgspec.json.decode(response.data, type=Report)
+    except msgspec.DecodeError as error:
+        raise SightlineError(
+            "the response is not a report",
+            where=url,
+            why=f"HTTP {response.status}: {error}",
+            help="check that this is the local backend, and that it has the version of this command",
+        ) from error
+
+    def resolve(link: str) -> str:
+        return link and f"{address}/{link}"
+
+    causes = (
+        replace(each, link=resolve(each.link), trace=each.trace and replace(each.trace, link=resolve(each.trace.link)))
+        for each in report.causes
+    )
+    return replace(report, link=resolve(report.link), causes=tuple(causes))

@@ -1,0 +1,37 @@
+"""Parses the times of `--from` and `--to`."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime
+
+from sightline_core.durations import Form, parse_duration
+
+_AGO = Form("wdhms", r"[0-9]{1,9}(?:\.[0-9]{1,9})?", several=True)
+_UNIX = re.compile(r"[0-9]{9,13}(?:\.[0-9]{1,9})?")
+_LATEST_MS = 2**32 * 1000
+
+
+def parse_time(text: str, now_ms: int) -> int:
+    """Return Unix milliseconds, from ISO 8601, Unix seconds or milliseconds, `now`, or a time ago such as `15m`.
+
+    Raises:
+        ValueError: with the reason. A time without a zone is refused, since a guess would examine the wrong hours.
+    """
+    text = text.strip().lower()
+    ago = 0 if text == "now" else parse_duration(re.sub("^(?:now)?-| ago$", "", text), _AGO)
+    if ago is not None:
+        found = now_ms - round(ago * 1000)
+    elif _UNIX.fullmatch(text):
+        found = round(float(text) * (1000 if float(text) < 1e11 else 1))
+    else:
+        try:
+            moment = datetime.fromisoformat(text.upper().replace(" UTC", "Z"))
+        except ValueError:
+            raise ValueError("not a time") from None
+        if moment.tzinfo is None:
+            raise ValueError("the time zone is missing")
+        found = round(moment.timestamp() * 1000)
+    if not 0 < found < _LATEST_MS:
+        raise ValueError("not between 1970 and 2106")
+    return found
