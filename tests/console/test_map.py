@@ -32,7 +32,7 @@ def test_every_node_is_visible_and_no_edge_runs_behind_one(desk, services, calls
     names = [f"service-{number}" for number in range(services)]
     pairs = sorted({tuple(rng.sample(names, 2)) for _ in range(calls)})
     graph = {
-        "nodes": [{"service": name, "requests": 9, "errors": 0} for name in names],
+        "nodes": [{"service": name, "kind": "service", "requests": 9, "errors": 0, "unanswered": 0} for name in names],
         "edges": [{"from": one, "to": other, "calls": 3, "errors": 0, "p95_ms": 4} for one, other in pairs],
     }
     desk.page.route("**/service-map*", lambda route: route.fulfill(json=graph))

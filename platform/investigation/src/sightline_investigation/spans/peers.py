@@ -2,22 +2,38 @@
 
 from __future__ import annotations
 
+_TAGS = {
+    "url": ("url.full", "http.url"),
+    "host": ("server.address", "net.peer.name", "out.host", "peer.hostname", "network.peer.address", "net.peer.ip"),
+    "port": ("server.port", "net.peer.port", "network.destination.port", "out.port", "network.peer.port"),
+    "service": ("peer.service",),
+    "database": ("db.system.name", "db.system"),
+    "database_name": ("sql.db",),
+    "queue": ("messaging.system",),
+}
+_PATHS = [f"/{key}" for keys in _TAGS.values() for key in keys]
 
-def _read_first(*keys: str) -> str:
-    # One call for all keys parses the JSON once.
-    paths = ", ".join(f"'/{key}'" for key in keys)
-    return f"list_first(list_filter(json_extract_string(tags, [{paths}]), lambda found: found <> ''))"
+
+def _read_first(field: str) -> str:
+    values = ", ".join(f"nullif(found[{_PATHS.index(f'/{key}') + 1}], '')" for key in _TAGS[field])
+    return f"coalesce({values})"
 
 
-_URL = _read_first("url.full", "http.url")
-_HOST = _read_first("server.address", "net.peer.name", "out.host", "peer.hostname", "network.peer.address")
-_PORT = _read_first("server.port", "net.peer.port", "network.destination.port", "out.port", "network.peer.port")
+_AUTHORITY = f"nullif(regexp_extract({_read_first('url')}, '^[^:/?#]+://(?:[^/?#]*@)?([^/?#]*)', 1), '')"
+_HOST_AND_PORT = f"{_read_first('host')} || coalesce(':' || split_part({_read_first('port')}, '.', 1), '')"
+# ddtrace's SQLAlchemy integration has no tag for the system.
+_SQLITE = f"if(regexp_matches({_read_first('database_name')}, '([.](db|sqlite3?)|:memory:)$'), 'sqlite', NULL)"
 
-ADDRESS = (
-    f"coalesce(nullif(regexp_extract({_URL}, '^[a-z]+://(?:[^/]*@)?([^/?#]+)', 1), ''), "
-    f"{_HOST} || coalesce(':' || split_part({_PORT}, '.', 1), ''))"
-)
-"""`host:port`, or NULL. A call without a child span belongs to the service that answered others at its address."""
-PEER_SERVICE = _read_first("peer.service")
-DATABASE = _read_first("db.system.name", "db.system")
-QUEUE = _read_first("messaging.system")
+# The lambda gives a name to the values, so that the JSON is parsed once.
+PEER = f"""list_transform([json_extract_string(tags, {_PATHS})], lambda found: struct_pack(
+    address := regexp_replace(lower(coalesce({_AUTHORITY}, {_HOST_AND_PORT})), ':(80|443)$', ''),
+    service := {_read_first("service")},
+    database := coalesce({_read_first("database")}, {_SQLITE}),
+    queue := {_read_first("queue")}))[1]"""
+"""A struct of the four values below, each of which may be NULL."""
+
+ADDRESS = f"({PEER}).address"
+"""`host:port`, without HTTP's default ports. A call without a child belongs to the service that answered there."""
+PEER_SERVICE = f"({PEER}).service"
+DATABASE = f"({PEER}).database"
+QUEUE = f"({PEER}).queue"

@@ -252,9 +252,12 @@ export interface LogsPage {
   truncated: boolean;
 }
 
+export type NodeKind = "service" | "database" | "queue" | "external";
+
 export interface ServiceMap {
-  nodes: { service: string; requests: number; errors: number }[];
-  edges: { from: string; to: string; calls: number; errors: number; p95_ms: number }[];
+  /** `service` is unique; `name` is what an investigation calls the node. */
+  nodes: { service: string; name: string; kind: NodeKind; requests: number; errors: number; unanswered: number }[];
+  edges: { from: string; to: string; from_kind: NodeKind; to_kind: NodeKind; calls: number; errors: number; unanswered: number; p95_ms: number }[];
 }
 
 export interface ServicePage {

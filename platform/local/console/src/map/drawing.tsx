@@ -9,6 +9,7 @@ import { link } from "../data/router.ts";
 import type { ServiceMap } from "../data/types.ts";
 import { Scroll } from "../ui/scroll.tsx";
 import { BOX, layOut } from "./layout.ts";
+import { findPath } from "./path.ts";
 
 // Beyond these, a picture cannot be read, and its layout takes seconds.
 const MAX_NODES = 60;
@@ -21,17 +22,20 @@ window.addEventListener("resize", () => {
   windowWidth.value = window.innerWidth;
 });
 
-/** The items with the most errors, then the most traffic, in their original order. */
-function selectBusiest<T extends { errors: number }>(items: T[], limit: number, traffic: (item: T) => number): T[] {
-  const kept = new Set(items.toSorted((one, other) => other.errors - one.errors || traffic(other) - traffic(one)).slice(0, limit));
+/** The items on the path, then those with the most errors, then the most traffic, in their original order. */
+function selectBusiest<T extends { errors: number; unanswered: number }>(items: T[], limit: number, onPath: Set<object>, traffic: (item: T) => number): T[] {
+  const weight = (item: T): number => (onPath.has(item) ? Number.MAX_VALUE : Math.max(item.errors, item.unanswered));
+  const kept = new Set(items.toSorted((one, other) => weight(other) - weight(one) || traffic(other) - traffic(one)).slice(0, limit));
   return items.filter((item) => kept.has(item));
 }
 
-export function Drawing({ map, range }: { map: ServiceMap; range: Range }): JSX.Element {
-  const nodes = selectBusiest(map.nodes, MAX_NODES, (node) => node.requests);
+/** `path` has the names to highlight, callers first. `env` is passed on to the pages of services. */
+export function Drawing({ map, range, path = [], env }: { map: ServiceMap; range: Range; path?: string[]; env?: string | null }): JSX.Element {
+  const onPath = findPath(map, path);
+  const nodes = selectBusiest(map.nodes, MAX_NODES, onPath, (node) => node.requests);
   const positions = new Map(nodes.map((node, at) => [node.service, at]));
   const between = map.edges.filter((edge) => positions.has(edge.from) && positions.has(edge.to));
-  const edges = selectBusiest(between, MAX_EDGES, (edge) => edge.calls);
+  const edges = selectBusiest(between, MAX_EDGES, onPath, (edge) => edge.calls);
   const calls = edges.map((edge): [number, number] => [positions.get(edge.from) ?? 0, positions.get(edge.to) ?? 0]);
   const [across, down] = useMemo(() => [layOut(nodes.length, calls, false), layOut(nodes.length, calls, true)] as const, [nodes.length, calls.join()]);
   const fits = across.width * 0.85 <= Math.min(windowWidth.value, 1480) - MARGINS;
@@ -51,7 +55,7 @@ export function Drawing({ map, range }: { map: ServiceMap; range: Range }): JSX.
             <polygon points="0,0 8,4 0,8" />
           </marker>
           {edges.map((edge, at) => (
-            <g key={`${edge.from} ${edge.to}`} class={edge.errors > 0 ? "edge error" : "edge"}>
+            <g key={`${edge.from} ${edge.to}`} class={`edge${edge.errors > 0 ? " error" : ""}${onPath.has(edge) ? " on-path" : ""}`}>
               <title>{`${edge.from} → ${edge.to}: ${plural(edge.calls, "call")}`}</title>
               <path d={placed.edges[at]?.path} stroke-width={1.2 + (2 * edge.calls) / busiest} marker-end="url(#arrow)" />
               <text x={placed.edges[at]?.label.x} y={placed.edges[at]?.label.y} dy="4" text-anchor="middle">
@@ -60,12 +64,13 @@ export function Drawing({ map, range }: { map: ServiceMap; range: Range }): JSX.
             </g>
           ))}
           {nodes.map((node, at) => (
-            <Node key={node.service} node={node} centre={placed.nodes[at] ?? { x: 0, y: 0 }} range={range} />
+            <Node key={node.service} node={node} centre={placed.nodes[at] ?? { x: 0, y: 0 }} query={{ env, ...rangeQuery(range) }} onPath={onPath.has(node)} />
           ))}
         </svg>
       </Scroll>
       <p class="muted">
         Arrows point to the called service, with the share of failed calls, or else their p95 duration.
+        {onPath.size > 0 && ` Highlighted: ${path.join(" → ")}.`}
         {(nodes.length < map.nodes.length || edges.length < between.length) &&
           ` Shown are ${nodes.length} of ${plural(map.nodes.length, "service")} and ${edges.length} of ${plural(map.edges.length, "connection")}, those with the most errors and requests. Select a service to see its neighbours.`}
       </p>
@@ -73,20 +78,29 @@ export function Drawing({ map, range }: { map: ServiceMap; range: Range }): JSX.
   );
 }
 
-function Node({ node, centre, range }: { node: ServiceMap["nodes"][number]; centre: { x: number; y: number }; range: Range }): JSX.Element {
+interface NodeProps {
+  node: ServiceMap["nodes"][number];
+  centre: { x: number; y: number };
+  query: Parameters<typeof link>[1];
+  onPath: boolean;
+}
+
+function Node({ node, centre, query, onPath }: NodeProps): JSX.Element {
   const [x, y] = [centre.x - BOX.width / 2, centre.y - BOX.height / 2];
-  const label = `${node.service}: ${plural(node.requests, "request")}, ${plural(node.errors, "error")}`;
+  const isService = node.kind === "service";
+  const failed = node.errors + (isService ? node.unanswered : 0);
+  const label = `${node.service}: ${plural(node.requests, "request")}, ${plural(node.errors, "error")}${node.unanswered > 0 ? `, ${plural(node.unanswered, "unanswered call")}` : ""}`;
   return (
-    <a href={link(["services", node.service], rangeQuery(range))} class={node.errors > 0 ? "node error" : "node"} aria-label={label}>
-      <rect x={x} y={y} width={BOX.width} height={BOX.height} rx="8" />
+    <a href={link(["services", node.service], query)} class={`node${isService ? "" : " peer"}${failed > 0 ? " error" : ""}${onPath ? " on-path" : ""}`} aria-label={label}>
+      <rect x={x} y={y} width={BOX.width} height={BOX.height} rx={isService ? 8 : 18} />
       <title>{label}</title>
-      <rect class={`hue${hue(node.service)}`} x={x} y={y + 8} width="4" height={BOX.height - 16} rx="2" />
+      {isService && <rect class={`hue${hue(node.service)}`} x={x} y={y + 8} width="4" height={BOX.height - 16} rx="2" />}
       <text x={x + 12} y={y + 21} class="title">
         {node.service.length > LONGEST_NAME ? `${node.service.slice(0, LONGEST_NAME - 1)}…` : node.service}
       </text>
       <text x={x + 12} y={y + 39}>
-        {count(node.requests)} req
-        {node.errors > 0 && <tspan class="bad">{` ▲ ${count(node.errors)} failed`}</tspan>}
+        {isService ? `${count(node.requests + node.unanswered)} req` : node.kind}
+        {failed > 0 && <tspan class="bad">{` ▲ ${count(failed)} failed`}</tspan>}
       </text>
     </a>
   );

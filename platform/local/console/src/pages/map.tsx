@@ -6,7 +6,7 @@ import { rangeOf, windowQuery } from "../data/range.ts";
 import { place } from "../data/router.ts";
 import type { ServiceMap } from "../data/types.ts";
 import { Drawing } from "../map/drawing.tsx";
-import { Filters, ServiceChoice } from "../ui/filters.tsx";
+import { EnvChoice, Filters, ServiceChoice } from "../ui/filters.tsx";
 import { Empty, errorTone, Loaded, Panel, ServiceName } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 import { RangePicker } from "../ui/range.tsx";
@@ -14,7 +14,8 @@ import { Heading } from "../ui/shell.tsx";
 
 export function MapPage(): JSX.Element {
   const range = rangeOf(place.value.query, 900);
-  const path = withQuery(`${LOCAL}/service-map`, windowQuery(range));
+  const env = place.value.query.get("env");
+  const path = withQuery(`${LOCAL}/service-map`, { env, ...windowQuery(range) });
   const live = useLive<ServiceMap>(path, () => path);
   const service = place.value.query.get("service");
   return (
@@ -24,6 +25,7 @@ export function MapPage(): JSX.Element {
       </Heading>
       <Filters label="Service map">
         <ServiceChoice />
+        <EnvChoice />
       </Filters>
       <Loaded live={{ ...live, data: live.data && service ? selectNeighbours(live.data, service) : live.data }}>
         {(map) =>
@@ -34,7 +36,7 @@ export function MapPage(): JSX.Element {
           ) : (
             <>
               <Panel>
-                <Drawing map={map} range={range} />
+                <Drawing map={map} range={range} env={env} />
               </Panel>
               <Panel title="Calls">
                 <Calls map={map} />

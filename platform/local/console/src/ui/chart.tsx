@@ -11,6 +11,7 @@ import { Scroll } from "./scroll.tsx";
 
 // Services send their data every ten seconds or sooner.
 const DELIVERY_MS = 15_000;
+const NAMED_MARKERS = 3;
 
 const stepOf = ({ seconds }: ChartProps): number => (seconds[1] ?? 0) - (seconds[0] ?? 0);
 const hasValue = ({ lines }: ChartProps, index: number): boolean => lines.some((line) => (line.values[index] ?? null) !== null);
@@ -29,9 +30,10 @@ export function Chart(props: ChartProps): JSX.Element {
   const drawn = first < 0 ? props.seconds.length : first;
   if (!props.seconds.some((_, index) => hasValue(props, index))) return <div class="chart-empty">No data in this time range.</div>;
   const lines = props.lines.map((line) => ({ ...line, values: line.values.slice(0, drawn) }));
+  const markers = (props.markers ?? []).filter(({ at }) => at / 1000 >= (props.seconds[0] ?? 0) && at / 1000 <= (props.seconds.at(-1) ?? 0) + stepOf(props));
   return (
     <figure class="chart" aria-label={props.label}>
-      <Plot {...props} seconds={props.seconds.slice(0, drawn)} lines={lines} complete={complete} />
+      <Plot {...props} seconds={props.seconds.slice(0, drawn)} lines={lines} markers={markers} complete={complete} />
       <Fold class="numbers" summary="Numbers">
         <Numbers {...props} complete={complete} />
       </Fold>
@@ -82,6 +84,12 @@ function Plot(props: ChartProps & { complete: number }): JSX.Element {
           <span key={mark.label} class="key">
             <i class="dash" style={{ borderColor: `var(${mark.colour ?? "--bad"})` }} aria-hidden="true" />
             {mark.label}
+          </span>
+        ))}
+        {props.markers?.slice(-NAMED_MARKERS).map(({ at, label }) => (
+          <span key={`${at} ${label}`} class="key marker">
+            <i aria-hidden="true" />
+            {label} at {moment(at)}
           </span>
         ))}
         <span class="when">

@@ -21,6 +21,12 @@ export interface Mark {
   colour?: string;
 }
 
+/** A vertical line at a moment (milliseconds), such as a deployment. */
+export interface Marker {
+  at: number;
+  label: string;
+}
+
 export interface ChartProps {
   label: string;
   seconds: number[];
@@ -28,6 +34,7 @@ export interface ChartProps {
   show: (value: number) => string;
   height?: number;
   marks?: Mark[];
+  markers?: Marker[];
   /** If `seconds` are the starts of intervals: where the data ends, in milliseconds. */
   until?: number;
   /** The least that the axis reaches up to, and where it may begin. */
@@ -107,7 +114,14 @@ export function options(
           if (latest.current.gaps !== false) shadeGaps(plot, colour("--gap"));
         },
       ],
-      draw: [(plot) => latest.current.marks?.forEach((mark) => drawMark(plot, mark.value, colour(mark.colour ?? "--bad")))],
+      draw: [
+        (plot) => {
+          const { left, top, width, height } = plot.bbox;
+          for (const mark of latest.current.marks ?? []) drawDashes(plot, left, plot.valToPos(mark.value, "y", true), width, 0, colour(mark.colour ?? "--bad"));
+          // A marker in the last, incomplete interval is drawn at the edge.
+          for (const { at } of latest.current.markers ?? []) drawDashes(plot, Math.min(plot.valToPos(at / 1000, "x", true), left + width), top, 0, height, colour("--text"));
+        },
+      ],
       setCursor: [
         (plot) => {
           at.value = plot.cursor.idx ?? null;
@@ -156,16 +170,14 @@ function shadeGaps(plot: uPlot, colour: string): void {
   plot.ctx.restore();
 }
 
-function drawMark(plot: uPlot, value: number, colour: string): void {
-  const { left, width } = plot.bbox;
-  const y = plot.valToPos(value, "y", true);
+function drawDashes(plot: uPlot, x: number, y: number, width: number, height: number, colour: string): void {
   plot.ctx.save();
   plot.ctx.strokeStyle = colour;
   plot.ctx.lineWidth = window.devicePixelRatio;
   plot.ctx.setLineDash([5 * window.devicePixelRatio, 4 * window.devicePixelRatio]);
   plot.ctx.beginPath();
-  plot.ctx.moveTo(left, y);
-  plot.ctx.lineTo(left + width, y);
+  plot.ctx.moveTo(x, y);
+  plot.ctx.lineTo(x + width, y + height);
   plot.ctx.stroke();
   plot.ctx.restore();
 }

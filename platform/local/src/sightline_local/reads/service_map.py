@@ -1,38 +1,50 @@
-"""Calls between services, from parent and child spans of different services."""
+"""Services, databases, queues and external hosts, and the calls between them."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_local.reads.calls import IN_RANGE, query_calls
+
 if TYPE_CHECKING:
     from sightline_local.store import Store
 
-# The consumer of a message may start this much later than its parent, the producer.
-_MAX_DELAY_NS = 600 * 1_000_000_000
+EDGE = """{
+    'from': caller, 'to': callee, 'from_kind': max(caller_kind), 'to_kind': max(callee_kind), 'calls': count(*),
+    'errors': count_if(failed), 'unanswered': count_if(unanswered), 'p95_ms': quantile_cont(duration_ns, 0.95) / 1e6
+}"""
+"""SQL for the calls of one caller and callee. `p95_ms` is measured by the callee where it has a span."""
 
 
-def find_service_map(store: Store, now_ms: int, window_s: int) -> dict[str, Any]:
-    """Return `nodes` and `edges`, sorted. Requests are entry spans; `p95_ms` is measured by the called service."""
-    start_ns, end_ns = (now_ms - window_s * 1000) * 1_000_000, now_ms * 1_000_000
-    nodes = store.rows(
-        "SELECT service, count_if(entry), count_if(entry AND error) FROM spans "
-        "WHERE start_ns >= ? AND start_ns < ? GROUP BY service ORDER BY service",
-        (start_ns, end_ns),
+def find_service_map(store: Store, now_ms: int, window_s: int, env: str | None = None) -> dict[str, Any]:
+    """Return `nodes` and `edges`, sorted.
+
+    A node's `service` is unique, and `name` is what an investigation calls it. Its `requests` and `errors` are those of
+    its entry spans, or of the calls to it if it is no service. `unanswered` are the failed calls without a response.
+    """
+    bounds = ((now_ms - window_s * 1000) * 1_000_000, now_ms * 1_000_000, env)
+    services = store.rows(
+        f"SELECT service, count_if(entry), count_if(entry AND error) FROM spans WHERE {IN_RANGE} GROUP BY ALL",  # noqa: S608 - only constants
+        bounds,
     )
-    edges = store.rows(
-        "WITH called AS (SELECT trace_lo, parent_id, service, error, duration_ns FROM spans "
-        "WHERE start_ns >= ? AND start_ns < ? AND entry AND parent_id <> 0) "
-        "SELECT caller.service, called.service, count(*), count_if(called.error), "
-        "quantile_cont(called.duration_ns, 0.95) FROM called JOIN spans caller "
-        "ON caller.trace_lo = called.trace_lo AND caller.span_id = called.parent_id "
-        "WHERE caller.start_ns >= ? AND caller.start_ns < ? AND caller.service <> called.service "
-        "GROUP BY ALL ORDER BY ALL",
-        (start_ns, end_ns, start_ns - _MAX_DELAY_NS, end_ns),
+    edges = query_calls(
+        store,
+        f"SELECT {EDGE}, min(name) FROM calls GROUP BY caller, callee ORDER BY caller, callee",  # noqa: S608 - only constants
+        bounds,
     )
-    return {
-        "nodes": [{"service": name, "requests": requests, "errors": errors} for name, requests, errors in nodes],
-        "edges": [
-            {"from": caller, "to": called, "calls": calls, "errors": errors, "p95_ms": p95 / 1e6}
-            for caller, called, calls, errors, p95 in edges
-        ],
-    }
+    # ddtrace may report a database as a service. But a real service may have the name of a database.
+    databases = {name for edge, name in edges if edge["to_kind"] == "database"}
+    databases -= {edge[end] for edge, _ in edges for end in ("from", "to") if edge[f"{end}_kind"] == "service"}
+    nodes = {name: _build_node(name, "service", *counts) for name, *counts in services if name not in databases}
+    for edge, name in edges:
+        nodes.setdefault(edge["from"], _build_node(edge["from"], edge["from_kind"]))
+        node = nodes.setdefault(edge["to"], _build_node(name, edge["to_kind"]))
+        node["unanswered"] += edge["unanswered"]
+        if node["kind"] != "service":
+            node["requests"] += edge["calls"]
+            node["errors"] += edge["errors"]
+    return {"nodes": [{"service": key, **nodes[key]} for key in sorted(nodes)], "edges": [edge for edge, _ in edges]}
+
+
+def _build_node(name: str, kind: str, requests: int = 0, errors: int = 0) -> dict[str, Any]:
+    return {"name": name, "kind": kind, "requests": requests, "errors": errors, "unanswered": 0}

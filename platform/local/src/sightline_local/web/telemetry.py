@@ -134,7 +134,7 @@ class Views:
 
     async def service_map(self, request: Request) -> Response:
         """Return the calls between services."""
-        end_ms = read_end_s(request, self._backend) * 1000
+        end_ms, env = read_end_s(request, self._backend) * 1000, request.query_params.get("env") or None
         return answer(
-            await run_in_threadpool(reads.find_service_map, self._backend.store, end_ms, read_window(request))
+            await run_in_threadpool(reads.find_service_map, self._backend.store, end_ms, read_window(request), env)
         )

@@ -1,0 +1,137 @@
+"""Who called whom: the SQL that the service map and the page of a service share."""
+
+# ruff: noqa: S608 - only constants are formatted into the queries
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any
+
+from sightline_investigation.spans.peers import PEER
+
+if TYPE_CHECKING:
+    from sightline_local.store import Store
+
+# The consumer of a message may start this much later than its parent, the producer.
+_MAX_DELAY_NS = 600 * 10**9
+_LOOK_BACK_S = (300, 3600, 48 * 3600)
+_SAMPLED_CALLS = 50
+_MAX_ADDRESSES = 100
+
+IN_ENV = "($3::VARCHAR IS NULL OR env = $3)"
+IN_RANGE = f"start_ns >= $1 AND start_ns < $2 AND {IN_ENV}"
+"""The condition of a query whose first parameters are start, end (nanoseconds) and environment (None for all)."""
+_NEAR_RANGE = f"start_ns >= $1 - {_MAX_DELAY_NS} AND start_ns < $2 + {_MAX_DELAY_NS}"
+_IS_CALL = "kind IN ('client', 'producer')"
+# ddtrace has the system of some SQL spans only in their name, such as `postgres.query`.
+_SQL_SYSTEM = "if(type = 'sql', regexp_replace(split_part(name, '.', 1), '^postgres$', 'postgresql'), NULL)"
+
+_CALLS = f"""
+WITH with_peer AS MATERIALIZED (
+    SELECT * EXCLUDE (peer, sql_system), peer.address, coalesce(peer.queue, peer.database, sql_system) AS system,
+        coalesce(peer.service, system, peer.address) AS peer_name, peer.queue IS NOT NULL AS queued
+    FROM (
+        SELECT trace_lo, span_id, parent_id, service, env, kind, entry, start_ns, duration_ns, error, status_code,
+            {PEER} AS peer, {_SQL_SYSTEM} AS sql_system
+        FROM spans WHERE {_NEAR_RANGE} AND {IN_ENV} AND kind IN ('client', 'producer', 'consumer')
+            AND (kind = 'producer' OR start_ns >= $1 AND start_ns < $2))
+), outgoing AS MATERIALIZED (
+    SELECT c.* EXCLUDE (span_id, parent_id, kind, entry),
+        child.service AS answered_by, child.error AS child_error, child.duration_ns AS child_ns
+    FROM (
+        -- By default, ddtrace makes the spans of a database the entries of a service: those are in `incoming`.
+        FROM with_peer WHERE {IN_RANGE} AND {_IS_CALL} AND NOT (entry AND parent_id <> 0 AND system IS NOT NULL)
+    ) c LEFT JOIN (FROM spans WHERE {_NEAR_RANGE} AND parent_id <> 0 AND (entry OR {_IS_CALL})) child
+        ON child.trace_lo = c.trace_lo AND child.parent_id = if(c.queued, 0, c.span_id)
+    -- Where one client library uses another, the inner span is the call.
+    WHERE child.entry IS NOT false
+), owners AS (
+    -- An address at which several services answer is a gateway.
+    SELECT env, address, if(min(answered_by) = max(answered_by), min(answered_by), NULL) AS owner FROM (
+        FROM (
+            SELECT DISTINCT env, address, answered_by, 0 AS age FROM outgoing WHERE answered_by IS NOT NULL
+            UNION ALL SELECT known[1], known[2], known[3], 1 FROM unnest($4::VARCHAR[][]) earlier(known)
+        ) QUALIFY age = min(age) OVER (PARTITION BY env, address)
+    ) GROUP BY ALL
+), deliveries AS (
+    SELECT c.*, coalesce(producer.peer_name, c.peer_name) AS queue FROM with_peer c
+    LEFT JOIN (FROM with_peer WHERE queued AND {_IS_CALL}) producer
+        ON producer.trace_lo = c.trace_lo AND producer.span_id = c.parent_id
+    WHERE c.kind = 'consumer' AND (c.queued OR producer.queued)
+), incoming AS (
+    SELECT parent.service AS caller, c.* FROM (FROM spans WHERE {IN_RANGE} AND entry AND parent_id <> 0) c
+    JOIN (FROM spans WHERE {_NEAR_RANGE} AND NOT {_IS_CALL}) parent
+        ON parent.trace_lo = c.trace_lo AND parent.span_id = c.parent_id
+    ANTI JOIN deliveries d ON d.trace_lo = c.trace_lo AND d.span_id = c.span_id
+), all_calls AS (
+    SELECT service AS caller, 'service' AS caller_kind, coalesce(answered_by, owner, peer_name) AS name,
+        CASE WHEN coalesce(answered_by, owner) IS NOT NULL THEN 'service' WHEN queued THEN 'queue'
+            WHEN system IS NOT NULL THEN 'database' ELSE 'external' END AS callee_kind,
+        system = 'sqlite' AS embedded, trace_lo, start_ns, duration_ns AS waited_ns,
+        coalesce(child_ns, duration_ns) AS duration_ns,
+        -- OpenTelemetry marks a client span with 4xx as failed, though the service has answered as it should.
+        child_error IS true OR error AND (callee_kind = 'service' AND status_code // 100 = 4) IS NOT true AS failed,
+        failed AND answered_by IS NULL AND status_code IS NULL AND system IS NULL AS unanswered
+    FROM outgoing c LEFT JOIN owners
+        ON owners.address = if(queued, NULL, c.address) AND owners.env IS NOT DISTINCT FROM c.env
+    UNION ALL SELECT queue, 'queue', service, 'service', false, trace_lo, start_ns, 0, duration_ns, error, false
+    FROM deliveries
+    UNION ALL SELECT caller, 'service', service,
+        if(kind = 'client' AND type IN ('sql', 'db', 'redis', 'cache', 'mongodb'), 'database', 'service'),
+        service = 'sqlite', trace_lo, start_ns, if(kind = 'consumer', 0, duration_ns), duration_ns, error, false
+    FROM incoming
+), calls AS (
+    SELECT *, if(embedded, name || ' (' || caller || ')', name) AS callee FROM all_calls WHERE callee <> caller
+)
+"""
+
+_UNANSWERED = f"""
+SELECT env, peer.address FROM (
+    SELECT trace_lo, span_id, env, {PEER} AS peer FROM spans WHERE {IN_RANGE} AND {_IS_CALL} AND error AND type <> 'sql'
+) c ANTI JOIN (FROM spans WHERE {_NEAR_RANGE} AND entry) child
+    ON child.trace_lo = c.trace_lo AND child.parent_id = c.span_id
+WHERE peer.address IS NOT NULL AND coalesce(peer.database, peer.queue) IS NULL
+GROUP BY ALL ORDER BY count(*) DESC, 1, 2 LIMIT {_MAX_ADDRESSES}
+"""
+_ANSWERED_BY = f"""
+WITH sampled AS (
+    SELECT env, ({PEER}).address AS address,
+        unnest(min_by([trace_lo, span_id], hash(trace_lo, span_id), {_SAMPLED_CALLS})) AS ids
+    FROM spans WHERE {IN_RANGE} AND {_IS_CALL} AND type NOT IN ('sql', 'db') AND NOT error
+        AND regexp_matches(tags, $4, 'i')
+    GROUP BY 1, 2
+)
+SELECT sampled.env, address, child.service FROM sampled
+LEFT JOIN (FROM spans WHERE {_NEAR_RANGE} AND entry) child ON child.trace_lo = ids[1] AND child.parent_id = ids[2]
+GROUP BY ALL
+"""
+
+
+def query_calls(
+    store: Store, sql: str, bounds: tuple[int, int, str | None], *parameters: object
+) -> list[tuple[Any, ...]]:
+    """Run a query on the table `calls`. `bounds` are the parameters of `IN_RANGE`; further ones begin at `$5`.
+
+    A call has `caller`, `callee`, the `_kind` of each, `name` (the callee's, without the owner of an embedded
+    database), `trace_lo`, `start_ns`, `waited_ns` (by the caller), `duration_ns` (at the callee, if it has a span),
+    `failed` and `unanswered`. A message is two calls: to its queue, and from there to its consumer.
+    """
+    return store.rows(_CALLS + sql, (*bounds, _find_earlier_owners(store, *bounds), *parameters))
+
+
+def _find_earlier_owners(store: Store, start_ns: int, end_ns: int, env: str | None) -> list[list[str | None]]:
+    """Return environment, address and the service that answered there before the range, for calls that failed."""
+    wanted = set(store.rows(_UNANSWERED, (start_ns, end_ns, env)))
+    owners: list[list[str | None]] = []
+    until_ns = start_ns
+    for seconds in _LOOK_BACK_S:
+        if not wanted:
+            break
+        from_ns = start_ns - seconds * 10**9
+        # Searching for the start of a host's name is much faster than parsing all tags.
+        hosts = "|".join(re.split(r"[^a-z0-9.-]", address[:100])[0] for _, address in wanted)
+        found = store.rows(_ANSWERED_BY, (from_ns, until_ns, env, hosts))
+        owners += [list(row) for row in found if row[:2] in wanted and row[2]]
+        wanted -= {row[:2] for row in found}
+        until_ns = from_ns
+    return owners
