@@ -69,6 +69,11 @@ def is_health_check(resource: str) -> bool:
     return _HEALTH_CHECK.fullmatch(resource) is not None
 
 
+def is_production(env: str) -> bool:
+    """Whether an environment is named like production."""
+    return _PRODUCTION.fullmatch(env) is not None
+
+
 def find_entries(api: Api, service: str, operation: str | None) -> list[Entry]:
     """Return the active entry operations of a service, or only the given one; the best comes first.
 
@@ -106,4 +111,4 @@ def choose_env(entries: Iterable[Entry]) -> str | None:
     hits: Counter[str] = Counter()
     for entry in entries:
         hits[entry.env] += round(entry.hits)
-    return max(hits, key=lambda env: (bool(_PRODUCTION.fullmatch(env)), env != "none", hits[env]), default=None)
+    return max(hits, key=lambda env: (is_production(env), env != "none", hits[env]), default=None)

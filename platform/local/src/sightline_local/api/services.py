@@ -1,4 +1,7 @@
-"""`/api/v2/apm/services`: the services that have trace metrics."""
+"""`/api/v2/apm/services` and `/api/v1/service_dependencies`: the traced services, and who calls whom.
+
+The latter is not in the vendor's specification: https://docs.datadoghq.com/api/latest/service-dependencies/.
+"""
 
 from __future__ import annotations
 
@@ -6,13 +9,25 @@ from typing import TYPE_CHECKING
 
 from starlette.routing import Route
 
-from sightline_local.api.answers import Refusal, answer
+from sightline_datadog.naming import normalize_tag_value
+from sightline_local.api.answers import Refusal, answer, integer
+from sightline_local.api.fields import LAST_EPOCH
 
 if TYPE_CHECKING:
     from starlette.requests import Request
     from starlette.responses import Response
 
     from sightline_local.backend import Backend
+
+_CALLS = """
+WITH seen AS NOT MATERIALIZED (
+    SELECT trace_lo, span_id, parent_id, service, entry, coalesce(nullif(env, ''), 'none') AS env
+    FROM spans WHERE start_ns >= ? AND start_ns < ?
+)
+SELECT DISTINCT callee.env, callee.service, caller.service FROM seen callee LEFT JOIN seen caller
+ON caller.trace_lo = callee.trace_lo AND caller.span_id = callee.parent_id AND caller.env = callee.env
+WHERE callee.entry ORDER BY ALL
+"""
 
 
 def routes(backend: Backend) -> list[Route]:
@@ -33,4 +48,22 @@ def routes(backend: Backend) -> list[Route]:
         attributes = {"services": sorted(services), "metadata": [{"isTraced": True, "isUsm": False}] * len(services)}
         return answer({"data": {"id": "0", "type": "services_list", "attributes": attributes}})
 
-    return [Route("/api/v2/apm/services", list_services, methods=["GET"])]
+    def list_dependencies(request: Request) -> Response:
+        if not (wanted := request.query_params.get("env")):
+            raise Refusal(400, "Required parameter 'env' is missing")
+        if request.query_params.get("primary_tag"):
+            raise Refusal(400, "The parameter 'primary_tag' is not supported here")
+        end = integer(request, "end", backend.now_s(), highest=LAST_EPOCH)
+        start = integer(request, "start", max(end - 3600, 0), highest=LAST_EPOCH)
+        found: dict[str, dict[str, list[str]]] = {}
+        for env, callee, caller in backend.store.rows(_CALLS, (start * 10**9, end * 10**9)):
+            if normalize_tag_value(env) == wanted:
+                found.setdefault(callee, {"calls": []})
+                if caller not in {None, callee}:
+                    found.setdefault(caller, {"calls": []})["calls"].append(callee)
+        return answer(found)
+
+    return [
+        Route("/api/v2/apm/services", list_services, methods=["GET"]),
+        Route("/api/v1/service_dependencies", list_dependencies, methods=["GET"]),
+    ]

@@ -1,0 +1,121 @@
+"""The input of the analysis: series of requests on one grid of times."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import TYPE_CHECKING, Literal, NamedTuple
+
+import numpy as np
+from numpy.typing import NDArray
+
+from sightline_investigation.ranking import find_paths
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+Values = NDArray[np.float64]
+Role = Literal["server", "consumer", "client", "producer", "other"]
+"""`client` calls other services; queries to databases are `other`."""
+ENTRIES: tuple[Role, ...] = ("server", "consumer")
+RESOURCE = "resource_name"
+_REGULAR_POINTS = 4
+
+
+@dataclass(frozen=True, slots=True)
+class Series:
+    """The spans of an operation, or those with the tag `key:value`. `time_ms` is their total duration, or NaN."""
+
+    service: str
+    hits: Values
+    errors: Values
+    time_ms: Values
+    operation: str = ""
+    role: Role = "server"
+    key: str = ""
+    value: str = ""
+
+
+class GaugeSeries(NamedTuple):
+    """One of `usage.GAUGES` for an instance; NaN without data."""
+
+    service: str
+    instance: str
+    metric: str
+    values: Values
+
+
+class Split(NamedTuple):
+    """The points of baseline and window."""
+
+    before: slice
+    after: slice
+
+
+@dataclass(frozen=True)
+class Metrics:
+    """Series of one environment, with `size` complete intervals of `step` milliseconds from `start` on."""
+
+    start: int
+    step: int
+    size: int
+    series: tuple[Series, ...] = ()
+    calls: frozenset[tuple[str, str]] = frozenset()
+    gauges: tuple[GaugeSeries, ...] = ()
+
+    @cached_property
+    def requests(self) -> dict[str, Series]:
+        """All requests and messages that each service received."""
+        entries = {service: self.select(service, ENTRIES) for service in sorted(self._by_service)}
+        return {service: add_series(found) for service, found in entries.items() if found}
+
+    @cached_property
+    def _by_service(self) -> dict[str, list[Series]]:
+        found = defaultdict(list)
+        for series in self.series:
+            found[series.service].append(series)
+        return found
+
+    def select(self, service: str, roles: Iterable[Role], key: str = "") -> list[Series]:
+        """Return a series for each operation of a service, and for each value of the tag `key`."""
+        return [series for series in self._by_service.get(service, ()) if series.role in roles and series.key == key]
+
+    def list_callers(self, service: str) -> list[str]:
+        """Return the callers of a service that have series."""
+        return sorted(caller for caller, callee in self.calls if callee == service and caller in self.requests)
+
+    def find_upstream(self, services: Iterable[str]) -> list[str]:
+        """Return the services and all that depend on them, the nearest first."""
+        return list(find_paths(((callee, caller) for caller, callee in self.calls), services))
+
+    def time_at(self, index: int) -> int:
+        """Return the start of an interval."""
+        return self.start + index * self.step
+
+    def trim(self) -> Metrics:
+        """Return the series from their first request on, at the interval at which they were sent."""
+        filled = np.flatnonzero(sum((series.hits for series in self.series), np.zeros(self.size)))
+        if not filled.size:
+            return self
+        stride = int(np.gcd.reduce(np.diff(filled))) if filled.size >= _REGULAR_POINTS else 1
+        kept = slice(int(filled[0]), None, stride)
+        return Metrics(
+            self.time_at(kept.start),
+            self.step * stride,
+            len(range(self.size)[kept]),
+            tuple(replace(s, hits=s.hits[kept], errors=s.errors[kept], time_ms=s.time_ms[kept]) for s in self.series),
+            self.calls,
+            tuple(gauge._replace(values=gauge.values[kept]) for gauge in self.gauges),
+        )
+
+
+def add_series(parts: list[Series]) -> Series:
+    """Return the sum, with the names of the first part."""
+    hits, errors, time_ms = np.sum([(part.hits, part.errors, part.time_ms) for part in parts], axis=0)
+    return replace(parts[0], hits=hits, errors=errors, time_ms=time_ms)
+
+
+def divide(amounts: Values, counts: Values) -> Values:
+    """Return the quotients; NaN where the count is zero."""
+    return amounts / np.where(counts > 0, counts, np.nan)

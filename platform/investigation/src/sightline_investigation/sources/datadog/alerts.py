@@ -1,0 +1,190 @@
+"""Turns a monitor, an SLO or what fires now into services, an environment and alert events."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any, Literal
+
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+from sightline_datadog.documents import Kind
+from sightline_datadog.evaluate.composite import monitors_of
+from sightline_datadog.ownership import read_mark
+from sightline_datadog.query import alerts, read_monitor_query, tree
+from sightline_investigation.metrics.analysis import abridge
+from sightline_investigation.model import Event
+from sightline_investigation.sources.datadog.api import Endpoint
+from sightline_investigation.sources.datadog.filters import find_values, list_queries
+from sightline_slo.suggesting.discovery import is_production
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from sightline_investigation.model import Question
+    from sightline_investigation.sources.datadog.api import Api
+
+Body = dict[str, Any]
+_MONITORS = Endpoint("/api/v1/monitor", "monitors", "monitors_read", needed=True)
+_SLOS = Endpoint("/api/v1/slo", "SLOs", "slos_read", needed=True)
+_STATES = {"group_states": "alert,warn,no data"}
+_PAGE, _MAX_PAGES = 1000, 10
+_MAX_DEPTH = 3
+_SAME_INCIDENT_MS = 3_600_000
+_LATENCY = re.compile(r"\bp\d\d:|count\(v|duration|latency")
+_ERRORS = re.compile(r"error(?!_budget)|5xx|fail")
+
+
+@dataclass(frozen=True, slots=True)
+class _Subject:
+    """What an SLO or a monitor's group is about, and its alert if it fires."""
+
+    services: tuple[str, ...]
+    envs: tuple[str, ...]
+    symptom: Literal["errors", "latency", ""]
+    alert: Event | None = None
+
+
+def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str | None) -> Question:
+    """Return the question with what a monitor or an SLO is about; without both, with what fires now.
+
+    Raises:
+        SightlineError: the monitor or SLO is unknown, or is about another environment.
+    """
+    objects = _Objects(api)
+    if monitor is not None:
+        body = objects.read_monitor(str(monitor))
+        if body == {}:
+            raise SightlineError(f"unknown monitor {monitor}", where="--monitor", help="use the number in its address")
+        subjects = objects.describe_monitor(body) if body else []
+    elif slo is not None:
+        subjects = objects.describe_slo(slo)
+    else:
+        subjects = [each for body in objects.list_firing() for each in objects.describe_monitor(body) if each.alert]
+    envs = sorted({env for subject in subjects for env in subject.envs})
+    latest = {env: _time(subject) for subject in sorted(subjects, key=_time) for env in subject.envs}
+    env = question.env or max(envs, key=lambda name: (is_production(name), latest[name]), default="")
+    kept = [subject for subject in subjects if env in subject.envs or not subject.envs]
+    if subjects and not kept and (monitor is not None or slo is not None):
+        raise SightlineError(f"the alert is not about `{env}`", where="--env", help=f"use {abridge(envs)}")
+    if not question.env and len(envs) > 1:
+        api.report("alerts", f"those of {abridge([name for name in envs if name != env])} were left out; use --env")
+    kept = sorted([subject for subject in kept if subject.alert] or kept, key=_time, reverse=True)
+    recent = [subject for subject in kept if _time(subject) >= _time(kept[0]) - _SAME_INCIDENT_MS]
+    if older := [subject.alert.text for subject in kept[len(recent) :] if subject.alert]:
+        api.report("alerts", f"older ones were left out: {abridge(older)}; use --monitor or --service")
+    symptoms = {subject.symptom for subject in recent}
+    return replace(
+        question,
+        env=env,
+        services=question.services or tuple(dict.fromkeys(name for each in recent for name in each.services)),
+        symptom=question.symptom or (symptoms.pop() if len(symptoms) == 1 else ""),
+        events=(*question.events, *(subject.alert for subject in recent if subject.alert)),
+    )
+
+
+def _time(subject: _Subject) -> int:
+    return subject.alert.at if subject.alert else 0
+
+
+@dataclass(slots=True)
+class _Objects:
+    """Monitors and SLOs, each read at most once."""
+
+    api: Api
+    monitors: dict[str, Body | None] = field(default_factory=dict)
+    slos: dict[str, Body] | None = None
+
+    def read_monitor(self, number: str) -> Body | None:
+        if number not in self.monitors:
+            endpoint = _MONITORS._replace(path=f"{_MONITORS.path}/{number}")
+            self.monitors[number] = self.api.read(endpoint, dict, _STATES, if_absent={})
+        return self.monitors[number]
+
+    def list_firing(self) -> list[Body]:
+        found = self._list(_MONITORS, lambda page: {**_STATES, "page": page, "page_size": _PAGE})
+        self.monitors.update(found)
+        return [body for body in found.values() if any(_list_firing_groups(body))]
+
+    def describe_slo(self, wanted: str) -> list[_Subject]:
+        names: dict[str, dict[str, Body]] = {}
+        for slo_id, slo in self._list_slos().items():
+            mark = read_mark(Kind.SLO, slo)
+            for name in (slo_id, str(slo.get("name")), *([mark.key] if mark else ())):
+                names.setdefault(name, {})[slo_id] = slo
+        if wanted not in names:
+            if not self.api.complete:
+                return []
+            fix = suggestion(wanted, names, "use its key, ID or name")
+            raise SightlineError(f"unknown SLO `{wanted}`", where="--slo", help=fix)
+        (slo_id, slo), *others = names[wanted].items()
+        if others:
+            fix = f"use an ID: {abridge(list(names[wanted]))}"
+            raise SightlineError(f"several SLOs are named `{wanted}`", where="--slo", help=fix)
+        # Sightline's alerts on an SLO may be metric monitors, which have its tags.
+        tags = {tag for tag in slo.get("tags") or () if tag.startswith(("slo:", "service:", "env:"))}
+        named = any(tag.startswith("slo:") for tag in tags)
+        firing = [
+            body
+            for body in self.list_firing()
+            if slo_id in str(body.get("query"))
+            or body["id"] in (slo.get("monitor_ids") or ())
+            or (named and tags <= set(body.get("tags") or ()))
+        ]
+        return [_describe(self._expand(slo)), *(each for body in firing for each in self.describe_monitor(body))]
+
+    def describe_monitor(self, body: Body) -> list[_Subject]:
+        parts, found = self._expand(body), []
+        for group, status, second in _list_firing_groups(body):
+            subject = _describe(parts, group.split(","))
+            text = f"{status}: {body.get('name')}" + (f" ({group})" if ":" in group else "")
+            found.append(replace(subject, alert=Event(second * 1000, "alert", text, "".join(subject.services[:1]))))
+        return found or [_describe(parts)]
+
+    def _expand(self, body: Body, depth: int = 0) -> list[Body]:
+        """Return a monitor or SLO, and those that it is made of."""
+        query, _ = read_monitor_query(str(body.get("type")), str(body.get("query")))
+        numbers = monitors_of(query.condition) if isinstance(query, alerts.Composite) else body.get("monitor_ids")
+        parts = [self.read_monitor(str(number)) for number in numbers or () if str(number).isdigit()]
+        parts = [part for part in parts if part and any(_list_firing_groups(part))] or parts
+        if isinstance(query, tree.BurnRate | tree.ErrorBudget):
+            parts = [self._list_slos().get(query.slo_id)]
+        return [
+            body,
+            *(each for part in parts if part and depth < _MAX_DEPTH for each in self._expand(part, depth + 1)),
+        ]
+
+    def _list_slos(self) -> dict[str, Body]:
+        if self.slos is None:
+            self.slos = self._list(_SLOS, lambda page: {"offset": page * _PAGE, "limit": _PAGE})
+        return self.slos
+
+    def _list(self, endpoint: Endpoint, paging: Callable[[int], dict[str, object]]) -> dict[str, Body]:
+        def parse(body: Any) -> dict[str, Body]:
+            return {str(each["id"]): each for each in (body if isinstance(body, list) else body["data"])}
+
+        found: dict[str, Body] = {}
+        for number in range(_MAX_PAGES):
+            found |= (page := self.api.read(endpoint, parse, paging(number)) or {})
+            if len(page) < _PAGE:
+                return found
+        self.api.report(endpoint.signal, f"only the first {len(found):,} were read", needed=True)
+        return found
+
+
+def _list_firing_groups(monitor: Body) -> Iterator[tuple[str, str, int]]:
+    """Yield the name, status and Unix time of each group that notifies."""
+    options = monitor.get("options") or {}
+    notifies = options.get("notify_no_data") or options.get("on_missing_data") == "show_and_notify_no_data"
+    for name, group in ((monitor.get("state") or {}).get("groups") or {}).items():
+        status = group.get("status")
+        if status in {"Alert", "Warn"} or (status == "No Data" and notifies):
+            yield name, status, group.get("last_nodata_ts" if status == "No Data" else "last_triggered_ts") or 0
+
+
+def _describe(parts: Sequence[Body], group: Sequence[str] = ()) -> _Subject:
+    queries = [query for part in parts for query in list_queries(part)]
+    tags = [tag for part in parts for tag in part.get("tags") or ()]
+    slow, failing = (any(map(pattern.search, queries)) for pattern in (_LATENCY, _ERRORS))
+    services, envs = (find_values(key, group, queries, tags) for key in ("service", "env"))
+    return _Subject(services, envs, "" if slow == failing else "latency" if slow else "errors")

@@ -1,0 +1,101 @@
+"""Sends requests, and turns those that fail into gaps of the answer."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+
+from sightline_core.errors import SightlineError
+from sightline_core.http_client.answers import NoAnswerError
+from sightline_core.http_client.retry_policy import RetryPolicy
+from sightline_investigation.model import Gap
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from sightline_datadog.wire import Answer, Transport
+
+T = TypeVar("T")
+RETRY = RetryPolicy(attempts=2, first_s=0.5, longest_s=1)
+"""Somebody who was paged does not wait for a rate limit."""
+TIMEOUT_S = 20
+
+
+class Endpoint(NamedTuple):
+    """A path, what it gives, and the scope that it needs. Without a `needed` one, "nothing changed" is not known."""
+
+    path: str
+    signal: str
+    scope: str
+    needed: bool = False
+
+
+@dataclass(slots=True)
+class Api:
+    """The requests of one investigation. `complete` is false if something was left out that could hide a cause."""
+
+    transport: Transport
+    gaps: list[Gap] = field(default_factory=list)
+    complete: bool = True
+    _answered: bool = False
+    _closed: set[str] = field(default_factory=set)
+
+    def read(
+        self,
+        endpoint: Endpoint,
+        parse: Callable[[Any], T],
+        query: Mapping[str, object] | None = None,
+        *,
+        body: object = None,
+        if_absent: T | None = None,
+    ) -> T | None:
+        """Return the parsed answer, `if_absent` for status 404, or None with a gap. A search has a `body`.
+
+        Raises:
+            SightlineError: the first request gets no answer, or its keys are refused.
+        """
+        if endpoint.path in self._closed:
+            return None
+        pairs = [(key, str(value)) for key, value in (query or {}).items()]
+        try:
+            answer = self.transport.request("POST" if body else "GET", endpoint.path, query=pairs, body=body)
+        except NoAnswerError as error:
+            if not self._answered:
+                fix = "check DD_SITE or DD_HOST, and the network"
+                raise SightlineError(error.message, where=error.where, why=error.why, help=fix) from error
+            self._closed.add(endpoint.path)
+            self.report(endpoint.signal, error.message, needed=endpoint.needed)
+            return None
+        if answer.status == 401 and not self._answered:
+            fix = "check DD_SITE, DD_API_KEY and DD_APP_KEY"
+            raise SightlineError("Datadog refused the keys", where=answer.where, why=answer.errors, help=fix)
+        self._answered = True
+        if answer.status == 404 and if_absent is not None:
+            return if_absent
+        if answer.status in {401, 403, 429} or answer.status >= 500:
+            self._closed.add(endpoint.path)
+        if not (problem := _find_problem(answer, endpoint.scope)):
+            try:
+                return parse(answer.body)
+            except (AttributeError, LookupError, TypeError, ValueError):
+                problem = "unexpected form of the answer"
+        self.report(endpoint.signal, f"{endpoint.path}: {problem}", needed=endpoint.needed)
+        return None
+
+    def report(self, signal: str, reason: str, *, needed: bool = False) -> None:
+        """Add a gap."""
+        self.gaps.append(Gap(signal, reason))
+        self.complete &= not needed
+
+
+def _find_problem(answer: Answer, scope: str) -> str:
+    if answer.status in {401, 403}:
+        return f"status {answer.status}; the application key must be valid and have the scope `{scope}`"
+    if answer.status == 429:
+        return f"status 429, the rate limit is used up (scope `{scope}`); try again later"
+    if not answer.ok:
+        return answer.errors[:200]
+    # A query can fail with status 200.
+    if isinstance(answer.body, dict) and answer.body.get("status") == "error":
+        return str(answer.body.get("error") or "the query failed")[:200]
+    return ""

@@ -1,0 +1,55 @@
+"""Reads deployments from DORA metrics, and changes of configuration and feature flags from events."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.naming import normalize_service, normalize_tag_value
+from sightline_investigation.model import Event
+from sightline_investigation.sources.datadog.api import Endpoint
+from sightline_investigation.sources.datadog.examples import build_search, parse_time, select_services
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_investigation.model import Window
+    from sightline_investigation.sources.datadog.api import Api
+
+_DORA = Endpoint("/api/v2/dora/deployments", "deployments", "dora_metrics_read")
+_EVENTS = Endpoint("/api/v2/events/search", "change events", "events_read")
+_LIMIT = 100
+
+
+def read_deployments(api: Api, env: str, services: Sequence[str], window: Window) -> Iterator[Event]:
+    """Yield the deployments and changes of services."""
+    scope = select_services(env, services)
+    start, end = (datetime.fromtimestamp(time // 1000, UTC).isoformat() for time in (window.start, window.end))
+    attributes = {"from": start, "to": end, "query": scope, "limit": _LIMIT}
+    for endpoint, parse, body in (
+        (_DORA, _parse_deployments, {"data": {"type": "dora_deployments_list_request", "attributes": attributes}}),
+        (_EVENTS, _parse_events, build_search(f"{scope} @evt.category:change", window, _LIMIT)),
+    ):
+        found = api.read(endpoint, parse, body=body) or []
+        if len(found) >= _LIMIT:
+            api.report(endpoint.signal, f"only {_LIMIT} were read")
+        yield from (event for where, event in found if where in {env, ""} and event.service in {*services, ""})
+
+
+def _parse_deployments(body: Any) -> list[tuple[str, Event]]:
+    found = []
+    for each in (item["attributes"] for item in body["data"]):
+        text = f"Deployment of {each['service']} {each.get('version') or ''}".rstrip()
+        event = Event(parse_time(each["started_at"]), "deployment", text, normalize_service(each["service"]))
+        found.append((normalize_tag_value(each.get("env") or ""), event))
+    return found
+
+
+def _parse_events(body: Any) -> list[tuple[str, Event]]:
+    found = []
+    for each in (item["attributes"] for item in body["data"]):
+        tags = dict(tag.split(":", 1) for tag in each.get("tags") or () if ":" in tag)
+        text = str((each.get("attributes") or {}).get("title") or "Change")
+        event = Event(parse_time(each["timestamp"]), "deployment", text, tags.get("service", ""))
+        found.append((tags.get("env", ""), event))
+    return found

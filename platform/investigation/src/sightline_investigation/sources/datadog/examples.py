@@ -1,0 +1,100 @@
+"""Fetches a span and a log line for a cause, and links to Datadog's app. Indexed spans are too biased to rank by."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import replace
+from datetime import datetime
+from typing import TYPE_CHECKING, Any
+from urllib.parse import quote, urlencode, urlsplit
+
+from sightline_datadog.naming import normalize_tag
+from sightline_datadog.sites import is_datadog
+from sightline_investigation.model import ExampleLog, ExampleSpan
+from sightline_investigation.sources.datadog.api import Endpoint
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from sightline_investigation.model import Cause, Report, Window
+    from sightline_investigation.sources.datadog.api import Api
+
+_SPANS = Endpoint("/api/v2/spans/events/search", "example spans", "apm_read")
+_LOGS = Endpoint("/api/v2/logs/events/search", "example logs", "logs_read_data")
+_CANDIDATES = 50
+_MAX_TEXT = 500
+
+
+def find_app(host: str, site: str) -> str:
+    """Return the address for browsers, by that of the API or, behind a proxy, by the site; empty if it is unknown."""
+    name = (urlsplit(host).hostname or "" if is_datadog(host) else site).removeprefix("api.")
+    return f"https://{'app.' if name.count('.') == 1 else ''}{name}" if is_datadog(name) else ""
+
+
+def link_traces(app: str, query: str, window: Window) -> str:
+    """Return the address of a search in the Trace Explorer."""
+    parameters = {"query": query, "start": window.start, "end": window.end, "paused": "true"}
+    return app and f"{app}/apm/traces?{urlencode(parameters, quote_via=quote)}"
+
+
+def select_services(env: str, services: Iterable[str]) -> str:
+    """Return a search for services, or without any for the whole environment."""
+    env, *names = (re.sub(r"[^\w.-]", r"\\\g<0>", name) for name in (env, *services))
+    return f"env:{env}" + (f" service:({' OR '.join(names)})" if names else "")
+
+
+def build_search(query: str, window: Window, limit: int) -> dict[str, Any]:
+    """Return the request for the newest spans, logs or events."""
+    where = {"query": query, "from": str(window.start), "to": str(window.end)}
+    return {"filter": where, "page": {"limit": limit}, "sort": "-timestamp"}
+
+
+def parse_time(text: str) -> int:
+    """Return the Unix milliseconds of a time in an answer."""
+    return round(datetime.fromisoformat(text).timestamp() * 1000)
+
+
+def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequence[str]) -> Cause:
+    """Return a cause with its examples, by one search for spans and one for logs."""
+    change = cause.changes[0]
+    # A service that does not answer has no spans: its callers have the error.
+    scope = select_services(report.env, [cause.service, *(callers if change.signal == "no_answer" else ())])
+    slow = f" @duration:>={int(change.after * 0.9e6)}"
+    query = scope + {"errors": " status:error", "no_answer": " status:error", "latency": slow}.get(change.signal, "")
+    search = {"type": "search_request", "attributes": build_search(query, report.window, _CANDIDATES)}
+    spans = api.read(_SPANS, lambda body: [_parse_span(each, app) for each in body["data"]], body={"data": search})
+    if spans == []:
+        api.report(_SPANS.signal, f"none that shows the change of {cause.service} is indexed")
+    traces = {span.trace_id for span in spans or () if normalize_tag(f"r:{span.resource}")[2:] == change.operation}
+    span = max(spans or (), key=lambda span: (span.trace_id in traces, bool(span.error)), default=None)
+    search = build_search(f"{scope} status:(emergency OR critical OR error OR warn)", report.window, _CANDIDATES)
+    logs = api.read(_LOGS, lambda body: list(map(_parse_log, body["data"])), body=search) or []
+    counts = Counter(log.message for log in logs)
+    log = max(logs, key=lambda log: (not log.level.startswith("warn"), counts[log.message]), default=None)
+    return replace(cause, trace=span, log=log, link=link_traces(app, query, report.window))
+
+
+def _parse_span(item: Any, app: str) -> ExampleSpan:
+    span = item["attributes"]
+    custom, start = span.get("custom") or {}, parse_time(span["start_timestamp"])
+    error = custom.get("error") or span.get("error")
+    said = [str(error[key]) for key in ("type", "message") if error.get(key)] if isinstance(error, dict) else []
+    # IDs are decimal, except those of 128 bits.
+    trace_id, span_id = str(span["trace_id"]), int(span["span_id"])
+    return ExampleSpan(
+        f"{int(trace_id, 16 if len(trace_id) == 32 else 10):032x}",
+        f"{span_id:016x}",
+        str(span["service"]),
+        str(span.get("resource_name") or ""),
+        start,
+        custom["duration"] / 1e6 if "duration" in custom else parse_time(span["end_timestamp"]) - start,
+        ": ".join(said)[:_MAX_TEXT],
+        app and f"{app}/apm/trace/{quote(trace_id)}?spanID={span_id}",
+    )
+
+
+def _parse_log(item: Any) -> ExampleLog:
+    log = item["attributes"]
+    service, level, message = (str(log.get(key) or "")[:_MAX_TEXT] for key in ("service", "status", "message"))
+    return ExampleLog(parse_time(log["timestamp"]), service, level, message)

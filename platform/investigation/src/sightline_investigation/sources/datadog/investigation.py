@@ -1,0 +1,157 @@
+"""The steps of an investigation: the alerts, all services in outline, the nearest ones in detail, then examples."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import suggestion
+from sightline_datadog.naming import normalize_service, normalize_tag_value
+from sightline_datadog.settings import resolve
+from sightline_datadog.transport import ClientTransport
+from sightline_investigation.metrics.analysis import BASELINE_MS, abridge, add_events, analyse
+from sightline_investigation.metrics.series import Metrics
+from sightline_investigation.model import Window
+from sightline_investigation.ranking import find_paths
+from sightline_investigation.sources.datadog import examples
+from sightline_investigation.sources.datadog.alerts import resolve_alerts
+from sightline_investigation.sources.datadog.api import RETRY, TIMEOUT_S, Api, Endpoint
+from sightline_investigation.sources.datadog.deployments import read_deployments
+from sightline_investigation.sources.datadog.operations import assign_roles
+from sightline_investigation.sources.datadog.trace_metrics import MAX_LISTED, Reader, count_hits, list_metrics
+from sightline_slo.suggesting.discovery import is_production
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping
+
+    from sightline_investigation.model import Question, Report
+
+    _Hits = Mapping[str, Mapping[str, Mapping[str, float]]]
+
+_SERVICES = Endpoint("/api/v2/apm/services", "names of services", "apm_read")
+_DELAY_MS = 60_000
+"""Newer points may still be on their way, and would look like a loss of traffic."""
+_DAY_MS = 86_400_000
+_MAX_DAYS = 7
+_MAX_POINTS = 300
+_STEPS_MS = (30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000, 7_200_000)
+
+
+def investigate(
+    question: Question, *, monitor: int | None, slo: str | None, environ: Mapping[str, str], now_ms: int
+) -> Report:
+    """Answer a question about a monitor, an SLO, services or a time; without any of them, about what fires now.
+
+    Raises:
+        SightlineError: Datadog cannot be reached, something in the question is unknown, or the window is too long.
+    """
+    target = resolve(environ)
+    api = Api(ClientTransport(target, timeout_s=TIMEOUT_S, retry=RETRY))
+    services = tuple(map(normalize_service, question.services))
+    question = given = replace(question, services=services, env=normalize_tag_value(question.env) or question.env)
+    if monitor is not None or slo is not None or not (services or question.start or question.end):
+        question = resolve_alerts(api, question, monitor, slo)
+    question = _drop_other_alerts(api, question, now_ms)
+    grid = _choose_grid(api, question, now_ms)
+    names = list_metrics(api, grid.start)
+    hits = count_hits(api, grid, names)
+    _check_names(api, given, hits)
+    question = replace(question, env=question.env or _choose_env(api, question.services, hits))
+    if question.env in hits:
+        roles = {service: assign_roles(service, counts) for service, counts in hits[question.env].items()}
+        metrics = _read_metrics(Reader(api, grid, question.env, roles), question, names)
+        app = examples.find_app(target.host, environ.get("DD_SITE", ""))
+        report = _add_context(api, app, analyse(metrics, question), metrics)
+    else:
+        report = analyse(grid, question)
+    verdict = report.verdict if report.causes or api.complete else "unknown"
+    return replace(report, verdict=verdict, missing=tuple(dict.fromkeys([*api.gaps, *report.missing])))
+
+
+def _drop_other_alerts(api: Api, question: Question, now_ms: int) -> Question:
+    end = min(question.end or now_ms, now_ms)
+    if question.start is None and any(event.at < end - _DAY_MS for event in question.events):
+        api.report("onset", "the alert is older than a day; give its time with --from and --to", needed=True)
+    first, last = (question.start or end) - _DAY_MS, end + BASELINE_MS
+    return replace(question, events=tuple(event for event in question.events if first <= event.at <= last))
+
+
+def _choose_grid(api: Api, question: Question, now_ms: int) -> Metrics:
+    """Return the complete intervals of the window and the time before it, without series."""
+    end = min(question.end or now_ms, now_ms - _DELAY_MS)
+    alerts = [event.at for event in question.events if event.kind == "alert"]
+    if question.start is None:
+        start = min([end, *alerts]) - 2 * BASELINE_MS
+    elif end - question.start > _MAX_DAYS * _DAY_MS:
+        raise SightlineError(f"the window is longer than {_MAX_DAYS} days", where="--from", help="use a shorter one")
+    else:
+        start = min(question.start, end) - max(BASELINE_MS, end - question.start)
+    step = next(step for step in _STEPS_MS if (end - start) / step <= _MAX_POINTS)
+    if end != question.end:
+        left_out = (now_ms - end + end % step) // 1000
+        too_new = bool(alerts) and min(alerts) > end - end % step
+        api.report("newest data", f"the last {left_out} s may be incomplete, and were left out", needed=too_new)
+    return Metrics(start - start % step, step, end // step - start // step)
+
+
+def _check_names(api: Api, given: Question, hits: _Hits) -> None:
+    """Refuse an environment or service that Datadog does not know. One without recent requests is no mistake."""
+    active = {service for env, services in hits.items() if given.env in {env, ""} for service in services}
+    if not api.complete or (active.issuperset(given.services) and (active or not given.env)):
+        return
+    listed = api.read(
+        _SERVICES, lambda body: list(body["data"]["attributes"]["services"] or ()), {"filter[env]": given.env or "*"}
+    )
+    known = sorted(active.union(listed or ()))
+    if given.env and not known:
+        fix = suggestion(given.env, hits, f"with trace metrics: {abridge(sorted(hits)) or 'none'}")
+        raise SightlineError(f"unknown environment `{given.env}`", where="--env", help=fix)
+    for service in given.services:
+        if service not in known:
+            fix = suggestion(service, known, f"with trace metrics: {abridge(known) or 'none'}")
+            place = f" in `{given.env}`" if given.env else ""
+            raise SightlineError(f"unknown service `{service}`{place}", where="--service", help=fix)
+
+
+def _choose_env(api: Api, services: Collection[str], hits: _Hits) -> str:
+    def order(env: str) -> tuple[bool, float, str]:
+        return not is_production(env), -sum(sum(counts.values()) for counts in hits[env].values()), env
+
+    envs = sorted([env for env in hits if hits[env].keys() & services] or hits, key=order)
+    if envs[1:]:
+        api.report("other environments", f"{abridge(envs[1:])}; select one with --env")
+    return envs[0] if envs else ""
+
+
+def _read_metrics(reader: Reader, question: Question, names: Collection[str]) -> Metrics:
+    metrics = reader.read_overview()
+    outline = analyse(metrics, question)
+    suspects = [cause.service for cause in outline.causes]
+    asked = [service for service in question.services if service in metrics.requests]
+    busiest = sorted(metrics.requests, key=lambda service: -metrics.requests[service].hits.sum())
+    related = find_paths(metrics.calls, metrics.find_upstream(asked)) if asked and metrics.calls else busiest
+    nearest = dict.fromkeys([*suspects, *asked, *outline.affected, *find_paths(metrics.calls, asked), *related])
+    services = [service for service in nearest if service in metrics.requests]
+    if others := services[MAX_LISTED:]:
+        reader.api.report("resources, versions, CPU and memory", f"not read for {abridge(others)}")
+    metrics = reader.add_details(metrics, services[:MAX_LISTED], suspects)
+    gauges = tuple(reader.read_gauges(services[:MAX_LISTED], names))
+    if not gauges:
+        reader.api.report("CPU and memory", "no metrics with the tags `env` and `service` were read")
+    reader.api.report("logs", "only fetched as examples")
+    return replace(metrics, gauges=gauges)
+
+
+def _add_context(api: Api, app: str, report: Report, metrics: Metrics) -> Report:
+    causes = tuple(
+        examples.add_examples(api, app, report, cause, metrics.list_callers(cause.service)[:MAX_LISTED])
+        for cause in report.causes
+    )
+    shown = [impact.service for impact in report.impact]
+    if report.baseline:
+        services = sorted({*shown, *(service for cause in causes for service in cause.path)})
+        times = Window(report.baseline.start, report.window.end)
+        report = add_events(report, read_deployments(api, report.env, services, times))
+    link = examples.link_traces(app, examples.select_services(report.env, shown), report.window)
+    return replace(report, causes=causes, link=link)
