@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
+
+import numpy as np
+
+from sightline_investigation.model import Change
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
-    from sightline_investigation.model import Change, Signal, Unit
+    from sightline_investigation.model import Signal, Unit
 
 
 class Gauge(NamedTuple):
@@ -35,6 +40,9 @@ GAUGES = {
     "runtime.python.mem.rss": Gauge("memory", "bytes"),
 }
 """By the names of OpenTelemetry and Datadog."""
+_MIN_RISE = {"ratio": 0.2, "cores": 0.25, "bytes": 2**27}
+_SATURATED = 0.75
+_MIN_POINTS = 2
 
 
 class Usage(NamedTuple):
@@ -48,5 +56,27 @@ class Usage(NamedTuple):
 
 
 def compare_usage(usages: Iterable[Usage]) -> Iterator[Change]:
-    """Yield the rises."""
-    raise NotImplementedError
+    """Yield the rises that last for two points and a quarter of the window.
+
+    One to near a limit is strong evidence. Without a known limit, it takes three times the usual value to name a cause.
+    A new instance is compared with the earlier ones of its service.
+    """
+    listed = list(usages)
+    earlier: dict[tuple[str, str], list[float]] = defaultdict(list)
+    for usage in listed:
+        earlier[usage.service, usage.metric] += usage.before
+    for usage in listed:
+        gauge = GAUGES[usage.metric]
+        before = usage.before if len(usage.before) >= _MIN_POINTS else earlier[usage.service, usage.metric]
+        if min(len(before), len(usage.after)) < _MIN_POINTS:
+            continue
+        usual, high = (float(value) * gauge.factor for value in np.quantile(before, [0.5, 0.9]))
+        now = sorted(usage.after)[-max(_MIN_POINTS, len(usage.after) // 4)] * gauge.factor
+        if not now - high >= _MIN_RISE[gauge.unit]:
+            continue
+        if gauge.unit == "ratio":
+            score = 4 + 6 * min(now - usual, 1) if now >= _SATURATED else 2 * (now - high)
+        else:
+            score = min(now / max(3 * high, _MIN_RISE[gauge.unit]), 3)
+        text = f"{'CPU' if gauge.signal == 'cpu' else 'memory'} usage of {usage.instance or usage.service}"
+        yield Change(usage.service, gauge.signal, text, usual, now, gauge.unit, score)
