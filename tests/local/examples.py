@@ -312,6 +312,13 @@ _PATCH = (
 )
 
 
+_SEARCH = {"filter": {"query": "-@a.b:c", "from": "now-1h"}, "page": {"limit": 2, "cursor": "1_1"}, "sort": "timestamp"}
+_AGGREGATE = {
+    "compute": [{"aggregation": "avg", "metric": "@duration", "type": "timeseries", "interval": "1m"}],
+    "group_by": [{"facet": "@a", "limit": 2, "missing": "none"}],
+}
+
+
 def bodies() -> dict[tuple[str, str], list[Body]]:
     """Return the good bodies of every (application, path) that takes one."""
     return {
@@ -330,6 +337,11 @@ def bodies() -> dict[tuple[str, str], list[Body]]:
         ],
         ("otlp", "/v1/logs"): [Body(otlp_logs()), Body(otlp_logs(), protobuf(ExportLogsServiceRequest), _PROTOBUF)],
         ("api", "/api/v2/logs"): [Body(log_records())],
+        ("api", "/api/v2/events/search"): [Body(_SEARCH)],
+        ("api", "/api/v2/logs/events/search"): [Body(_SEARCH)],
+        ("api", "/api/v2/logs/analytics/aggregate"): [Body(_AGGREGATE)],
+        ("api", "/api/v2/spans/events/search"): [Body({"data": {"attributes": _SEARCH}})],
+        ("api", "/api/v2/spans/analytics/aggregate"): [Body({"data": {"attributes": _AGGREGATE}})],
         ("api", "/api/v2/series"): [Body(series_v2())],
         ("api", "/api/v1/series"): [Body(series_v1())],
         ("api", "/api/v1/distribution_points"): [Body(distributions())],

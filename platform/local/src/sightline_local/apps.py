@@ -26,6 +26,7 @@ from sightline_local.api import (
     notification_rules,
     powerpacks,
     queries,
+    searches,
     services,
     slo_status,
     slos,
@@ -36,7 +37,7 @@ from sightline_local.api.answers import Refusal, answer
 from sightline_local.api.faults import Faults
 from sightline_local.api.limits import Limits
 from sightline_local.guard import Guard, Rules
-from sightline_local.web import journeys, security, static, status, telemetry, widgets
+from sightline_local.web import journeys, search, security, static, status, telemetry, widgets
 from sightline_local.web import metrics as metric_pages
 from sightline_local.web import monitors as monitor_pages
 from sightline_local.web import slos as slo_pages
@@ -71,6 +72,7 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
             *gates_evaluation.routes(backend),
             *dora.routes(backend),
             *events.routes(backend),
+            *searches.routes(backend),
             *slo_status.routes(backend),
             *queries.routes(backend),
             *metrics.routes(backend),
@@ -81,6 +83,7 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
             *monitor_pages.routes(backend),
             *slo_pages.routes(backend),
             *telemetry.routes(backend),
+            *search.routes(backend),
             *widgets.routes(backend),
             *journeys.routes(backend),
             *security.routes(backend),

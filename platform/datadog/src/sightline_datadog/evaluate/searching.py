@@ -5,19 +5,26 @@ https://docs.datadoghq.com/logs/explorer/search_syntax/
 
 from __future__ import annotations
 
+import math
 import re
-from typing import TYPE_CHECKING, Any, cast
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.compare import passes
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.matching import fits
 from sightline_datadog.query import tree
+from sightline_datadog.query.search_terms import (
+    FREE_TEXT,
+    FREE_TEXT_KEYS,
+    FULL_TEXT,
+    Bounds,
+    Pattern,
+    TermError,
+    read_term,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
-
-_RANGE = re.compile(r"\[(\S+) TO (\S+)\]$")
-_COMPARED = re.compile(r"(>=|<=|>|<)(-?[0-9]+(?:\.[0-9]+)?)$")
 
 
 def matches_event(where: tree.Filter, event: Mapping[str, Any]) -> bool:
@@ -31,10 +38,12 @@ def matches_event(where: tree.Filter, event: Mapping[str, Any]) -> bool:
         NotEvaluatedError: the search uses unsupported syntax.
     """
     match where:
-        case tree.Term(text=text, negated=negated):
-            return _term(text, event) != negated
-        case tree.Membership(key=key, values=values, negated=negated):
-            return any(_holds(key, value, event) for value in values) != negated
+        case tree.Term() | tree.Membership():
+            try:
+                return any(_holds(wanted, event) for wanted in read_term(where)) != where.negated
+            except TermError as error:
+                text = where.text if isinstance(where, tree.Term) else f"{where.key}:(…)"
+                raise NotEvaluatedError(f"unsupported search `{text}`: {error}") from None
         case tree.All(parts=parts):
             return all(matches_event(part, event) for part in parts)
         case tree.Any(parts=parts):
@@ -49,42 +58,37 @@ def attribute_of(name: str, event: Mapping[str, Any]) -> Any:
     return event.get(name, event.get(bare, event.get(f"@{bare}")))
 
 
-def _term(text: str, event: Mapping[str, Any]) -> bool:
-    if text == "*":
-        return True
-    key, colon, value = text.partition(":")
-    if text.startswith(('"', '\\"')) or not colon:
-        return _plain(text).lower() in str(event.get("message", "")).lower()
-    if "(" in value:
-        raise NotEvaluatedError(f"unsupported search `{text}`")
-    return _holds(key, value, event)
+def list_texts(value: Any) -> list[str]:
+    """Return an attribute's value, or the elements of an array, as searches spell them."""
+    values = value if isinstance(value, list) else [value]
+    return [str(each).lower() if isinstance(each, bool) else str(each) for each in values if each is not None]
 
 
-def _holds(key: str, value: str, event: Mapping[str, Any]) -> bool:
-    found = attribute_of(key, event)
-    if found is None:
-        return False
-    # The local backend stores Datadog's status `warn` as `warning`.
-    if value == "*" or (key, value.lower(), found) == ("status", "warn", "warning"):
-        return True
-    between, compared = _RANGE.match(value), _COMPARED.match(value)
-    if not between and not compared:
-        return fits(_plain(value).lower(), str(found).lower())
-    number = _number(found)
-    if number is None:
-        return False
-    if compared:
-        return passes(number, cast("tree.Comparator", compared[1]), float(compared[2]))
-    low, high = (None if each == "*" else _number(each) for each in between.groups()) if between else (None, None)
-    return (low is None or number >= low) and (high is None or number <= high)
+def _holds(wanted: Pattern | Bounds, event: Mapping[str, Any]) -> bool:
+    if wanted.key in {FREE_TEXT, FULL_TEXT}:
+        keys = FREE_TEXT_KEYS if wanted.key == FREE_TEXT else event
+        # With the empty text, `*` matches an event without a message.
+        texts = ["", *(text for key in keys for text in list_texts(attribute_of(key, event)))]
+    else:
+        texts = list_texts(attribute_of(wanted.key, event))
+    if isinstance(wanted, Bounds):
+        return any(_is_within(wanted, text) for text in texts)
+    if wanted.key == "status":
+        texts = ["warn" if text.lower() == "warning" else text for text in texts]
+    return any(map(_compile(wanted).fullmatch, texts))
 
 
-def _number(value: Any) -> float | None:
+def _is_within(bounds: Bounds, text: str) -> bool:
     try:
-        return float(value)
-    except (TypeError, ValueError):
-        return None
+        number = float(text)
+    except ValueError:
+        return False
+    return math.isfinite(number) and all(passes(number, sign, end) for sign, end in bounds.limits)
 
 
-def _plain(text: str) -> str:
-    return text.replace('\\"', "").replace('"', "")
+@lru_cache(maxsize=4096)
+def _compile(pattern: Pattern) -> re.Pattern[str]:
+    first, *others = pattern.parts
+    # Atomic groups do not backtrack, which would take exponential time with many stars.
+    rest = "".join(f"(?>.*?{part})" for part in others[:-1]) + (f".*{others[-1]}" if others else "")
+    return re.compile(first + rest, re.DOTALL | (re.IGNORECASE if pattern.ignores_case else 0))

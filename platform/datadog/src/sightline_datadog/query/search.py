@@ -17,8 +17,8 @@ from sightline_datadog.query.problems import QuerySyntaxError
 if TYPE_CHECKING:
     from sightline_datadog.query.scanner import Scanner
 
-_PHRASE = r"\\\"(?:[^\"\\]|\\[^\"])*\\\"|\"(?:[^\"\\]|\\.)*\""
-_TERM = re.compile(rf"(?:{_PHRASE}|\\.|\[[^\]\[()]*\]|\{{[^}}{{()]*\}}|[^\s()\"])+", re.DOTALL)
+PHRASE = r"\\\"(?:[^\"\\]|\\[^\"])*\\\"|\"(?:[^\"\\]|\\.)*\""
+_TERM = re.compile(rf"(?:{PHRASE}|\\.|\[[^\]\[()]*\]|\{{[^}}{{()]*\}}|[^\s()\"])+", re.DOTALL)
 _SIGN = re.compile(r"NOT\b|[-!](?![-!\s]|$)")
 _OPERATOR = re.compile(r"(?:AND|OR)(?![^\s()])")
 

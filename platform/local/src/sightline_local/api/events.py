@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
 PAGE = 1000
 _MOST_PAGES = 20
+MAX_EVENTS = PAGE * (_MOST_PAGES + 1)
 _TOLD = 2000
 _TYPES = {"ALERT": "error", "WARN": "warning", "NO DATA": "warning", "OK": "success"}
 _RECORDS = 'SELECT at_ns, attributes FROM logs WHERE attributes LIKE \'%"dogstatsd":"event"%\''
@@ -35,7 +36,7 @@ def routes(backend: Backend) -> list[Route]:
         if start >= end:
             raise Refusal(400, "The value provided for parameter 'start' is invalid: it is not before 'end'")
         page = integer(request, "page", 0, highest=_MOST_PAGES)
-        found = await run_in_threadpool(_events, backend, (start, end), PAGE * (page + 1))
+        found = await run_in_threadpool(list_events, backend, (start, end))
         tags, sources = names(request, "tags"), names(request, "sources")
         priority = request.query_params.get("priority")
         kept = [
@@ -66,9 +67,10 @@ def _second(request: Request, name: str) -> int:
     return integer(request, name, 0, highest=LAST_EPOCH)
 
 
-def _events(backend: Backend, window: tuple[int, int], most: int) -> list[dict[str, Any]]:
-    sql = f"{_RECORDS} AND at_ns >= ? AND at_ns < ? ORDER BY at_ns DESC LIMIT ?"
-    rows = backend.store.rows(sql, (window[0] * 10**9, window[1] * 10**9, most))
+def list_events(backend: Backend, window: tuple[int, int]) -> list[dict[str, Any]]:
+    """Return the events between two Unix seconds, the newest first; of those that were sent, `MAX_EVENTS`."""
+    sql = f"{_RECORDS} AND at_ns >= ? AND at_ns < ? ORDER BY at_ns DESC, rowid DESC LIMIT ?"
+    rows = backend.store.rows(sql, (window[0] * 10**9, window[1] * 10**9, MAX_EVENTS))
     posted = [_posted(at_ns, orjson.loads(attributes)) for at_ns, attributes in rows]
     told = [_as_v1(each) for each in backend.group_states.events(_TOLD)]
     found = [each for each in posted if each is not None]

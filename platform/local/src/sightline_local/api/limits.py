@@ -7,7 +7,7 @@ import re
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from sightline_local.api.answers import dumps
+from sightline_local.api.answers import answer, dumps
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -17,21 +17,25 @@ if TYPE_CHECKING:
     from sightline_local.api.faults import Faults, Rule
 
 _LIMITED = re.compile(
-    r"/api/v[12]/(slo|monitor|dashboard|synthetics|downtime|powerpacks|deployment_gates|deployments|query|dora)\b"
+    r"/api/v[12]/(slo|monitor|dashboard|synthetics|downtime|powerpacks|deployment_gates|deployments|query|dora"
+    r"|spans/events|spans/analytics|logs/events|logs/analytics|events/search)\b"
 )
 _PERIOD_S = 60
 _LIMIT = 600_000
 """More than the backend can answer in a period: clients wait when the headers say that no request is left."""
+_DOCUMENTED = {"spans/events": (300, 3600), "spans/analytics": (300, 3600)}
+"""Requests and seconds. These limits are so low that a client has to be written for them."""
 
 
 class Limits:
-    """ASGI middleware. The limits are told and not enforced: nobody waits for a backend of one's own."""
+    """ASGI middleware. Only the limits for spans are low enough to be reached."""
 
     def __init__(self, app: ASGIApp, faults: Faults, clock: Callable[[], float]) -> None:
         self._app = app
         self._faults = faults
         self._clock = clock
-        self._spent: Counter[tuple[str, int]] = Counter()
+        self._spent: Counter[str] = Counter()
+        self._resets: dict[str, int] = {}
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Answer as the vendor on a bad day where that was asked, else pass on."""
@@ -41,6 +45,9 @@ class Limits:
         method, path = scope["method"], scope["path"]
         found = _LIMITED.match(path)
         headers = self._headers(found[1]) if found else {}
+        if found and self._spent[found[1]] > int(headers["x-ratelimit-limit"]):
+            await answer({"errors": ["Too Many Requests"]}, 429)(scope, receive, _with(send, headers))
+            return
         rule = self._faults.hit(method, path)
         late = self._faults.late_s(method, path) + (rule.seconds if rule and rule.kind == "slow" else 0)
         if late:
@@ -58,15 +65,16 @@ class Limits:
     def _headers(self, family: str) -> dict[str, str]:
         """Count a request, and return the vendor's headers."""
         now = int(self._clock())
-        period = now // _PERIOD_S
-        for key in [each for each in self._spent if each[1] != period]:
-            del self._spent[key]
-        self._spent[family, period] += 1
+        limit, period_s = _DOCUMENTED.get(family, (_LIMIT, _PERIOD_S))
+        reset = (now // period_s + 1) * period_s
+        if self._resets.get(family) != reset:
+            self._resets[family], self._spent[family] = reset, 0
+        self._spent[family] += 1
         return {
-            "x-ratelimit-limit": str(_LIMIT),
-            "x-ratelimit-period": str(_PERIOD_S),
-            "x-ratelimit-remaining": str(max(_LIMIT - self._spent[family, period], 0)),
-            "x-ratelimit-reset": str((period + 1) * _PERIOD_S - now),
+            "x-ratelimit-limit": str(limit),
+            "x-ratelimit-period": str(period_s),
+            "x-ratelimit-remaining": str(max(limit - self._spent[family], 0)),
+            "x-ratelimit-reset": str(reset - now),
             "x-ratelimit-name": family,
         }
 

@@ -10,6 +10,9 @@ import orjson
 
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.where import SPAN_ERROR, Where, hex_id
+from sightline_local.search.conditions import compile_console_search
+from sightline_local.search.facets import count_facets
+from sightline_local.search.tables import LOGS
 
 if TYPE_CHECKING:
     from sightline_local.store import Store
@@ -26,7 +29,7 @@ class LogFilter:
     """A filter for log records.
 
     Attributes:
-        q: text in the message or the attributes, ignoring case.
+        q: a search in Datadog's syntax; words are looked for in the message and the attributes.
         service: name of the service.
         level: `error` includes `critical`.
         trace_id: 32 or 16 hexadecimal digits, or decimal.
@@ -34,6 +37,8 @@ class LogFilter:
         to_ms: end, exclusive (Unix milliseconds).
         before_ns: only older records (Unix nanoseconds), for the next page. The histogram ignores it.
         limit: maximum number of records.
+        env: name of the environment.
+        before_row: also the records at `before_ns` that were stored before this row.
     """
 
     q: str | None = None
@@ -44,24 +49,38 @@ class LogFilter:
     to_ms: int | None = None
     before_ns: int | None = None
     limit: int = 100
+    env: str | None = None
+    before_row: int = 0
 
 
 def find_logs(store: Store, wanted: LogFilter) -> dict[str, Any]:
-    """Return `logs`, newest first; a `histogram` of (ms, records, errors); and `truncated`, whether there are more."""
+    """Return `logs`, newest first; a `histogram` of (ms, records, errors); and `truncated`, whether there are more.
+
+    `next` is `before_ns` and `before_row` of the next page, joined by `_`.
+    """
     where = _where(wanted)
     limit = max(1, min(wanted.limit, 1000))
     page, parameters = str(where), list(where.parameters)
     if wanted.before_ns is not None:
-        page, parameters = f"{page} AND at_ns < ?", [*parameters, wanted.before_ns]
+        page += " AND at_ns <= ? AND (at_ns < ? OR rowid < ?)"
+        parameters += [wanted.before_ns, wanted.before_ns, wanted.before_row]
     rows = store.rows(
-        f"SELECT {COLUMNS} FROM logs WHERE {page} ORDER BY at_ns DESC LIMIT ?",  # noqa: S608 - only constants, values are parameters
+        f"SELECT {COLUMNS}, rowid FROM logs WHERE {page} ORDER BY at_ns DESC, rowid DESC LIMIT ?",  # noqa: S608 - only constants, values are parameters
         [*parameters, limit + 1],
     )
+    records = _add_requests(store, rows[:limit])
     return {
-        "logs": _add_requests(store, rows[:limit]),
+        "logs": records,
         "histogram": _histogram(store, wanted, where),
         "truncated": len(rows) > limit,
+        "next": records[-1]["id"] if len(rows) > limit else None,
     }
+
+
+def find_log_facets(store: Store, wanted: LogFilter) -> dict[str, Any]:
+    """Return the most frequent values among the matching records (`count_facets`)."""
+    where = _where(wanted)
+    return count_facets(store, LOGS, str(where), where.parameters)
 
 
 def log_row(row: tuple[Any, ...]) -> dict[str, Any]:
@@ -95,7 +114,8 @@ def _add_requests(store: Store, rows: list[tuple[Any, ...]]) -> list[dict[str, A
     records = []
     for row in rows:
         running = [request for start, end, request in requests[row[4], row[1]] if start <= row[0] <= end]
-        records.append({**log_row(row), "request": running[0] if len(running) == 1 else None})
+        record = {**log_row(row[:-1]), "id": f"{row[0]}_{row[-1]}"}
+        records.append({**record, "request": running[0] if len(running) == 1 else None})
     return records
 
 
@@ -124,6 +144,8 @@ def _where(wanted: LogFilter) -> Where:
         where.add("at_ns < ?", wanted.to_ms * 1_000_000)
     if wanted.service:
         where.add("service = ?", wanted.service)
+    if wanted.env:
+        where.add("env = ?", wanted.env)
     if wanted.level:
         level = wanted.level.lower()
         where.add("list_contains(?, level)", list(_LEVELS.get(level, (level,))))
@@ -131,6 +153,5 @@ def _where(wanted: LogFilter) -> Where:
         key = parse_trace_id(wanted.trace_id)
         where.add("trace_lo = ?", key[0] if key else 0)
     if wanted.q:
-        text = wanted.q.strip().lower()
-        where.add("contains(lower(message), ?) OR contains(lower(attributes), ?)", text, text)
+        where.add(compile_console_search(LOGS, wanted.q))
     return where

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_local.intake.ids import parse_status_code, parse_trace_id
 from sightline_local.reads.where import ROUTE_TAG, Where, hex_id
+from sightline_local.search.conditions import compile_console_search
+from sightline_local.search.facets import count_facets
+from sightline_local.search.tables import SPANS
 
 if TYPE_CHECKING:
     from sightline_local.store import Store
@@ -27,8 +30,8 @@ class TraceFilter:
         error: whether the span has an error.
         status: HTTP status code, or a class such as `5xx`.
         route: HTTP route.
-        q: a trace ID, or text in the resource, operation, service or tags, ignoring case. With a full ID (16
-            characters or more), the time range and the other filters are ignored.
+        q: a trace ID, or a search in Datadog's syntax; words are looked for in the resource, operation, service and
+            tags. With a full ID (16 characters or more), the time range and the other filters are ignored.
         from_ms: start, inclusive (Unix milliseconds).
         to_ms: end, exclusive (Unix milliseconds).
         min_ms: minimum duration.
@@ -36,6 +39,7 @@ class TraceFilter:
         sort: `time` for the newest first, `duration` for the longest first.
         after: the sort key and the ID of the last trace of the previous page.
         limit: maximum number of traces.
+        env: name of the environment.
     """
 
     service: str | None = None
@@ -50,6 +54,7 @@ class TraceFilter:
     sort: str = "time"
     after: tuple[int, int] | None = None
     limit: int = 50
+    env: str | None = None
 
 
 def find_traces(store: Store, wanted: TraceFilter) -> dict[str, Any]:
@@ -82,6 +87,13 @@ def find_traces(store: Store, wanted: TraceFilter) -> dict[str, Any]:
         "truncated": len(found) > limit,
         "next": f"{chosen[-1][3]}_{chosen[-1][0]}" if len(found) > limit else None,
     }
+
+
+def find_trace_facets(store: Store, wanted: TraceFilter) -> dict[str, Any]:
+    """Return the most frequent values among the matching spans (`count_facets`)."""
+    # Not only entry spans are counted, since the search for a value finds all.
+    where = _where(replace(wanted, q=wanted.q or "*"))
+    return count_facets(store, SPANS, str(where), where.parameters)
 
 
 def _select(store: Store, wanted: TraceFilter, limit: int) -> list[tuple[Any, ...]]:
@@ -122,7 +134,7 @@ def _row(row: tuple[Any, ...]) -> dict[str, Any]:
 
 def _where(wanted: TraceFilter) -> Where:
     where = Where()
-    text = (wanted.q or "").strip().lower()
+    text = (wanted.q or "").strip()
     key = parse_trace_id(text)
     if key is not None and len(text) >= _FULL_ID:
         where.add("trace_lo = ?", key[0])
@@ -135,6 +147,7 @@ def _where(wanted: TraceFilter) -> Where:
         where.add("entry")
     equal = (
         ("service = ?", wanted.service),
+        ("env = ?", wanted.env),
         ("error = ?", wanted.error),
         (f"? IN (route, {ROUTE_TAG})", wanted.route),
         ("traffic = ?", wanted.traffic),
@@ -147,8 +160,7 @@ def _where(wanted: TraceFilter) -> Where:
         _add_status(where, wanted.status)
     if text:
         # A short number may be a decimal ID, but is more often a status code or the number of an order.
-        searched = "contains(lower(concat_ws(' ', resource, name, service, tags)), ?) OR trace_lo = ?"
-        where.add(searched, text, key[0] if key else None)
+        where.add(compile_console_search(SPANS, text) + (f" OR trace_lo = {key[0]}" if key else ""))
     return where
 
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import orjson
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.searching import attribute_of
+from sightline_datadog.evaluate.searching import attribute_of, list_texts
 from sightline_local.tag_index import TagIndex
 
 if TYPE_CHECKING:
@@ -20,12 +20,16 @@ Record = dict[str, Any]
 SERVICE_CHECK = "service check"
 MAX_RECORDS = 200_000
 """A window with more records is not evaluated: it would delay all other monitors."""
-_RESERVED = {
+ALIASES = {
     "ddsource": "source",
     "hostname": "host",
     "event.source_type_name": "source",
     "event.host": "host",
     "event.priority": "priority",
+    "event.tags": "tags",
+    "host.name": "host",
+    "dd.version": "version",
+    "service.version": "version",
 }
 """Fields of the intake that have another name in searches."""
 
@@ -67,9 +71,9 @@ class _CachedRecords(Records):
 
 def _read_attribute(record: Record, key: str) -> list[str]:
     value = attribute_of(key, record)
-    if (key, value) == ("status", "warning"):
+    if key == "status" and value in {"warn", "warning"}:
         return ["warn", "warning"]
-    return [] if value is None else [str(value).lower()]
+    return [text.lower() for text in list_texts(value)]
 
 
 def _read_tag(record: Record, key: str) -> list[str]:
@@ -87,17 +91,25 @@ def _read(rows: Rows, window: tuple[int, int], kind: str | None) -> Iterator[Rec
     if len(found) > MAX_RECORDS:
         raise NotEvaluatedError(f"more than {MAX_RECORDS} records in the window")
     for at_ns, service, level, message, env, attributes in found:
-        event: dict[str, Any] = {}
-        _flatten(orjson.loads(attributes or b"{}"), "", event)
+        event = read_attributes(attributes)
         if event.get("dogstatsd") != kind:
             continue
+        # `@status` is an attribute, such as an HTTP status, and `status` the level.
+        event |= {f"@{name}": event[name] for name in ("service", "status", "message") if name in event}
         event |= {"service": service, "status": level, "message": message, "at": at_ns // 10**9}
-        for field, name in _RESERVED.items():
+        for field, name in ALIASES.items():
             if field in event:
                 event.setdefault(name, event[field])
         if env is not None:
             event["env"] = env
         yield event
+
+
+def read_attributes(stored: str | None) -> Record:
+    """Return stored attributes by their names with dots."""
+    found: Record = {}
+    _flatten(orjson.loads(stored or "{}"), "", found)
+    return found
 
 
 def _flatten(value: Any, name: str, into: dict[str, Any]) -> None:

@@ -36,16 +36,6 @@ def read_ms(request: Request, name: str) -> int | None:
     return integer(request, name, 0, highest=_LATEST_MS)
 
 
-def read_ns(request: Request, name: str) -> int | None:
-    """Return a parameter in Unix nanoseconds, which have 19 digits: one more than `integer` accepts."""
-    text = request.query_params.get(name)
-    if not text:
-        return None
-    if not text.isascii() or not text.isdigit() or len(text) > 19:
-        raise Refusal(400, f"The value provided for parameter '{name}' is invalid")
-    return min(int(text), 2**63 - 1)
-
-
 def read_duration(request: Request, name: str) -> float | None:
     """Return a duration, which may have a fraction."""
     text = request.query_params.get(name)
@@ -82,12 +72,12 @@ def read_cursor(request: Request) -> tuple[int, int] | None:
     return (int(found[1]), int(found[2])) if found else None
 
 
-def match_cursor(request: Request, pattern: str) -> re.Match[str] | None:
-    """Return the parts of `cursor`; None for the first page."""
-    text = request.query_params.get("cursor")
+def match_cursor(request: Request, pattern: str, name: str = "cursor") -> re.Match[str] | None:
+    """Return the parts of a cursor; None for the first page."""
+    text = request.query_params.get(name)
     if not text:
         return None
     found = re.fullmatch(pattern, text)
     if not found:
-        raise Refusal(400, "The value provided for parameter 'cursor' is invalid: use `next` of the previous page")
+        raise Refusal(400, f"The value provided for parameter '{name}' is invalid: use `next` of the previous page")
     return found

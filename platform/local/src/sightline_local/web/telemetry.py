@@ -1,4 +1,4 @@
-"""Routes of the console's API for traces, logs, services and counters."""
+"""Routes of the console's API for one trace, services and counters."""
 
 from __future__ import annotations
 
@@ -8,20 +8,10 @@ from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
 from sightline_local import reads
-from sightline_local.api.answers import Refusal, answer, integer
-from sightline_local.intake.ids import parse_trace_id
+from sightline_local.api.answers import Refusal, answer
 from sightline_local.web import PREFIX
 from sightline_local.web.monitors import count_states
-from sightline_local.web.parameters import (
-    read_cursor,
-    read_duration,
-    read_end_s,
-    read_flag,
-    read_ms,
-    read_ns,
-    read_sort,
-    read_window,
-)
+from sightline_local.web.parameters import read_end_s, read_window
 from sightline_local.web.slos import Pages
 
 if TYPE_CHECKING:
@@ -38,9 +28,7 @@ def routes(backend: Backend) -> list[Route]:
         Route(f"{PREFIX}/overview", views.overview),
         Route(f"{PREFIX}/contents", views.contents),
         Route(f"{PREFIX}/counters", views.counters),
-        Route(f"{PREFIX}/traces", views.traces),
         Route(f"{PREFIX}/traces/{{id}}", views.trace),
-        Route(f"{PREFIX}/logs", views.logs),
         Route(f"{PREFIX}/service", views.service),
         Route(f"{PREFIX}/service-map", views.service_map),
     ]
@@ -79,25 +67,6 @@ class Views:
             {"protocols": intake.counters(), "store": kept, "evaluator": runs, "agent_differences": differences}
         )
 
-    async def traces(self, request: Request) -> Response:
-        """Return a page of the traces with a span that matches the filter."""
-        query = request.query_params
-        wanted = reads.TraceFilter(
-            service=query.get("service") or None,
-            error=read_flag(request, "error"),
-            status=query.get("status") or None,
-            route=query.get("route") or None,
-            q=query.get("q") or None,
-            from_ms=read_ms(request, "from"),
-            to_ms=read_ms(request, "to"),
-            min_ms=read_duration(request, "min_ms"),
-            traffic=query.get("traffic") or None,
-            sort=read_sort(request),
-            after=read_cursor(request),
-            limit=integer(request, "limit", 50, highest=1000),
-        )
-        return answer(await run_in_threadpool(reads.find_traces, self._backend.store, wanted))
-
     async def trace(self, request: Request) -> Response:
         """Return one trace with its logs, by full ID or by its low 64 bits in hexadecimal or decimal."""
         text = request.path_params["id"]
@@ -105,24 +74,6 @@ class Views:
         if found is None:
             raise Refusal(404, f"Trace not found: {text[:64]}")
         return answer(found)
-
-    async def logs(self, request: Request) -> Response:
-        """Return the newest log records that match the filter, and their number over time."""
-        query = request.query_params
-        trace_id = query.get("trace_id") or None
-        if trace_id is not None and parse_trace_id(trace_id) is None:
-            raise Refusal(400, "The value provided for parameter 'trace_id' is invalid")
-        wanted = reads.LogFilter(
-            q=query.get("q") or None,
-            service=query.get("service") or None,
-            level=query.get("level") or None,
-            trace_id=trace_id,
-            from_ms=read_ms(request, "from"),
-            to_ms=read_ms(request, "to"),
-            before_ns=read_ns(request, "before"),
-            limit=integer(request, "limit", 100, highest=1000),
-        )
-        return answer(await run_in_threadpool(reads.find_logs, self._backend.store, wanted))
 
     async def service(self, request: Request) -> Response:
         """Return one service over time. Its name is a query parameter, since it may contain a slash."""
