@@ -75,7 +75,9 @@ def store_points(store: Store, env: str, points: list[Any], calls: list[Any], en
                 if value:
                     store.metrics.add(store.index.intern(f"trace.web.request.{name}", "count", tags), second, value)
             if latency is not None:
-                store.metrics.add_sample(store.index.intern("trace.web.request", "distribution", tags), second, latency, hits)
+                store.metrics.add_sample(
+                    store.index.intern("trace.web.request", "distribution", tags), second, latency, hits
+                )
     store.flush()
     with closing(store.cursor()) as cursor:
         for depth, names in enumerate(zip(*calls, strict=True)):
@@ -100,7 +102,9 @@ def load_petshop(folder: Path, data: Path) -> Iterator[Case]:
                 yield Case(env, question, normalize_service(incident["service"]))
             for number, points in enumerate(stretches):
                 store_points(store, env := f"{scenario}-{number}", points, calls, end)
-                yield Case(env, Question(question.services, env, (end - 3 * STEP_S) * 1000, end * 1000))
+                # As if an alert had fired, which makes the analysis more sensitive.
+                start, symptom = (end - 3 * STEP_S) * 1000, ("latency", "errors")[number % 2]
+                yield Case(env, Question(question.services, env, start, end * 1000, symptom))
 
 
 def load_drill(folder: Path, data: Path) -> Iterator[Case]:
@@ -135,10 +139,14 @@ def judge(case: Case, environ: dict[str, str], *, verbose: bool) -> Iterator[tup
         report = investigate(question, monitor=None, slo=None, environ=environ, now_ms=question.end + 60_000)
         named = [cause.service for cause in report.causes]
         if verbose or (named[:1] != [case.service] if case.service else report.verdict != "unchanged"):
-            print(f"{case.name}, {mode}: expected {case.service or 'nothing'}; {report.verdict} in {report.window.seconds:.0f} s")
+            print(
+                f"{case.name}, {mode}: expected {case.service or 'nothing'}; {report.verdict} in {report.window.seconds:.0f} s"
+            )
             for cause in report.causes:
                 change = cause.changes[0]
-                print(f"  {cause.score:5} {cause.service}: {change.text}, {change.before or 0:.3g} to {change.after:.3g}")
+                print(
+                    f"  {cause.score:5} {cause.service}: {change.text}, {change.before or 0:.3g} to {change.after:.3g}"
+                )
         if case.service:
             yield f"{mode}: first", named[:1] == [case.service]
             yield f"{mode}: among three", case.service in named

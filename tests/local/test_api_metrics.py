@@ -67,6 +67,20 @@ def test_services_are_listed_by_environment(tmp_path):
         assert backend.send("api", "GET", "/api/v2/apm/services").status == 400
 
 
+def test_dependencies_are_listed_by_environment_and_time(tmp_path):
+    spans, now = SpanColumns(), int(time.time())
+    for trace, (callee, env, age) in enumerate([("billing", "prod", 9), ("blog", "qa", 9), ("old", "prod", 7200)]):
+        add_span(spans, trace_lo=trace, span_id=1, env=env, at=now - age)
+        add_span(spans, trace_lo=trace, span_id=2, parent_id=1, service=callee, env=env, at=now - age)
+    with running(tmp_path) as backend:
+        backend.store.offer_spans(spans)
+        backend.store.flush()
+        path = "/api/v1/service_dependencies"
+        assert backend.api("GET", f"{path}?env=prod") == {"web": {"calls": ["billing"]}, "billing": {"calls": []}}
+        assert backend.api("GET", f"{path}?env=prod&end={now - 7000}")["web"] == {"calls": ["old"]}
+        assert backend.send("api", "GET", path).status == 400
+
+
 def test_a_unit_can_be_set(backend, vendor):
     vendor("v1", "update_metric_metadata", {"unit": "minute"}, metric_name="queue.age")
     assert vendor("v1", "get_metric_metadata", metric_name="queue.age").to_dict() == {"type": "gauge", "unit": "minute"}

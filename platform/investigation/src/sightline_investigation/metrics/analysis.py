@@ -26,8 +26,9 @@ if TYPE_CHECKING:
 BASELINE_MS = 3_600_000
 """The length of the baseline, unless the window is longer."""
 _RECENT_MS = (900_000, 120_000)
-"""The windows that are compared if no onset is found."""
+"""The windows that are compared besides those that begin at an onset."""
 _MIN_POINTS = 2
+_MIN_BASELINE_POINTS = 6
 _MAX_NAMED = 3
 _OTHER_SYMPTOM = 0.3
 _HIGH_ERROR_RATIO = 0.05
@@ -40,13 +41,8 @@ def analyse(metrics: Metrics, question: Question) -> Report:
     if question.start is not None:
         starts = [round((question.start - metrics.start) / metrics.step)]
     else:
-        reports = [_compare(metrics, question, split, end) for split in _find_splits(metrics, question)]
-        if explained := [report for report in reports if report.causes]:
-            best = max(explained, key=lambda report: report.causes[0].score)
-            onset = Event(best.window.start, "onset", "The change began", best.causes[0].service)
-            return add_events(replace(best, onset=onset.at), [onset])
         alerts = [event.at for event in question.events if event.kind == "alert"]
-        times = (min([end, *alerts]) - _RECENT_MS[0], end - _RECENT_MS[1])
+        times = (min([end, *alerts]) - _RECENT_MS[0], end - max(_RECENT_MS[1], _MIN_POINTS * metrics.step))
         starts = [max((time - metrics.start) // metrics.step, metrics.size // 2) for time in times]
     splits = [_split(metrics, start, metrics.size) for start in starts if _MIN_POINTS <= start < metrics.size]
     if not splits or not metrics.requests:
@@ -55,7 +51,12 @@ def analyse(metrics: Metrics, question: Question) -> Report:
         gap = Gap("trace metrics", reason)
         return add_events(Report("unknown", question.env, window, None, missing=(gap,)), question.events)
     reports = [_compare(metrics, question, split, end) for split in splits]
-    return next((report for report in reports if report.causes), reports[0])
+    for split in _find_splits(metrics, question) if question.start is None else ():
+        if (report := _compare(metrics, question, split, end)).causes:
+            onset = Event(report.window.start, "onset", "The change began", report.causes[0].service)
+            reports.append(add_events(replace(report, onset=onset.at), [onset]))
+    # A window with an onset is preferred, unless another one shows something much clearer.
+    return max(reports, key=lambda report: report.causes[0].score * (2 if report.onset else 1) if report.causes else 0)
 
 
 def add_events(report: Report, events: Iterable[Event]) -> Report:
@@ -88,7 +89,8 @@ def _find_splits(metrics: Metrics, question: Question) -> list[Split]:
             if later := find_onset(level[step:] for level in levels):
                 bounds += [(step + later, metrics.size), (step, step + later)]
     # What began after the alerts, or ended long before them, is another incident.
-    earliest = (min(alerts) - _RECENT_MS[0] - metrics.start) // metrics.step if alerts else 0
+    earliest = (min(alerts, default=metrics.time_at(metrics.size)) - _RECENT_MS[0] - metrics.start) // metrics.step
+    bounds = [each for each in bounds if each[0] >= min(_MIN_BASELINE_POINTS, metrics.size // 4)]
     return [_split(metrics, *each) for each in dict.fromkeys(bounds) if each[0] <= latest and each[1] >= earliest]
 
 
@@ -112,9 +114,9 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     # The number of a service's requests is decided by its callers.
     starts = [*asked, *metrics.find_upstream(service for service in asked if service in volumes.shifts)]
     scope = _find_scope(metrics, starts)
-    changes = list(volumes.explain(scope, find_degradations(metrics, split, scope, starts)))
+    changes = list(volumes.explain(scope, find_degradations(metrics, split, scope, starts, question)))
     changes = [_weigh(change, question) for change in changes if change.service in scope]
-    changes += compare_usage(_list_usages(metrics, split, scope)) if metrics.gauges else ()
+    changes += compare_usage(_list_usages(metrics, split, scope))
     for service in {change.service for change in changes}:
         changes += [*find_inner_changes(metrics, split, service), *volumes.compare_operations(service)]
     versions = [found for service in scope for found in details.find_versions(metrics, split, service)]

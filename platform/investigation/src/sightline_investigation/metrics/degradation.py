@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import TYPE_CHECKING, Literal
+
+import numpy as np
 
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE
 from sightline_investigation.metrics.shifts import compare_errors, compare_latency
@@ -16,6 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_investigation.metrics.series import Metrics, Split
     from sightline_investigation.metrics.shifts import Shift
+    from sightline_investigation.model import Question
 
 Symptom = Literal["errors", "latency"]
 SUPPORTING = 0.5
@@ -24,8 +28,12 @@ _COMPARISONS = {"errors": compare_errors, "latency": compare_latency}
 _VISIBLE = 0.25
 """The strength from which a rise can be passed on to a caller, in whose other requests it is diluted."""
 _EXPLAINED = 0.5
-_UNNOTICED = 0.25
-"""The weight of a rise that does not reach the services in question."""
+_ALERTED = 0.4
+"""An alert says that a smaller rise of its measure matters. The rise must be just as certain."""
+_UNNOTICED = (0.1, 0.5)
+"""A rise that does not reach the services in question is weighted by its share of requests, within these limits."""
+_SEARCHED = 0.8
+"""A window that was chosen for its difference from the baseline needs a larger one."""
 _TIMEOUT_MS = 500
 
 
@@ -38,9 +46,11 @@ class _Rise:
     excess: float
 
 
-def find_degradations(metrics: Metrics, split: Split, scope: Collection[str], asked: Collection[str]) -> list[Change]:
+def find_degradations(
+    metrics: Metrics, split: Split, scope: Collection[str], asked: Collection[str], question: Question
+) -> list[Change]:
     """Return the errors and delays of the services in `scope`; `asked` are those with the symptom, if it is known."""
-    errors, latency = (_find_rises(metrics, split, scope, signal) for signal in ("errors", "latency"))
+    errors, latency = (_find_rises(metrics, split, scope, signal, question) for signal in ("errors", "latency"))
     slow = list(_attribute(metrics, "latency", latency, asked))
     failing = list(_attribute(metrics, "errors", errors, asked))
     # A caller that gives up fails, while its callee is only slow.
@@ -67,8 +77,10 @@ def add_culprits(change: Change, services: Collection[str]) -> Change:
     return replace(change, suffers_from=tuple(sorted({*change.suffers_from, *services} - {change.service})))
 
 
-def _find_rises(metrics: Metrics, split: Split, scope: Collection[str], signal: str) -> dict[str, _Rise]:
-    rises, compare = {}, _COMPARISONS[signal]
+def _find_rises(
+    metrics: Metrics, split: Split, scope: Collection[str], signal: str, question: Question
+) -> dict[str, _Rise]:
+    rises, compare = {}, partial(_COMPARISONS[signal], tolerance=_ALERTED if signal == question.symptom else 1)
     for service in scope:
         whole = compare(metrics.requests[service], split)
         parts = [(compare(series, split), series.value) for series in metrics.select(service, ENTRIES, RESOURCE)]
@@ -80,6 +92,7 @@ def _find_rises(metrics: Metrics, split: Split, scope: Collection[str], signal: 
             parts.append((whole, ""))
         shift, resource = max(parts, key=lambda part: part[0].strength, default=(whole, ""))
         if shift.strength >= _VISIBLE:
+            shift = replace(shift, strength=shift.strength * (_SEARCHED if question.start is None else 1))
             rises[service] = _Rise(shift, resource, max(excess, shift.excess))
     return rises
 
@@ -99,12 +112,18 @@ def _attribute(
     for service, rise in rises.items():
         for callee in find_paths(main, [service]):
             strengths[callee] = max(strengths[callee], rise.shift.strength)
-    noticed = find_paths(calls, asked) if asked and metrics.calls else rises
-    strengths = {name: strength * (1 if name in noticed else _UNNOTICED) for name, strength in strengths.items()}
+    paths = find_paths(calls, [name for name in asked if name in rises] if asked and metrics.calls else rises)
+    # No more reaches the symptom than each service on the way has.
+    effects = {service: min(rises[name].excess for name in path) for service, path in paths.items()}
+    requests = max([1, *(metrics.requests[name].hits.sum() for name in asked if name in metrics.requests)])
+    for service in rises.keys() - paths.keys():
+        weight = float(np.clip(metrics.requests[service].hits.sum() / requests, *_UNNOTICED))
+        strengths[service] *= weight
+        effects[service] = rises[service].excess * weight**2
     clear = {service: rise for service, rise in rises.items() if strengths[service] >= 1}
-    largest = max((rise.excess for service, rise in clear.items() if service in noticed), default=0)
+    largest = max((effects[service] for service in clear.keys() & paths.keys() or clear), default=0)
     for service, rise in clear.items():
-        share = rise.excess / max(largest, rise.excess) * (1 if service in noticed else _UNNOTICED)
+        share = min(effects[service] / largest, 1) * (1 if service in paths else _UNNOTICED[0])
         score = 1 + min(2 + 2 * math.log(strengths[service]), 8) * share
         change = _describe(service, signal, rise.resource, rise.shift, score)
         yield add_culprits(change, find_paths(explaining, [service]))

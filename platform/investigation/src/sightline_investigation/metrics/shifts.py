@@ -16,6 +16,8 @@ _DEVIATIONS = 4.0
 """A shift counts from this many standard deviations on: hundreds of series are compared."""
 _BLOCKS = 6
 _MIN_ERRORS = 3
+_MIN_INCIDENT = 10
+"""Smaller bursts in the baseline are its noise."""
 _MIN_ERROR_RATIO = 0.002
 _MIN_SLOWDOWN = 0.5
 _MIN_DELAY_MS = 10.0
@@ -42,8 +44,8 @@ class Shift:
         return (self.after - self.before) * self.count
 
 
-def compare_errors(series: Series, split: Split) -> Shift:
-    """Return the rise of the share of failed requests."""
+def compare_errors(series: Series, split: Split, tolerance: float = 1) -> Shift:
+    """Return the rise of the share of failed requests; `tolerance` scales the smallest one that matters."""
     before, after, count, spread = _measure(series.errors, series.hits, split)
     known = float(series.hits[split.before].sum())
     if not count or known < MIN_REQUESTS:
@@ -51,19 +53,19 @@ def compare_errors(series: Series, split: Split) -> Shift:
     # A short baseline without errors does not prove that there are none.
     usual = min(before + 1 / known, 0.5)
     noise = max(spread, math.sqrt(usual * (1 - usual) * (1 / count + 1 / known)))
-    least = max(_DEVIATIONS * noise, _MIN_ERRORS / count, _MIN_ERROR_RATIO, usual / 2)
+    least = max(_DEVIATIONS * noise, _MIN_ERRORS / count, tolerance * max(_MIN_ERROR_RATIO, usual / 2))
     return Shift(before, after, count, (after - before) / least)
 
 
-def compare_latency(series: Series, split: Split) -> Shift:
-    """Return the rise of the mean duration."""
+def compare_latency(series: Series, split: Split, tolerance: float = 1) -> Shift:
+    """Return the rise of the mean duration; `tolerance` scales the smallest one that matters."""
     before, after, count, spread = _measure(series.time_ms, series.hits, split)
     known = float(series.hits[split.before].sum())
     if min(count, known) < MIN_REQUESTS:
         return Shift()
     # Single durations vary by about as much as their mean.
     noise = max(spread, before * math.sqrt(1 / count + 1 / known))
-    least = max(_DEVIATIONS * noise, _MIN_SLOWDOWN * before, _MIN_DELAY_MS)
+    least = max(_DEVIATIONS * noise, tolerance * max(_MIN_SLOWDOWN * before, _MIN_DELAY_MS))
     return Shift(before, after, count, (after - before) / least)
 
 
@@ -80,7 +82,7 @@ def compare_counts(hits: Values, per: Values, split: Split) -> Shift:
 def _measure(amounts: Values, counts: Values, split: Split) -> tuple[float, float, float, float]:
     """Return the ratio before and after, the count after, and the deviation of parts of the baseline; or zeros.
 
-    The baseline is measured by quantiles, since it may hold an earlier incident.
+    Parts far from the median are left out, since the baseline may hold an earlier incident.
     """
     counts, amounts = np.where(np.isfinite(amounts), counts, 0), np.nan_to_num(amounts)
     count, earlier = float(counts[split.after].sum()), counts[split.before]
@@ -92,5 +94,6 @@ def _measure(amounts: Values, counts: Values, split: Split) -> tuple[float, floa
     deviations = abs(sums / sizes - np.median(sums / sizes))
     # Three quarters of a normal distribution are within 1.15 standard deviations.
     spread = float(np.sort(deviations)[(len(deviations) - 1) * 3 // 4]) / 1.15
-    usual = (deviations <= _DEVIATIONS * spread) | (sums < _MIN_ERRORS)
+    usual = (deviations <= _DEVIATIONS * spread) | (sums < _MIN_INCIDENT)
+    spread = max(spread, float((sums / sizes)[usual].std()))
     return float(sums[usual].sum() / sizes[usual].sum()), float(amounts[split.after].sum()) / count, count, spread

@@ -57,7 +57,7 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
         if body == {}:
             raise SightlineError(f"unknown monitor {monitor}", where="--monitor", help="use the number in its address")
         subjects = objects.describe_monitor(body) if body else []
-    elif slo is not None:
+    elif slo:
         subjects = objects.describe_slo(slo)
     else:
         subjects = [each for body in objects.list_firing() for each in objects.describe_monitor(body) if each.alert]
@@ -65,7 +65,7 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
     latest = {env: _time(subject) for subject in sorted(subjects, key=_time) for env in subject.envs}
     env = question.env or max(envs, key=lambda name: (is_production(name), latest[name]), default="")
     kept = [subject for subject in subjects if env in subject.envs or not subject.envs]
-    if subjects and not kept and (monitor is not None or slo is not None):
+    if subjects and not kept and (monitor is not None or slo):
         raise SightlineError(f"the alert is not about `{env}`", where="--env", help=f"use {abridge(envs)}")
     if not question.env and len(envs) > 1:
         api.report("alerts", f"those of {abridge([name for name in envs if name != env])} were left out; use --env")

@@ -50,7 +50,7 @@ def investigate(
     api = Api(ClientTransport(target, timeout_s=TIMEOUT_S, retry=RETRY))
     services = tuple(map(normalize_service, question.services))
     question = given = replace(question, services=services, env=normalize_tag_value(question.env) or question.env)
-    if monitor is not None or slo is not None or not (services or question.start or question.end):
+    if monitor is not None or slo or not (services or question.start or question.end):
         question = resolve_alerts(api, question, monitor, slo)
     question = _drop_other_alerts(api, question, now_ms)
     grid = _choose_grid(api, question, now_ms)

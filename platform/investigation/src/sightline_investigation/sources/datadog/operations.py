@@ -29,8 +29,10 @@ _PATTERNS: dict[Role, re.Pattern[str]] = {
 def assign_roles(service: str, hits: Mapping[str, float]) -> dict[str, Role]:
     """Return the operations worth reading. A service without a known entry, such as a database, has its busiest."""
     roles = {name: _find_role(service, name) for name in sorted(hits, key=lambda name: (-hits[name], name))}
+    if AMBIGUOUS in roles and "server" not in roles.values():
+        roles[AMBIGUOUS] = "server"
     if not set(roles.values()) & set(ENTRIES):
-        roles[AMBIGUOUS if AMBIGUOUS in roles else next(iter(roles))] = "server"
+        roles[next(iter(roles))] = "server"
     rare = [name for name, role in roles.items() if role == "other"][_MAX_OTHERS:]
     return {name: role for name, role in roles.items() if name not in rare}
 
