@@ -1,8 +1,10 @@
-"""The geometry of the service map, as the browser draws it."""
+"""The service map, as the browser draws it."""
 
 import random
 
 import pytest
+
+from .world import REASON
 
 pytestmark = pytest.mark.browser
 FIND_MISTAKES = """() => {
@@ -52,3 +54,14 @@ def test_a_service_has_one_colour(desk):
         desk.visit(place)
         colours.add(desk.page.locator(selector).first.evaluate("e => getComputedStyle(e).backgroundColor"))
     assert len(colours) == 1
+
+
+def test_the_map_leads_to_a_service_and_its_errors_in_the_same_environment(desk):
+    env = desk.world.backend.ask("/api/local/v1/contents")["envs"][0]
+    desk.visit(f"map?env={env}")
+    desk.page.locator(".node[aria-label^='payments:']").click()
+    investigate = desk.page.get_by_role("link", name="Investigate", exact=True).last
+    desk.page.get_by_label("Callers").get_by_role("link", name="orders").wait_for()
+    assert investigate.get_attribute("href") == f"#/investigation?service=payments&env={env}"
+    desk.page.get_by_label("Error groups").get_by_role("link", name=REASON).first.click()
+    assert REASON in desk.page.locator(".error-panel").inner_text()

@@ -136,7 +136,7 @@ def test_the_arithmetic_on_the_page_is_the_evaluators(desk: Desk, world: World) 
     status = next(
         s for s in world.backend.ask(f"/api/local/v1/slos/{world.slo}")["statuses"] if s["timeframe"] == "30d"
     )
-    total_shown = desk.page.locator(".term", has_text="all events in 30d").locator("b").inner_text()
+    total_shown = desk.page.locator(".term", has_text="all events in").locator("b").inner_text()
     assert float(total_shown.replace(",", "")) == pytest.approx(status["total"], rel=0.001)
 
 
@@ -223,3 +223,16 @@ def test_long_words_are_broken(desk, world, name, size):
     desk.visit(place, size)
     desk.page.get_by_text(LONG_WORD).first.wait_for(state="attached")
     assert desk.page.evaluate("document.documentElement.scrollWidth") <= size[0]
+
+
+def test_an_slo_with_two_minutes_of_data_shows_no_budget(desk: Desk, world: World) -> None:
+    page = world.backend.ask(f"/api/local/v1/slos/{world.slo}")
+    for part in (page["row"], *page["statuses"]):
+        part |= {"partial_data_s": 120, "budget_remaining": -6895.9}
+    desk.page.route("**/v1/slos", lambda route: route.fulfill(json={"slos": [page["row"]]}))
+    desk.page.route("**/v1/slos/*", lambda route: route.fulfill(json=page))
+    for place in ("slos", f"slos/{world.slo}"):
+        desk.visit(place)
+        text = desk.page.locator("main").inner_text()
+        assert "only 2 min of data" in text
+        assert "6,895" not in text

@@ -151,3 +151,26 @@ def test_a_chain_of_thousands_and_a_circle_are_drawn(desk: Desk) -> None:
     _open(desk, f"{HOSTILE:032x}")
     assert desk.page.locator(".body .span", has_text="turn").count() == 2
     assert desk.page.get_by_text("1 parent span missing").is_visible()
+
+
+def test_zoom_by_keyboard_and_by_dragging(desk: Desk, world: World) -> None:
+    def measure() -> float:
+        return desk.row("GET cart:*").locator(".bar").evaluate("e => e.offsetWidth / e.parentElement.offsetWidth")
+
+    _open(desk, world.failing[0])
+    desk.row("GET cart:*").click()
+    _press(desk, "z")
+    assert measure() == pytest.approx(1, abs=0.01)
+    assert "later" in desk.row("POST /v1/orders").inner_text()
+    _press(desk, "s", "s")
+    desk.page.reload()
+    assert measure() == pytest.approx(0.25, abs=0.01)
+    box = desk.row("GET cart:*").locator(".line").bounding_box()
+    desk.page.mouse.move(box["x"] + box["width"] * 0.75, box["y"] + 5)
+    desk.page.mouse.down()
+    desk.page.mouse.move(box["x"] + box["width"] * 0.25, box["y"] + 5)
+    desk.page.mouse.up()
+    assert measure() == pytest.approx(0.5, abs=0.02)
+    _press(desk, "Escape")
+    assert measure() < 0.1
+    assert "zoom" not in desk.page.url

@@ -79,12 +79,13 @@ def test_databases_and_queues(store):
         (9, {}, call({}, name="postgres.query", type="sql")),
         (9, {}, call(queue, kind="producer"), consumer),
         (9, consumer),
+        (9, {}, call(queue, kind="producer", entry=True)),  # an outbox continues the trace
     )
     assert edges == {
         ("web", "sqlite (web)"): (1, 0),
         ("bank", "sqlite (bank)"): (2, 0),
         ("web", "postgresql"): (2, 1),
-        ("web", "redis"): (1, 0),
+        ("web", "redis"): (2, 0),
         ("redis", "bank"): (2, 2),
     }
     assert (kinds["postgresql"], kinds["redis"], "sqlite" in kinds) == ("database", "queue", False)

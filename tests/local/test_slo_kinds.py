@@ -128,3 +128,21 @@ def test_a_monitor_tells_its_groups_where_that_is_asked(backend: Running) -> Non
         assert list(one["state"]["groups"]) == names
     searched = backend.api("GET", "/api/v1/monitor/groups/search?query=grouped")["groups"]
     assert [(each["group"], each["status"]) for each in searched] == [("host:a", "Alert"), ("host:b", "OK")]
+
+
+def test_an_slo_says_how_little_data_it_has(backend: Running, slow: tuple[dict[str, Any], int]) -> None:
+    def read(slo: dict[str, Any]) -> int | None:
+        backend.store.flush()
+        return backend.api("GET", f"/api/local/v1/slos?id={slo['id']}")["slos"][0]["partial_data_s"]
+
+    def count(age_s: int) -> None:
+        backend.store.metrics.add(backend.store.index.intern("young", "count", ()), slow[1] - age_s, 1)
+
+    query = dict.fromkeys(("numerator", "denominator"), "sum:young{*}.as_count()")
+    (young,) = backend.api("POST", "/api/v1/slo", examples.slo(name="young", query=query))["data"]
+    assert (read(young), read(slow[0])) == (None, 2 * SLICE + 10)
+    count(0)
+    count(110)
+    assert read(young) == 120
+    count(29 * 86400)
+    assert read(young) is None

@@ -1,5 +1,6 @@
 """What the tracers send for the same service code."""
 
+import re
 import time
 
 import pytest
@@ -104,6 +105,14 @@ def test_statements_and_calls_are_client_spans_of_their_request(runs: dict[str, 
         (entry,) = [span for span in run.spans if span.resource == route]
         clients = [span for span in run.trace(entry.trace_id) if span.kind == "client"]
         assert len(clients) == count
+
+
+@pytest.mark.parametrize("mode", TRACED)
+def test_client_spans_name_their_peer(runs: dict[str, Run], mode: str) -> None:
+    clients = [span for span in runs[mode].spans if span.kind == "client"]
+    (name,) = {span.attributes.get("resource.name", span.resource) for span in clients if "GET" in span.resource}
+    assert re.fullmatch(r"GET 127\.0\.0\.1:\d+", name)
+    assert "sqlite" in {span.attributes.get("db.system.name" if mode == "otel" else "db.system") for span in clients}
 
 
 def test_opentelemetry_uses_the_stable_conventions(runs: dict[str, Run]) -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 _TAGS = {
     "url": ("url.full", "http.url"),
     "host": ("server.address", "net.peer.name", "out.host", "peer.hostname", "network.peer.address", "net.peer.ip"),
@@ -11,11 +13,11 @@ _TAGS = {
     "database_name": ("sql.db",),
     "queue": ("messaging.system",),
 }
-_PATHS = [f"/{key}" for keys in _TAGS.values() for key in keys]
+_STRUCTURE = json.dumps({key: "VARCHAR" for keys in _TAGS.values() for key in keys})
 
 
 def _read_first(field: str) -> str:
-    values = ", ".join(f"nullif(found[{_PATHS.index(f'/{key}') + 1}], '')" for key in _TAGS[field])
+    values = ", ".join(f"nullif(found['{key}'], '')" for key in _TAGS[field])
     return f"coalesce({values})"
 
 
@@ -25,7 +27,7 @@ _HOST_AND_PORT = f"{_read_first('host')} || coalesce(':' || split_part({_read_fi
 _SQLITE = f"if(regexp_matches({_read_first('database_name')}, '([.](db|sqlite3?)|:memory:)$'), 'sqlite', NULL)"
 
 # The lambda gives a name to the values, so that the JSON is parsed once.
-PEER = f"""list_transform([json_extract_string(tags, {_PATHS})], lambda found: struct_pack(
+PEER = f"""list_transform([json_transform(tags, '{_STRUCTURE}')], lambda found: struct_pack(
     address := regexp_replace(lower(coalesce({_AUTHORITY}, {_HOST_AND_PORT})), ':(80|443)$', ''),
     service := {_read_first("service")},
     database := coalesce({_read_first("database")}, {_SQLITE}),

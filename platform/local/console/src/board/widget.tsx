@@ -9,6 +9,7 @@ import { link } from "../data/router.ts";
 import type { Definition, SloRow, Widget } from "../data/types.ts";
 import { GroupChart, type Timeseries } from "../ui/groups.tsx";
 import { Badge, budgetTone, Meter } from "../ui/parts.tsx";
+import { coverage, isYoung, SloBadge } from "../ui/slo.tsx";
 import { type Selection, type Variables, fillVariables, measureSeries, measureValues } from "./measure.ts";
 import { ImageLink, Note } from "./note.tsx";
 import { ListStream, measureStream } from "./stream.tsx";
@@ -122,12 +123,13 @@ function SloWidget({ id }: { id: string }): JSX.Element {
   if (!row) return <p class="muted">{live.data ? `SLO ${id} not found.` : "…"}</p>;
   return (
     <div class="slo-widget">
-      <p class="value">{percent(row.sli, 2)} <small>good in {row.timeframe}</small></p>
+      <p class="value">{percent(row.sli, 2)} <small>good in {coverage(row)}</small></p>
       <p>
-        <a href={link(["slos", row.id])}>target {percent(row.target, 3)}</a> <Badge state={row.state} />{" "}
+        <a href={link(["slos", row.id])}>target {percent(row.target, 3)}</a> <SloBadge row={row} />{" "}
         {row.alerting.length > 0 && <Badge state="ALERT" text={plural(row.alerting.length, "alert")} />}
       </p>
-      {row.budget_remaining !== null && (
+      {isYoung(row) && <p class="muted">Too little data for the error budget of {row.timeframe}.</p>}
+      {row.budget_remaining !== null && !isYoung(row) && (
         <p class="muted">
           <Meter value={row.budget_remaining} tone={budgetTone(row.budget_remaining)} label="Error budget left" />{" "}
           {percent(row.budget_remaining, 0)} of the error budget left

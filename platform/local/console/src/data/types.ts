@@ -28,6 +28,8 @@ export interface SloRow {
   not_evaluated: string | null;
   tags: string[];
   alerting: string[];
+  /** From its first data in the timeframe to its last; null if that is nearly all of it, or without data. */
+  partial_data_s: number | null;
 }
 
 export interface Overview {
@@ -258,16 +260,6 @@ export interface ServiceMap {
   /** `service` is unique; `name` is what an investigation calls the node. */
   nodes: { service: string; name: string; kind: NodeKind; requests: number; errors: number; unanswered: number }[];
   edges: { from: string; to: string; from_kind: NodeKind; to_kind: NodeKind; calls: number; errors: number; unanswered: number; p95_ms: number }[];
-}
-
-export interface ServicePage {
-  service: string;
-  now: number;
-  window_s: number;
-  width_s: number;
-  /** Second, requests, errors, p50, p95, p99 in milliseconds. */
-  points: [number, number, number, number, number, number][];
-  resources: { resource: string; requests: number; errors: number; p50_ms: number; p95_ms: number }[];
 }
 
 export interface EventRow {

@@ -14,7 +14,7 @@ import { findPath } from "./path.ts";
 // Beyond these, a picture cannot be read, and its layout takes seconds.
 const MAX_NODES = 60;
 const MAX_EDGES = 150;
-const LONGEST_NAME = 18;
+const LONGEST_NAME = 19;
 const MARGINS = 70;
 
 const windowWidth = signal(window.innerWidth);

@@ -19,8 +19,8 @@ function Sign({ children }: { children: string }): JSX.Element {
   return <span class="sign">{children}</span>;
 }
 
-/** The SLI and the remaining error budget of a timeframe, with their calculation. */
-export function BudgetSum({ status }: { status: SloStatus }): JSX.Element {
+/** The SLI and the remaining error budget of a timeframe, with their calculation. A `young` SLO has no percentage of its budget. */
+export function BudgetSum({ status, over, young }: { status: SloStatus; over: string; young: boolean }): JSX.Element {
   if (status.total === null || status.good === null || status.total === 0) {
     return <p class="muted">No events in the last {status.timeframe}.</p>;
   }
@@ -31,7 +31,7 @@ export function BudgetSum({ status }: { status: SloStatus }): JSX.Element {
       <div class="sum">
         <Value name="good events">{exact(status.good)}</Value>
         <Sign>÷</Sign>
-        <Value name={`all events in ${status.timeframe}`}>{exact(status.total)}</Value>
+        <Value name={`all events in ${over}`}>{exact(status.total)}</Value>
         <Sign>=</Sign>
         <Value name="SLI" tone={status.state === "breached" ? "bad-text" : ""}>
           {percent(status.sli, 3)}
@@ -41,14 +41,18 @@ export function BudgetSum({ status }: { status: SloStatus }): JSX.Element {
       </div>
       <div class="sum">
         <Value name="bad events">{exact(bad)}</Value>
-        <Sign>÷</Sign>
+        <Sign>{young ? (bad > allowed ? ">" : "≤") : "÷"}</Sign>
         <Value name={`allowed bad events (${percent(100 - status.target, 3)})`}>{exact(allowed)}</Value>
-        <Sign>=</Sign>
-        <Value name="of the error budget used">{percent(allowed ? (100 * bad) / allowed : null, 1)}</Value>
-        <Sign>→</Sign>
-        <Value name="error budget left" tone={(status.budget_remaining ?? 0) <= 0 ? "bad-text" : ""}>
-          {percent(status.budget_remaining, 1)}
-        </Value>
+        {!young && (
+          <>
+            <Sign>=</Sign>
+            <Value name="of the error budget used">{percent(allowed ? (100 * bad) / allowed : null, 1)}</Value>
+            <Sign>→</Sign>
+            <Value name="error budget left" tone={(status.budget_remaining ?? 0) <= 0 ? "bad-text" : ""}>
+              {percent(status.budget_remaining, 1)}
+            </Value>
+          </>
+        )}
       </div>
     </>
   );

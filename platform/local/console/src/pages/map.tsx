@@ -1,14 +1,14 @@
 import type { JSX } from "preact";
 import { LOCAL, withQuery } from "../data/api.ts";
-import { count, ms, ratio } from "../data/format.ts";
+import { count } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { rangeOf, windowQuery } from "../data/range.ts";
 import { place } from "../data/router.ts";
 import type { ServiceMap } from "../data/types.ts";
 import { Drawing } from "../map/drawing.tsx";
+import { CALLS, linkTo, Table } from "../service/table.tsx";
 import { EnvChoice, Filters, ServiceChoice } from "../ui/filters.tsx";
-import { Empty, errorTone, Loaded, Panel, ServiceName } from "../ui/parts.tsx";
-import { Scroll } from "../ui/scroll.tsx";
+import { Empty, Loaded, Panel } from "../ui/parts.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 
@@ -38,9 +38,7 @@ export function MapPage(): JSX.Element {
               <Panel>
                 <Drawing map={map} range={range} env={env} />
               </Panel>
-              <Panel title="Calls">
-                <Calls map={map} />
-              </Panel>
+              <Table title="Calls" rows={map.edges} names={2} columns={{ From: linkTo("from"), To: linkTo("to"), ...CALLS, "No answer": (edge) => count(edge.unanswered) }} />
             </>
           )
         }
@@ -54,44 +52,4 @@ function selectNeighbours(map: ServiceMap, service: string): ServiceMap {
   const edges = map.edges.filter((edge) => edge.from === service || edge.to === service);
   const names = new Set([service, ...edges.flatMap((edge) => [edge.from, edge.to])]);
   return { nodes: map.nodes.filter((node) => names.has(node.service)), edges };
-}
-
-function Calls({ map }: { map: ServiceMap }): JSX.Element {
-  if (map.edges.length === 0) return <Empty title="No calls between services" />;
-  return (
-    <Scroll label="Calls between services">
-      <table class="rows">
-        <thead>
-          <tr>
-            <th scope="col">From</th>
-            <th scope="col">To</th>
-            <th scope="col" class="num">
-              Calls
-            </th>
-            <th scope="col" class="num">
-              Failed
-            </th>
-            <th scope="col" class="num">
-              p95
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {map.edges.map((edge) => (
-            <tr key={`${edge.from} ${edge.to}`}>
-              <td>
-                <ServiceName name={edge.from} />
-              </td>
-              <td>
-                <ServiceName name={edge.to} />
-              </td>
-              <td class="num">{count(edge.calls)}</td>
-              <td class={`num ${errorTone(edge.errors / edge.calls)}`}>{ratio(edge.errors / edge.calls)}</td>
-              <td class="num">{ms(edge.p95_ms)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </Scroll>
-  );
 }

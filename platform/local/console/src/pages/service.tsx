@@ -1,26 +1,30 @@
-// A service over time: requests, errors and durations, also by operation.
+// A service over time: requests, errors and durations, also by version and operation; its errors, callers and dependencies.
 import type { JSX } from "preact";
 import { LOCAL, withQuery } from "../data/api.ts";
-import { hue } from "../data/contents.ts";
-import { count, ms, percent, ratio } from "../data/format.ts";
+import { count, ms, percent, plural } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
-import { type Range, rangeOf, rangeQuery, windowQuery } from "../data/range.ts";
+import { rangeOf, rangeQuery, windowQuery } from "../data/range.ts";
 import { link, place } from "../data/router.ts";
-import type { ServicePage as Page } from "../data/types.ts";
+import { CALLS, linkTo, REQUESTS, Table } from "../service/table.tsx";
+import type { ServicePage as Page } from "../service/types.ts";
 import { Chart, onGrid } from "../ui/chart.tsx";
-import { Empty, errorTone, Loaded, Panel } from "../ui/parts.tsx";
-import { Scroll } from "../ui/scroll.tsx";
+import { EnvChoice, Filters } from "../ui/filters.tsx";
+import { Empty, Loaded, Panel, Time } from "../ui/parts.tsx";
 import { RangePicker } from "../ui/range.tsx";
 import { Heading } from "../ui/shell.tsx";
 
 export function ServicePage({ id }: { id: string }): JSX.Element {
   const range = rangeOf(place.value.query, 3600);
-  const path = withQuery(`${LOCAL}/service`, { name: id, ...windowQuery(range) });
+  const env = place.value.query.get("env");
+  const path = withQuery(`${LOCAL}/service`, { name: id, env, ...windowQuery(range) });
   const live = useLive<Page>(path, () => path);
-  const among = { service: id, ...rangeQuery(range) };
+  const among = { service: id, env, ...rangeQuery(range) };
   return (
     <>
       <Heading title={id} crumb={["Services", "#/"]}>
+        <a class="button primary" href={link(["investigation"], { service: id, env, from: range.from, to: range.to })}>
+          Investigate
+        </a>
         <a class="button" href={link(["traces"], among)}>
           Traces
         </a>
@@ -29,22 +33,60 @@ export function ServicePage({ id }: { id: string }): JSX.Element {
         </a>
         <RangePicker range={range} />
       </Heading>
-      <Loaded live={live}>
-        {(page) =>
-          page.points.length === 0 ? (
-            <Panel>
+      <Filters label="Service">
+        <EnvChoice />
+      </Filters>
+      <Loaded live={live}>{(page) => <Detail page={page} among={among} />}</Loaded>
+    </>
+  );
+}
+
+function Detail({ page, among }: { page: Page; among: Parameters<typeof link>[1] }): JSX.Element {
+  const unanswered = page.callers.reduce((sum, edge) => sum + edge.unanswered, 0);
+  const callers = <Table title="Callers" rows={page.callers} columns={{ Caller: linkTo("from"), ...CALLS }} />;
+  return (
+    <>
+      {unanswered > 0 && (
+        <p class="failed">
+          {plural(unanswered, "call")} to {page.service} got no answer. Only its callers have counted them.
+        </p>
+      )}
+      {page.points.length === 0 ? (
+        <>
+          <Panel>
+            {page.callers.length > 0 ? (
+              <Empty title="No spans of its own in this time range">It is known from its callers.</Empty>
+            ) : (
               <Empty title="No requests in this time range">Try a longer time range.</Empty>
-            </Panel>
-          ) : (
-            <>
-              <Charts page={page} />
-              <Panel title="Operations">
-                <Operations page={page} range={range} />
-              </Panel>
-            </>
-          )
-        }
-      </Loaded>
+            )}
+          </Panel>
+          {callers}
+        </>
+      ) : (
+        <>
+          <Charts page={page} />
+          <ErrorGroups page={page} />
+          <div class="halves">
+            {callers}
+            <Dependencies page={page} />
+          </div>
+          <Table
+            title="Versions"
+            rows={page.versions}
+            columns={{
+              Version: (row) => row.version ?? "not set",
+              ...REQUESTS,
+              "First seen": (row) => <Time at={row.first_seen} />,
+              "Last seen": (row) => <Time at={row.last_seen} />,
+            }}
+          />
+          <Table
+            title="Operations"
+            rows={page.resources}
+            columns={{ Operation: (row) => <a href={link(["traces"], { ...among, q: row.resource })}>{row.resource}</a>, ...REQUESTS }}
+          />
+        </>
+      )}
     </>
   );
 }
@@ -55,9 +97,10 @@ function Charts({ page }: { page: Page }): JSX.Element {
     onGrid(end - page.window_s, end, page.width_s, page.points.map((point) => [point[0], pick(point)])).values;
   const { seconds } = onGrid(end - page.window_s, end, page.width_s, []);
   const failed = column((point) => point[2]);
+  const markers = page.deployments.map(({ at, version, source }) => ({ at, label: `${source === "dora" ? "deployment" : "version"} ${version ?? ""}` }));
   const open = (second: number, error: boolean): void => {
     const [from, to] = [second * 1000, (second + page.width_s) * 1000];
-    location.hash = link(["traces"], { service: page.service, error, from, to });
+    location.hash = link(["traces"], { service: page.service, env: place.value.query.get("env"), error, from, to });
   };
   return (
     <div class="thirds">
@@ -66,9 +109,10 @@ function Charts({ page }: { page: Page }): JSX.Element {
           label="Requests"
           seconds={seconds}
           until={page.now}
+          markers={markers}
           lines={[
             { label: "failed", values: column((point) => point[1]), colour: "--bad-fill", kind: "bars", told: failed },
-            { label: "succeeded", values: column((point) => point[1] - point[2]), colour: `--hue${hue(page.service)}`, kind: "bars" },
+            { label: "succeeded", values: column((point) => point[1] - point[2]), colour: "--hue9", kind: "bars" },
           ]}
           show={count}
           least={1}
@@ -80,6 +124,7 @@ function Charts({ page }: { page: Page }): JSX.Element {
           label="Errors"
           seconds={seconds}
           until={page.now}
+          markers={markers}
           lines={[{ label: "failed", values: column((point) => (100 * point[2]) / point[1]), colour: "--bad-fill", kind: "line" }]}
           show={(value) => percent(value, 1)}
           least={1}
@@ -91,6 +136,7 @@ function Charts({ page }: { page: Page }): JSX.Element {
           label="Durations"
           seconds={seconds}
           until={page.now}
+          markers={markers}
           lines={[
             { label: "p50", values: column((point) => point[3]), colour: "--hue9", kind: "line" },
             { label: "p95", values: column((point) => point[4]), colour: "--hue0", kind: "line" },
@@ -104,41 +150,36 @@ function Charts({ page }: { page: Page }): JSX.Element {
   );
 }
 
-function Operations({ page, range }: { page: Page; range: Range }): JSX.Element {
+function ErrorGroups({ page }: { page: Page }): JSX.Element {
   return (
-    <Scroll label="Operations">
-      <table class="rows">
-        <thead>
-          <tr>
-            <th scope="col">Operation</th>
-            <th scope="col" class="num">
-              Requests
-            </th>
-            <th scope="col" class="num">
-              Errors
-            </th>
-            <th scope="col" class="num">
-              p50
-            </th>
-            <th scope="col" class="num">
-              p95
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {page.resources.map((row) => (
-            <tr key={row.resource}>
-              <th scope="row" class="wrap">
-                <a href={link(["traces"], { service: page.service, q: row.resource, ...rangeQuery(range) })}>{row.resource}</a>
-              </th>
-              <td class="num">{count(row.requests)}</td>
-              <td class={`num ${errorTone(row.errors / row.requests)}`}>{ratio(row.errors / row.requests)}</td>
-              <td class="num">{ms(row.p50_ms)}</td>
-              <td class="num">{ms(row.p95_ms)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </Scroll>
+    <Table
+      title="Error groups"
+      note={page.more_error_groups && `The ${page.error_groups.length} most frequent`}
+      rows={page.error_groups}
+      columns={{
+        "Newest example": (row) => (
+          <>
+            <a href={link(["traces", row.trace_id], { span: row.span_id })}>{row.error}</a>
+            <div class="muted clip">{row.resource}</div>
+          </>
+        ),
+        Traces: (row) => count(row.traces),
+        First: (row) => <Time at={row.first} />,
+        Last: (row) => <Time at={row.last} />,
+      }}
+    />
+  );
+}
+
+function Dependencies({ page }: { page: Page }): JSX.Element {
+  const share = (time: number): string => percent((100 * time) / page.time_ms, 1);
+  const waited = page.dependencies.reduce((sum, edge) => sum + edge.time_ms, 0);
+  return (
+    <Table
+      title="Time by dependency"
+      note={`${share(Math.max(page.time_ms - waited, 0))} in the service itself`}
+      rows={page.dependencies}
+      columns={{ Dependency: linkTo("to"), Time: (edge) => <b>{share(edge.time_ms)}</b>, ...CALLS }}
+    />
   );
 }

@@ -6,8 +6,9 @@ import { useLive } from "../data/live.ts";
 import { link, tracesOf } from "../data/router.ts";
 import type { Evidence, SloPage as Page } from "../data/types.ts";
 import { Chart, onGrid } from "../ui/chart.tsx";
-import { Badge, budgetTone, Empty, Loaded, Meter, Panel, Tags } from "../ui/parts.tsx";
+import { Badge, budgetTone, Empty, Fold, Loaded, Meter, Panel, Tags } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
+import { coverage, isYoung, SloBadge } from "../ui/slo.tsx";
 import { BudgetSum, BurnSum } from "./arithmetic.tsx";
 
 const HOUR_S = 3600;
@@ -52,7 +53,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
         <dl>
           <div>
             <dt>State</dt>
-            <dd>{row.not_evaluated ? <Badge state="NOT EVALUATED" /> : <Badge state={row.state} />}</dd>
+            <dd><SloBadge row={row} /></dd>
           </div>
           <div>
             <dt>Firing alerts</dt>
@@ -72,7 +73,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
             </dd>
           </div>
           <div>
-            <dt>SLI over {row.timeframe}</dt>
+            <dt>SLI over {coverage(row)}</dt>
             <dd class="big">
               {percent(row.sli, 3)} <small>target {percent(row.target, 3)}</small>
             </dd>
@@ -80,8 +81,8 @@ function Detail({ page }: { page: Page }): JSX.Element {
           <div class="grow">
             <dt>Error budget left</dt>
             <dd class="big">
-              {percent(row.budget_remaining, 1)}
-              {row.budget_remaining !== null && (
+              {isYoung(row) ? <small>Not known yet: only {coverage(row)}, of {row.timeframe}</small> : percent(row.budget_remaining, 1)}
+              {row.budget_remaining !== null && !isYoung(row) && (
                 <Meter value={row.budget_remaining} tone={budgetTone(row.budget_remaining)} label="Error budget left" />
               )}
             </dd>
@@ -103,8 +104,8 @@ function Detail({ page }: { page: Page }): JSX.Element {
               </div>
             </Panel>
             {status && (
-              <Panel title={`Error budget over ${status.timeframe}`}>
-                <BudgetSum status={status} />
+              <Panel title={`Error budget over ${coverage(row)}`}>
+                <BudgetSum status={status} over={coverage(row)} young={isYoung(row)} />
               </Panel>
             )}
           </div>
@@ -112,8 +113,8 @@ function Detail({ page }: { page: Page }): JSX.Element {
             <Panel title="Good and bad events, last hour">
               <Recent page={page} />
             </Panel>
-            <Panel title={`Error budget left over ${slo.timeframe}`}>
-              <Budget page={page} />
+            <Panel title={`Error budget left over ${coverage(row)}`}>
+              {isYoung(row) ? <Fold summary="Too little data for a budget. Show it anyway"><Budget page={page} /></Fold> : <Budget page={page} />}
             </Panel>
           </div>
         </div>

@@ -8,6 +8,7 @@ import { Filters, TextFilter } from "../ui/filters.tsx";
 import { Badge, budgetTone, Empty, Limited, Loaded, Meter, Panel } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 import { Heading } from "../ui/shell.tsx";
+import { coverage, isYoung, SloBadge } from "../ui/slo.tsx";
 
 export function SlosPage(): JSX.Element {
   const live = useLive<{ slos: SloRow[] }>("slos", () => `${LOCAL}/slos`);
@@ -76,17 +77,18 @@ function Rows({ rows }: { rows: SloRow[] }): JSX.Element {
                 <a href={link(["slos", row.id])}>{row.name}</a>
               </th>
               <td>
-                {row.not_evaluated ? <Badge state="NOT EVALUATED" /> : <Badge state={row.state} />}
+                <SloBadge row={row} />
               </td>
               <td class="num wide-only">
                 {percent(row.target, 3)} <span class="muted">/ {row.timeframe}</span>
               </td>
               <td class="num">{percent(row.sli, 3)}</td>
               <td class={`num ${row.budget_remaining !== null && row.budget_remaining <= 0 ? "bad-text" : ""}`}>
-                {percent(row.budget_remaining, 1)}
+                {!isYoung(row) && percent(row.budget_remaining, 1)}
+                {row.partial_data_s !== null && <div class="muted">only {coverage(row)}</div>}
               </td>
               <td class="wide-only meter-cell">
-                {row.budget_remaining !== null && (
+                {row.budget_remaining !== null && !isYoung(row) && (
                   <Meter
                     value={row.budget_remaining}
                     tone={budgetTone(row.budget_remaining)}

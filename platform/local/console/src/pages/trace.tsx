@@ -9,7 +9,7 @@ import { link } from "../data/router.ts";
 import type { TracePage as Page } from "../data/types.ts";
 import { Loaded, Time, Waiting } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
-import { Detail } from "../trace/detail.tsx";
+import { Detail, ErrorPanel } from "../trace/detail.tsx";
 import { type Tree, grow, searchText, shares } from "../trace/tree.ts";
 import { View } from "../trace/view.ts";
 import { Waterfall } from "../trace/waterfall.tsx";
@@ -57,6 +57,7 @@ export function TracePage({ id }: { id: string }): JSX.Element {
 function Whole({ page }: { page: Page }): JSX.Element {
   const tree = useMemo(() => grow(page), [page]);
   const view = useMemo(() => new View(), []);
+  view.wholeNs = page.duration_ns;
   const active = useComputed(() => view.active.value).value;
   const row = active === null ? undefined : view.rows(tree).find((each) => each.id === active);
   return (
@@ -64,7 +65,10 @@ function Whole({ page }: { page: Page }): JSX.Element {
       <Summary page={page} tree={tree} />
       <Toolbar tree={tree} view={view} logs={page.logs.length} />
       <div class={row ? "split" : ""}>
-        <Waterfall page={page} tree={tree} view={view} />
+        <div>
+          <Waterfall tree={tree} view={view} />
+          {row && <ErrorPanel item={row.item} />}
+        </div>
         {row && <Detail item={row.item} page={page} />}
       </div>
     </>
@@ -149,6 +153,12 @@ function Toolbar({ tree, view, logs }: { tree: Tree; view: View; logs: number })
       <button type="button" onClick={() => view.collapseAll(tree)}>
         Collapse all
       </button>
+      <button type="button" title="Or drag over the timeline. Keys on a row: z; w and s zoom, a and d move" onClick={() => view.zoomToSpan(tree)}>
+        Zoom to span
+      </button>
+      <button type="button" title="Key on a row: Esc" disabled={!view.zoom.value} onClick={() => view.resetZoom()}>
+        Reset zoom
+      </button>
       <label class="check">
         <input
           type="checkbox"
@@ -172,6 +182,9 @@ function Toolbar({ tree, view, logs }: { tree: Tree; view: View; logs: number })
           if (event.key === "Enter" && hits.length > 0) next(event.shiftKey ? -1 : 1);
         }}
       />
+      <span class="muted" aria-live="polite">
+        {view.zoom.value && `Showing ${ms(view.visible.length / 1e6)} from +${ms(view.visible.from / 1e6)}`}
+      </span>
       {wanted.value.trim() !== "" && (
         <span class="muted" role="status">
           {plural(hits.length, "span")} {hits.length > 0 && "– press Enter for the next one"}

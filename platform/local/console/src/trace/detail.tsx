@@ -9,6 +9,25 @@ import type { Item, Node } from "./tree.ts";
 
 const FIRST = ["error.type", "error.message", "error.msg", "error.stack", "http.response.status_code", "http.status_code", "http.route"];
 
+const STACKS = ["error.stack", "exception.stacktrace", "exception"];
+
+const withoutStacks = (values: Record<string, unknown>): Record<string, unknown> => Object.fromEntries(Object.entries(values).filter(([key]) => !STACKS.includes(key)));
+
+/** The error and stack trace of a span or log line, as wide as the waterfall. */
+export function ErrorPanel({ item }: { item: Item }): JSX.Element | null {
+  const values = item.kind === "span" ? item.node.span.tags : item.log.attributes;
+  const read = (keys: string[]): string[] => [...new Set(keys.map((key) => values[key]).filter(Boolean).map(text))];
+  const message = read(["error.type", "exception.type", "error.message", "error.msg", "exception.message"]).join(": ");
+  const stack = read(STACKS).join("\n");
+  if (!message && !stack) return null;
+  return (
+    <section class="panel error-panel" aria-label="Error" tabIndex={0}>
+      <p class="bad-text">{message}</p>
+      <pre>{stack}</pre>
+    </section>
+  );
+}
+
 export function Detail({ item, page }: { item: Item; page: TracePage }): JSX.Element {
   return (
     <aside class="detail" aria-label="Details" data-open>
@@ -54,7 +73,7 @@ function SpanDetail({ node, page }: { node: Node; page: TracePage }): JSX.Elemen
         </>
       )}
       <h3>Attributes</h3>
-      <Attributes values={span.tags} />
+      <Attributes values={withoutStacks(span.tags)} />
     </>
   );
 }
@@ -70,7 +89,7 @@ function LogDetail({ log }: { log: LogRow }): JSX.Element {
         <Pair name="at" value={clock(log.at, true)} />
       </dl>
       <h3>Attributes</h3>
-      <Attributes values={log.attributes} />
+      <Attributes values={withoutStacks(log.attributes)} />
     </>
   );
 }

@@ -3,6 +3,14 @@ import { type Signal, batch, signal } from "@preact/signals";
 import { place, setQuery } from "../data/router.ts";
 import { type Row, type Tree, above, hasBelow, nextError, rowsOf } from "./tree.ts";
 
+/** A part of the trace's time, in nanoseconds from its start. */
+export interface Zoom {
+  from: number;
+  length: number;
+}
+
+const SHORTEST_NS = 1000;
+
 export class View {
   readonly collapsed: Signal<ReadonlySet<string>> = signal(new Set<string>());
   readonly logs = signal(true);
@@ -12,8 +20,43 @@ export class View {
 
   private visitedError = false;
 
+  /** Null while the whole trace is shown. */
+  readonly zoom = signal<Zoom | null>(null);
+  /** The duration of the trace, which grows with late spans. */
+  wholeNs = 0;
+
   constructor() {
-    this.active = signal(place.peek().query.get("span"));
+    const { query } = place.peek();
+    this.active = signal(query.get("span"));
+    const [, from, length] = /^(\d{1,16})_([1-9]\d{0,15})$/.exec(query.get("zoom") ?? "") ?? [];
+    if (length) this.zoom.value = { from: Number(from), length: Number(length) };
+  }
+
+  get visible(): Zoom {
+    return this.zoom.value ?? { from: 0, length: Math.max(this.wholeNs, 1) };
+  }
+
+  private zoomTo(start: number, duration: number): void {
+    const length = Math.round(Math.max(duration, SHORTEST_NS));
+    const from = Math.round(Math.max(Math.min(start, this.wholeNs - length), 0));
+    this.zoom.value = length < this.wholeNs ? { from, length } : null;
+    setQuery({ zoom: this.zoom.value && `${from}_${length}` }, true);
+  }
+
+  /** Zoom to a part of what is visible, which runs from 0 to 1. */
+  zoomToPart(start: number, end: number): void {
+    const { from, length } = this.visible;
+    this.zoomTo(from + start * length, (end - start) * length);
+  }
+
+  /** Zoom to the active span, or else to the first. */
+  zoomToSpan(tree: Tree): void {
+    const span = (tree.nodes.get(this.anchor(tree) ?? "") ?? tree.ordered[0])?.span;
+    if (span) this.zoomTo(span.start_offset_ns, span.duration_ns);
+  }
+
+  resetZoom(): void {
+    this.zoomTo(0, this.wholeNs);
   }
 
   rows(tree: Tree): Row[] {
@@ -94,6 +137,12 @@ export class View {
       " ": () => below && this.toggle(row.id, !open),
       n: () => this.error(tree, 1),
       p: () => this.error(tree, -1),
+      z: () => this.zoomToSpan(tree),
+      w: () => this.zoomToPart(0.25, 0.75),
+      s: () => this.zoomToPart(-0.5, 1.5),
+      a: () => this.zoomToPart(-0.25, 0.75),
+      d: () => this.zoomToPart(0.25, 1.25),
+      Escape: () => this.resetZoom(),
     };
     const step = steps[event.key];
     step?.();

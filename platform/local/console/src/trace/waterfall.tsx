@@ -4,15 +4,15 @@ import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { hue } from "../data/contents.ts";
 import { clock, ms, plural } from "../data/format.ts";
-import type { TracePage } from "../data/types.ts";
 import { LogText } from "../ui/log.tsx";
+import { dragToZoom } from "./drag.ts";
 import { type Row, type Tree, hasBelow } from "./tree.ts";
-import type { View } from "./view.ts";
+import type { View, Zoom } from "./view.ts";
 
 const AROUND = 8;
 const narrow = window.matchMedia("(max-width: 720px)");
 
-export function Waterfall({ page, tree, view }: { page: TracePage; tree: Tree; view: View }): JSX.Element {
+export function Waterfall({ tree, view }: { tree: Tree; view: View }): JSX.Element {
   const body = useRef<HTMLDivElement>(null);
   const top = useSignal(0);
   const height = useSignal(560);
@@ -58,6 +58,7 @@ export function Waterfall({ page, tree, view }: { page: TracePage; tree: Tree; v
       aria-label={`Spans and log lines of the trace: ${plural(rows.length, "row")}`}
       aria-rowcount={rows.length + 1}
       aria-colcount={3}
+      onMouseDown={(event) => dragToZoom(event, event.currentTarget, view)}
       onKeyDown={(event) => {
         if (view.key(event, tree, rows, Math.floor(height.value / rowHeight) - 1)) event.preventDefault();
       }}
@@ -72,7 +73,8 @@ export function Waterfall({ page, tree, view }: { page: TracePage; tree: Tree; v
             <span class="hidden">Timeline</span>
             {[0, 0.25, 0.5, 0.75].map((part) => (
               <i key={part} style={{ left: `${part * 100}%` }}>
-                {ms((page.duration_ns / 1e6) * part)}
+                {part > 0 && view.visible.from > 0 && "+"}
+                {ms((part * view.visible.length || view.visible.from) / 1e6)}
               </i>
             ))}
           </div>
@@ -91,7 +93,7 @@ export function Waterfall({ page, tree, view }: { page: TracePage; tree: Tree; v
             const row = rows[index] as Row;
             const place = { top: `${index * rowHeight}px`, height: `${rowHeight}px` };
             return (
-              <Line key={row.id} row={row} index={index} style={place} active={index === activeIndex} page={page} view={view} />
+              <Line key={row.id} row={row} index={index} style={place} active={index === activeIndex} view={view} />
             );
           })}
         </div>
@@ -105,11 +107,10 @@ interface LineProps {
   index: number;
   style: { top: string; height: string };
   active: boolean;
-  page: TracePage;
   view: View;
 }
 
-function Line({ row, index, style, active, page, view }: LineProps): JSX.Element {
+function Line({ row, index, style, active, view }: LineProps): JSX.Element {
   const below = hasBelow(row, view.logs.value);
   const open = below && !view.collapsed.value.has(row.id);
   const failed = row.item.kind === "span" && row.item.node.span.error;
@@ -146,7 +147,7 @@ function Line({ row, index, style, active, page, view }: LineProps): JSX.Element
         {row.item.kind === "span" ? ms(row.item.node.span.duration_ns / 1e6) : `+${ms(row.item.offsetNs / 1e6)}`}
       </div>
       <div role="gridcell" class="line">
-        <Bar row={row} whole={page.duration_ns} />
+        <Bar row={row} visible={view.visible} />
       </div>
     </div>
   );
@@ -186,13 +187,13 @@ function LogName({ row }: { row: Row }): JSX.Element | null {
   );
 }
 
-function Bar({ row, whole }: { row: Row; whole: number }): JSX.Element {
-  const share = (ns: number): number => (whole > 0 ? Math.min(Math.max((ns / whole) * 100, 0), 100) : 0);
-  if (row.item.kind === "log") {
-    return <i class={`tick ${row.item.log.level}`} style={{ left: `${share(row.item.offsetNs)}%` }} />;
-  }
-  const { span } = row.item.node;
-  const left = share(span.start_offset_ns);
-  const width = Math.min(share(span.duration_ns), 100 - left);
-  return <i class={`bar hue${hue(span.service)}`} style={{ left: `${left}%`, width: `max(2px, ${width}%)` }} />;
+function Bar({ row: { item }, visible }: { row: Row; visible: Zoom }): JSX.Element {
+  const share = (ns: number): number => ((ns - visible.from) / visible.length) * 100;
+  const start = share(item.kind === "log" ? item.offsetNs : item.node.span.start_offset_ns);
+  const end = item.kind === "log" ? start : share(item.node.span.start_offset_ns + item.node.span.duration_ns);
+  if (end < 0) return <span class="outside">‹ earlier</span>;
+  if (start > 100) return <span class="outside later">later ›</span>;
+  if (item.kind === "log") return <i class={`tick ${item.log.level}`} style={{ left: `${start}%` }} />;
+  const left = Math.max(start, 0);
+  return <i class={`bar hue${hue(item.node.span.service)}`} style={{ left: `${left}%`, width: `max(2px, ${Math.min(end, 100) - left}%)` }} />;
 }

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import threading
 from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.spans.peers import PEER
@@ -17,6 +18,8 @@ _MAX_DELAY_NS = 600 * 10**9
 _LOOK_BACK_S = (300, 3600, 48 * 3600)
 _SAMPLED_CALLS = 50
 _MAX_ADDRESSES = 100
+# The joins of several pages at once would take the memory that the writer needs.
+_ONE_AT_A_TIME = threading.Lock()
 
 IN_ENV = "($3::VARCHAR IS NULL OR env = $3)"
 IN_RANGE = f"start_ns >= $1 AND start_ns < $2 AND {IN_ENV}"
@@ -40,7 +43,7 @@ WITH with_peer AS MATERIALIZED (
         child.service AS answered_by, child.error AS child_error, child.duration_ns AS child_ns
     FROM (
         -- By default, ddtrace makes the spans of a database the entries of a service: those are in `incoming`.
-        FROM with_peer WHERE {IN_RANGE} AND {_IS_CALL} AND NOT (entry AND parent_id <> 0 AND system IS NOT NULL)
+        FROM with_peer WHERE {IN_RANGE} AND {_IS_CALL} AND (queued OR system IS NULL OR NOT entry OR parent_id = 0)
     ) c LEFT JOIN (FROM spans WHERE {_NEAR_RANGE} AND parent_id <> 0 AND (entry OR {_IS_CALL})) child
         ON child.trace_lo = c.trace_lo AND child.parent_id = if(c.queued, 0, c.span_id)
     -- Where one client library uses another, the inner span is the call.
@@ -86,12 +89,14 @@ WITH with_peer AS MATERIALIZED (
 """
 
 _UNANSWERED = f"""
-SELECT env, peer.address FROM (
+WITH failed AS MATERIALIZED (
     SELECT trace_lo, span_id, env, {PEER} AS peer FROM spans WHERE {IN_RANGE} AND {_IS_CALL} AND error AND type <> 'sql'
-) c ANTI JOIN (FROM spans WHERE {_NEAR_RANGE} AND entry) child
+)
+SELECT env, peer.address FROM failed c ANTI JOIN (FROM spans WHERE {_NEAR_RANGE} AND entry) child
     ON child.trace_lo = c.trace_lo AND child.parent_id = c.span_id
-WHERE peer.address IS NOT NULL AND coalesce(peer.database, peer.queue) IS NULL
-GROUP BY ALL ORDER BY count(*) DESC, 1, 2 LIMIT {_MAX_ADDRESSES}
+-- As a WHERE clause, DuckDB would parse the tags of all spans for this.
+GROUP BY ALL HAVING bool_or(peer.address IS NOT NULL AND coalesce(peer.database, peer.queue) IS NULL)
+ORDER BY count(*) DESC, 1, 2 LIMIT {_MAX_ADDRESSES}
 """
 _ANSWERED_BY = f"""
 WITH sampled AS (
@@ -116,7 +121,8 @@ def query_calls(
     database), `trace_lo`, `start_ns`, `waited_ns` (by the caller), `duration_ns` (at the callee, if it has a span),
     `failed` and `unanswered`. A message is two calls: to its queue, and from there to its consumer.
     """
-    return store.rows(_CALLS + sql, (*bounds, _find_earlier_owners(store, *bounds), *parameters))
+    with _ONE_AT_A_TIME:
+        return store.rows(_CALLS + sql, (*bounds, _find_earlier_owners(store, *bounds), *parameters))
 
 
 def _find_earlier_owners(store: Store, start_ns: int, end_ns: int, env: str | None) -> list[list[str | None]]:

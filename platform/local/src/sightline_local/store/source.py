@@ -31,6 +31,11 @@ _PREFERENCE: tuple[Kind, ...] = ("count", "distribution", "gauge")
 Group = tuple[str, ...]
 _WINDOWS_AT_ONCE = 30
 """The windows of one query in a scan: each of its values is compared with all of them."""
+_EXTENTS = """
+SELECT series, min(ts), max(ts) FROM (
+    SELECT series, ts FROM counts UNION ALL SELECT series, ts FROM samples UNION ALL SELECT series, ts FROM gauges
+) WHERE ts < ? AND series IN (SELECT unnest(string_split(?, ','))::UINTEGER) GROUP BY series
+"""
 _BY_STATUS = ".by_http_status"
 _SECONDS = re.compile(r"[0-9]{1,9}")
 
@@ -128,6 +133,17 @@ class StoreSource:
                 tags = tuple(f"{key}:{value}" for key, value in zip(query.by, group, strict=True))
                 results[position].append(Series(tags, points, kind))
         return results
+
+    def find_extents(self, queries: Iterable[MetricQuery], end: int) -> dict[MetricQuery, tuple[int, int]]:
+        """Return the seconds of the first and last value before `end`, for each query that has any."""
+        members = {query: [row.id for row in self._select(query)[1]] for query in set(queries)}
+        wanted = {series for ids in members.values() for series in ids}
+        if not wanted:
+            return {}
+        rows = self._rows(_EXTENTS, (end, ",".join(map(str, wanted))))
+        extents = {series: (first, last) for series, first, last in rows}
+        seconds = {query: [at for series in ids for at in extents.get(series, ())] for query, ids in members.items()}
+        return {query: (min(found), max(found)) for query, found in seconds.items() if found}
 
     def _select(self, query: MetricQuery) -> tuple[Kind, list[SeriesRow]]:
         chosen = self._find(query)

@@ -11,6 +11,7 @@ from sightline_datadog.evaluate.slos import Slo, measure, statuses
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.slo_statuses import compute_statuses
+from sightline_local.web.slo_coverage import find_partial_data
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -42,8 +43,10 @@ def list_slos(
         ):
             alerting.setdefault(key, []).append(monitor["name"])
     measured = compute_statuses(slos, now, sources, primary_only=True)
+    partial = find_partial_data(slos, measured, now, sources.metrics)
     return [
         _row(slo, measured[slo["id"]], alerting.get(slo["id"], []) + alerting.get(find_slo_tags(slo), []))
+        | {"partial_data_s": partial.get(slo["id"])}
         for slo in slos
     ]
 

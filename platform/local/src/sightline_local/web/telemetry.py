@@ -9,6 +9,7 @@ from starlette.routing import Route
 
 from sightline_local import reads
 from sightline_local.api.answers import Refusal, answer
+from sightline_local.api.dora import DEPLOYMENT
 from sightline_local.web import PREFIX
 from sightline_local.web.monitors import count_states
 from sightline_local.web.parameters import read_end_s, read_window
@@ -79,8 +80,10 @@ class Views:
         """Return one service over time. Its name is a query parameter, since it may contain a slash."""
         name = request.query_params.get("name", "")
         end_ms = read_end_s(request, self._backend) * 1000
+        store, window, env = self._backend.store, read_window(request), request.query_params.get("env") or None
+        deployments = await run_in_threadpool(self._backend.objects.all, DEPLOYMENT)
         return answer(
-            await run_in_threadpool(reads.find_service, self._backend.store, name, end_ms, read_window(request))
+            await run_in_threadpool(reads.find_service, store, name, end_ms, window, env=env, deployments=deployments)
         )
 
     async def service_map(self, request: Request) -> Response:

@@ -8,6 +8,8 @@ from sightline_telemetry import scope, scrub
 from sightline_telemetry.health import is_health
 from sightline_telemetry.routes import from_template
 
+from .call_names import CallNames
+
 _OWN_ROOTS = frozenset({"wsgi.request", "asgi.request"})
 # Tags set by ddtrace that never contain user input.
 _SAFE_TAGS = frozenset(
@@ -30,7 +32,11 @@ _SAFE_TAGS = frozenset(
 
 
 class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no types that mypy strict accepts
-    """Drops health checks, scrubs all other spans, and names routes as in the metrics."""
+    """Drops health checks, scrubs all other spans, and names calls, and routes as in the metrics."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._calls = CallNames()
 
     def process_trace(self, trace: list[Any]) -> list[Any] | None:
         """Scrub the spans in place and return those to keep.
@@ -44,7 +50,12 @@ class ScrubbingFilter(TraceFilter):  # type: ignore[misc]  # ddtrace ships no ty
             root = span._local_root  # noqa: SLF001 - no public way
             if is_health(root.get_tag("flask.url_rule")) or (in_health_check and root.span_type != "web"):
                 continue
+            if span.resource == span.name and span.get_tag("component") == "urllib3":
+                span.resource = self._calls.name(span.get_tag("http.method") or "", span.get_tag("http.url") or "")
             _scrub_span(span)
+            if span.span_type == "sql" and span.name.endswith(".query") and not span.get_tag("db.system"):
+                system = span.name.removesuffix(".query")  # the SQLAlchemy integration has it only there
+                span.set_tag("db.system", "postgresql" if system == "postgres" else system)
             if rule := span.get_tag("flask.url_rule"):
                 route = from_template(rule)
                 span.set_tag("http.route", route)

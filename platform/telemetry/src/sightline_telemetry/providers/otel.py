@@ -26,6 +26,7 @@ from sightline_telemetry.settings import Settings
 from sightline_telemetry.signals import METHODS
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 
+from .call_names import CallNames
 from .otel_context import OtelContext
 from .otel_scrub import ScrubbingExporter
 
@@ -271,10 +272,16 @@ class OtelTracing(OtelContext):
     def _instrument_urllib3(self) -> None:
         from opentelemetry.instrumentation.urllib3 import URLLib3Instrumentor
 
-        self._instrument(URLLib3Instrumentor)
+        calls = CallNames()
 
-    def _instrument(self, instrumentor: Any) -> None:
+        def name_call(span: Span, _pool: object, request: Any) -> None:
+            # The span's name stays the method, as OpenTelemetry's conventions require; Datadog prefers this attribute.
+            span.set_attribute("resource.name", calls.name(request.method, request.url))
+
+        self._instrument(URLLib3Instrumentor, request_hook=name_call)
+
+    def _instrument(self, instrumentor: Any, **options: Any) -> None:
         # They are singletons, and creating one again would reset it.
         found = instrumentor._instance or instrumentor()  # noqa: SLF001 - no public way
         if not found.is_instrumented_by_opentelemetry:
-            found.instrument(**self._providers)
+            found.instrument(**self._providers, **options)

@@ -1,0 +1,64 @@
+// The tables of a service's page and of the map: a name, then numbers.
+import type { ComponentChildren, JSX } from "preact";
+import { count, ms, ratio } from "../data/format.ts";
+import { link, place } from "../data/router.ts";
+import { errorTone, Limited, Panel, ServiceName } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
+import type { Edge, Requests } from "./types.ts";
+
+/** The content of each column, by its heading. */
+type Columns<T> = Record<string, (row: T) => ComponentChildren>;
+
+const failed = (share: number): JSX.Element => <span class={errorTone(share)}>{ratio(share)}</span>;
+
+export const REQUESTS: Columns<Requests> = {
+  Requests: (row) => count(row.requests),
+  Errors: (row) => failed(row.errors / row.requests),
+  p50: (row) => ms(row.p50_ms),
+  p95: (row) => ms(row.p95_ms),
+};
+
+export const CALLS: Columns<Edge> = {
+  Calls: (edge) => count(edge.calls),
+  Failed: (edge) => failed(edge.errors / edge.calls),
+  p95: (edge) => ms(edge.p95_ms),
+};
+
+/** A link to one end of an edge, with the time range and environment of this page. */
+export function linkTo(end: "from" | "to"): (edge: Edge) => JSX.Element {
+  return (edge) => (
+    <a href={link(["services", edge[end]], { ...Object.fromEntries(place.value.query), service: null })}>
+      {edge[`${end}_kind`] === "service" ? <ServiceName name={edge[end]} /> : edge[end]}
+    </a>
+  );
+}
+
+/** A panel with a table, whose first `names` columns are text. */
+export function Table<T>(props: { title: string; rows: T[]; columns: Columns<NoInfer<T>>; names?: number; note?: ComponentChildren }): JSX.Element {
+  const { title, rows, columns, names = 1, note } = props;
+  if (rows.length === 0) return <Panel title={title}><p class="muted">None in this time range.</p></Panel>;
+  return (
+    <Panel title={title} aside={note}>
+      <Limited items={rows} limit={50}>
+        {(shown) => (
+          <Scroll label={title}>
+            <table class="rows">
+              <thead>
+                <tr>
+                  {Object.keys(columns).map((name, at) => <th scope="col" class={at < names ? "" : "num"}>{name}</th>)}
+                </tr>
+              </thead>
+              <tbody>
+                {shown.map((row) => (
+                  <tr>
+                    {Object.values(columns).map((show, at) => (at < names ? <th scope="row" class={names > 1 ? "" : "wrap"}>{show(row)}</th> : <td class="num">{show(row)}</td>))}
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+          </Scroll>
+        )}
+      </Limited>
+    </Panel>
+  );
+}
