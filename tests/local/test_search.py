@@ -63,6 +63,7 @@ FOUND = {
     "@a.b.c:[5 TO 7]": [1, 2], "@a.b.c:{5 TO *}": [2, 3], "@status:503": [1], "status:503": [],
     "@duration:>1.5s": [2, 3], "@duration:[1000ms TO 2s]": [1, 2], "trace_id:(2 OR 0000000000000003)": [2, 3],
     "http://pay:80/x?y=1": [2], "exit -1": [2], "KeyError: 'id'": [3], '"region":"eu"': [1], "@x':'OR'1": [],
+    "exit -1 service:orders -@ok:true": [2], "http://pay:80 NOT env:test": [], "west OR id env:prod": [2, 3],
 }  # fmt: skip
 
 
@@ -114,6 +115,15 @@ def test_facets_of_an_environment(filled: Running, kind: str) -> None:
     values = {facet["key"]: facet["values"] for facet in found["facets"] if not facet["estimated"]}
     assert (values["service"], values["@region"]) == ([["cart", 1], ["orders", 1]], [["e*", 1], ["eu", 1]])
     assert found["total"] == len(read(filled, kind, env="prod")[kind]) == 2
+
+
+def test_a_time_range_is_kept_or_refused(filled: Running) -> None:
+    start, day = (filled.backend.now_s() - 40 * 86400) * 1000, 86_400_000
+    assert read(filled, "overview", **{"from": start, "to": start + 30 * day})["window_s"] == 30 * 86400
+    until_now = read(filled, "overview", **{"from": start, "to": start + 50 * day})
+    assert until_now["now"] - until_now["window_s"] * 1000 == start
+    assert "before 'to'" in read(filled, "service-map", **{"from": start, "to": start - day})["errors"][0]
+    assert "460 days" in read(filled, "journeys", **{"from": 1})["errors"][0]
 
 
 def test_attributes_of_many_rows_are_estimated_and_ids_left_out(store: Store) -> None:

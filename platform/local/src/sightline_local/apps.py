@@ -93,6 +93,7 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
         ],
         [Middleware(Limits, faults=faults, clock=backend.clock)],
     )
+    app.state.backend = backend
     return Guard(app, rules)
 
 

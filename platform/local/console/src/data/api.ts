@@ -6,6 +6,7 @@ export class AskError extends Error {
   constructor(
     readonly status: number,
     message: string,
+    readonly body: Record<string, unknown> = {},
   ) {
     super(message);
   }
@@ -24,17 +25,9 @@ export async function ask<T>(path: string, signal?: AbortSignal, body?: object):
     throw new AskError(0, "Cannot reach the backend. Is `sightline local serve` still running?");
   }
   if (response.ok) return (await response.json()) as T;
-  throw new AskError(response.status, await reason(response));
-}
-
-async function reason(response: Response): Promise<string> {
-  if (response.status === 403) return "A key is required: open the console once with /?key=…";
-  try {
-    const body = (await response.json()) as { errors?: string[] };
-    return body.errors?.join("; ") || `The backend responded with status ${response.status}`;
-  } catch {
-    return `The backend responded with status ${response.status}`;
-  }
+  if (response.status === 403) throw new AskError(403, "A key is required: open the console once with /?key=…");
+  const refusal = ((await response.json().catch(() => null)) ?? {}) as { errors?: string[] };
+  throw new AskError(response.status, refusal.errors?.join("; ") || `The backend responded with status ${response.status}`, refusal);
 }
 
 /** Append parameters to a path, without empty ones. */

@@ -23,7 +23,7 @@ export function rangeOf(query: URLSearchParams, usual: number): Range {
   const from = number("from");
   const to = number("to");
   if (from && to && from < to) return { window: Math.ceil((to - from) / 1000), from, to };
-  const end = dataEnd.value;
+  const end = to ?? dataEnd.value;
   const window = number("window") ?? (end === null ? usual : 3600);
   return { window, from: end === null ? null : end - window * 1000, to: end };
 }
@@ -40,7 +40,7 @@ export function rangeQuery({ window, from, to }: Range): Record<string, number |
   return to === dataEnd.value ? { window } : { from, to };
 }
 
-/** The range as parameters of the routes that take its length and its end. */
-export function windowQuery({ window, to }: Range): Record<string, number | null> {
-  return { window, to };
+/** The range as parameters of the routes that take a length or two moments. */
+export function windowQuery({ window, from, to }: Range): Record<string, number | null> {
+  return { window, from, to };
 }

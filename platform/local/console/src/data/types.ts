@@ -249,7 +249,8 @@ export interface TracePage {
 }
 
 export interface LogsPage {
-  logs: LogRow[];
+  logs: (LogRow & { id: string })[];
+  next: string | null;
   histogram: [number, number, number][];
   truncated: boolean;
 }

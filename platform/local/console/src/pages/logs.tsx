@@ -5,12 +5,14 @@ import { clock, moment, plural } from "../data/format.ts";
 import { usePaged } from "../data/paging.ts";
 import { type Range, moments, rangeOf } from "../data/range.ts";
 import { link, place, setQuery } from "../data/router.ts";
+import type { Invalid } from "../data/search.ts";
 import type { LogRow, LogsPage as Page } from "../data/types.ts";
 import { Attributes } from "../trace/detail.tsx";
-import { Choice, Filters, ServiceChoice, TextFilter } from "../ui/filters.tsx";
+import { Choice, EnvChoice, Filters, ServiceChoice, TextFilter } from "../ui/filters.tsx";
 import { LogText } from "../ui/log.tsx";
-import { Empty, Loaded, NextPage, Panel, ServiceName, Time, Waiting } from "../ui/parts.tsx";
+import { Empty, NextPage, Panel, ServiceName, Time, Waiting } from "../ui/parts.tsx";
 import { RangePicker } from "../ui/range.tsx";
+import { Results } from "../ui/search.tsx";
 import { Heading } from "../ui/shell.tsx";
 
 const LEVELS = ["debug", "info", "warning", "error", "critical"];
@@ -20,14 +22,15 @@ export function LogsPage(): JSX.Element {
   const query = place.value.query;
   const trace = query.get("trace_id");
   const range = rangeOf(query, 3600);
-  const filters = Object.fromEntries(["q", "service", "level", "trace_id"].map((name) => [name, query.get(name)]));
+  const filters = Object.fromEntries(["q", "env", "service", "level", "trace_id"].map((name) => [name, query.get(name)]));
   // For a single trace, show its lines of any time.
   const bounds = (): { from?: number; to?: number } => (trace && !query.has("from") ? {} : moments(range));
-  const { live, rows, waiting, release, more, problem } = usePaged<Page, LogRow>(JSON.stringify([filters, range]), {
+  const question = JSON.stringify([filters, range]);
+  const { live, rows, waiting, release, more, problem } = usePaged<Page & { invalid?: Invalid }, Page["logs"][number]>(question, {
     path: (before) => withQuery(`${LOCAL}/logs`, { ...filters, ...bounds(), before, limit: PAGE }),
     rows: (page) => page.logs,
-    next: (page) => (page.truncated && page.logs.at(-1)?.at_ns) || null,
-    identity,
+    next: (page) => page.next,
+    identity: (row) => row.id,
   });
   return (
     <>
@@ -35,7 +38,8 @@ export function LogsPage(): JSX.Element {
         <RangePicker range={range} />
       </Heading>
       <Filters label="Logs">
-        <TextFilter name="q" label="Search" placeholder="text in the message or attributes" wide />
+        <TextFilter name="q" label="Search" placeholder="words or key:value" wide />
+        <EnvChoice />
         <ServiceChoice />
         <Choice name="level" label="Level" options={[["", "any"], ...LEVELS.map((each): [string, string] => [each, each])]} />
         <TextFilter name="trace_id" label="Trace ID" placeholder="any" />
@@ -45,7 +49,7 @@ export function LogsPage(): JSX.Element {
           Showing the lines of one trace. <a href={link(["traces", trace])}>Open the trace</a>
         </p>
       )}
-      <Loaded live={live}>
+      <Results live={live} question={question} facetsPath={() => withQuery(`${LOCAL}/facets/logs`, { ...filters, ...bounds() })} noun="line" example="@size:[10 TO 99]">
         {(data) =>
           rows.length === 0 ? (
             <Panel>
@@ -58,20 +62,16 @@ export function LogsPage(): JSX.Element {
               <Waiting count={waiting} release={release} />
               <ol class="logs" data-rows>
                 {rows.map((row) => (
-                  <Line key={identity(row)} row={row} />
+                  <Line key={row.id} row={row} />
                 ))}
               </ol>
               <NextPage label="Older lines" more={more} problem={problem} />
             </Panel>
           )
         }
-      </Loaded>
+      </Results>
     </>
   );
-}
-
-function identity(row: LogRow): string {
-  return `${row.at_ns} ${row.service} ${row.span_id} ${row.message}`;
 }
 
 function Line({ row }: { row: LogRow }): JSX.Element {

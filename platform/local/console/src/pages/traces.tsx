@@ -4,20 +4,23 @@ import { clock, ms, plural } from "../data/format.ts";
 import { usePaged } from "../data/paging.ts";
 import { moments, rangeOf } from "../data/range.ts";
 import { link, place, setQuery } from "../data/router.ts";
+import type { Invalid } from "../data/search.ts";
 import type { TraceRow } from "../data/types.ts";
-import { Choice, Filters, ServiceChoice, TextFilter } from "../ui/filters.tsx";
-import { Empty, Loaded, NextPage, Panel, ServiceName, Time, Waiting } from "../ui/parts.tsx";
+import { Choice, EnvChoice, Filters, ServiceChoice, TextFilter } from "../ui/filters.tsx";
+import { Empty, NextPage, Panel, ServiceName, Time, Waiting } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
 import { RangePicker } from "../ui/range.tsx";
+import { Results } from "../ui/search.tsx";
 import { Heading } from "../ui/shell.tsx";
 
-const FILTERS = ["q", "service", "route", "status", "error", "min_ms", "traffic", "sort"];
+const FILTERS = ["q", "env", "service", "route", "status", "error", "min_ms", "traffic", "sort"];
 
 export function TracesPage(): JSX.Element {
   const query = place.value.query;
   const range = rangeOf(query, 3600);
   const filters = Object.fromEntries(FILTERS.map((name) => [name, query.get(name)]));
-  const { live, rows, waiting, release, more, problem } = usePaged<{ traces: TraceRow[]; next: string | null }, TraceRow>(JSON.stringify([filters, range]), {
+  const question = JSON.stringify([filters, range]);
+  const { live, rows, waiting, release, more, problem } = usePaged<{ traces: TraceRow[]; next: string | null; invalid?: Invalid }, TraceRow>(question, {
     path: (cursor) => withQuery(`${LOCAL}/traces`, { ...filters, ...moments(range), cursor, limit: 100 }),
     rows: (page) => page.traces,
     next: (page) => page.next,
@@ -30,7 +33,8 @@ export function TracesPage(): JSX.Element {
         <RangePicker range={range} />
       </Heading>
       <Filters label="Traces">
-        <TextFilter name="q" label="Search" placeholder="trace ID, resource or attribute" wide />
+        <TextFilter name="q" label="Search" placeholder="trace ID, words or key:value" wide />
+        <EnvChoice />
         <ServiceChoice />
         <TextFilter name="route" label="Route" placeholder="/v1/orders" />
         <Choice name="error" label="Outcome" options={[["", "any"], ["true", "failed"], ["false", "succeeded"]]} />
@@ -41,7 +45,7 @@ export function TracesPage(): JSX.Element {
           options={[["", "any"], ["customer", "customer"], ["synthetic", "synthetic"], ["load", "load"]]}
         />
       </Filters>
-      <Loaded live={live}>
+      <Results live={live} question={question} facetsPath={() => withQuery(`${LOCAL}/facets/traces`, { ...filters, ...moments(range) })} noun="span" example="@duration:>250ms">
         {() =>
           rows.length === 0 ? (
             <Panel>
@@ -59,7 +63,7 @@ export function TracesPage(): JSX.Element {
             </Panel>
           )
         }
-      </Loaded>
+      </Results>
     </>
   );
 }

@@ -74,17 +74,26 @@ def compile_console_search(table: Table, text: str) -> str:
     """Return the condition for a search of the console, which finds words in the attributes too.
 
     Pasted text, such as a URL or `exit -1`, is also found as it is, unless it starts with `-` or has an `@attribute`
-    or a reserved key. An invalid search is only found as it is.
+    or a reserved key; such terms may follow it. An invalid search is only found as it is.
     """
     pasted = " OR ".join(_contains(column, text.strip()) for column in table.texts)
     try:
         where = read_search(text)
     except SearchError:
         return pasted
-    condition = _Compiler(table, words_anywhere=True).compile(where)
+    compiler = _Compiler(table, words_anywhere=True)
     keys = [read_term(term)[0].key for term in _list_terms(where)]
-    is_syntax = text.lstrip().startswith("-") or any(key.startswith("@") or key in table.columns for key in keys)
-    return condition if is_syntax or text.isalnum() else f"{condition} OR {pasted}"
+    known = [key.startswith("@") or key in table.columns for key in keys]
+    match where:
+        case tree.All(parts=[*_, tree.Term(brackets=0) as last], words=[*_, ""], brackets=0) if known[-1]:
+            before = text[: text.rindex(last.sign, 0, last.at[0]) if last.negated else last.at[0]]
+            return f"{compiler.compile(last)} AND ({compile_console_search(table, before)})"
+        case _ if any(known) or text.lstrip().startswith("-"):
+            return compiler.compile(where)
+        case _ if all(word.isalnum() and word != "NOT" for word in text.split()):
+            return compiler.compile(where)  # it finds the pasted text too
+        case _:
+            return f"{compiler.compile(where)} OR {pasted}"
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,7 +14,8 @@ if TYPE_CHECKING:
     from sightline_local.backend import Backend
 
 WINDOW_S = 900
-LONGEST_WINDOW_S = 7 * 86400
+LONGEST_WINDOW_S = 460 * 86400
+"""Fifteen months, for which Datadog keeps metrics."""
 _LATEST_MS = 2**43
 
 
@@ -25,8 +26,16 @@ def read_end_s(request: Request, backend: Backend) -> int:
 
 
 def read_window(request: Request) -> int:
-    """Return `window`, in seconds."""
-    return max(integer(request, "window", WINDOW_S, highest=LONGEST_WINDOW_S), 1)
+    """Return the seconds that a page's time range lasts until `read_end_s`: since `from`, or else `window`."""
+    start_ms = read_ms(request, "from")
+    if start_ms is None:
+        return max(integer(request, "window", WINDOW_S, highest=LONGEST_WINDOW_S), 1)
+    seconds = read_end_s(request, request.app.state.backend) - start_ms // 1000
+    if seconds < 0:
+        raise Refusal(400, "The time range is invalid: 'from' must be in the past, and before 'to'")
+    if seconds > LONGEST_WINDOW_S:
+        raise Refusal(400, f"The time range is longer than {LONGEST_WINDOW_S // 86400} days: choose a shorter one")
+    return max(seconds, 1)
 
 
 def read_ms(request: Request, name: str) -> int | None:
