@@ -1,0 +1,102 @@
+"""Both outputs have the whole answer, and keep telemetry as text."""
+
+import io
+from dataclasses import replace
+
+import pytest
+from markdown_it import MarkdownIt
+
+from sightline_core.console import Console
+from sightline_investigation import model
+from sightline_investigation.output.markdown import format_markdown
+from sightline_investigation.output.phrases import format_value
+from sightline_investigation.output.text import format_text
+
+AT = 1_780_000_000_000
+MARKUP = "@all `x` [a](http://b) <img> \x1b[1;31m\x1b]0;t\x07\n::error::x ##[error] \u202e"
+
+
+def build_report(text, link="http://127.0.0.1:1/#/x"):
+    cause = model.Cause(
+        text,
+        f"Errors in {text}",
+        5,
+        (model.Change(text, "self_time", text, 10, 1300, "ms", 5),),
+        ("shop", text),
+        (model.TagValue(text, text, 1, 0.025),),
+        model.ExampleSpan(text, "1", text, text, AT, 20, text, link),
+        model.ExampleLog(AT, text, text, text),
+        link=link,
+    )
+    impact = model.Impact(text, model.Requests(100, 0, 2, 20), model.Requests(80, 20, 1.5, 400))
+    events = (model.Event(AT + 30_000, "alert", text), model.Event(AT, "deployment", "1.1", text))
+    windows = model.Window(AT, AT + 60_000), model.Window(AT - 600_000, AT)
+    return model.Report("cause", text, *windows, AT, (impact,), (cause,), (text,), (model.Gap(text, text),), events)
+
+
+def as_text(report):
+    return format_text(report, "files", Console(io.StringIO(), io.StringIO()))
+
+
+def test_the_text():
+    assert as_text(build_report("db")).splitlines() == [
+        "Likely cause: Errors in db",
+        "Source    files, env db",
+        "Window    2026-05-28 20:26:40 to 20:27:40 UTC, baseline 20:16:40 to 20:26:40",
+        "Onset     20:26:40 UTC",
+        "Impact    db: failed 0 % → 25 %, mean 20 ms → 400 ms, 2/s → 1.5/s",
+        "",
+        "1. Errors in db",
+        "   change db: 10 ms → 1.3 s",
+        "   tag    db=db: 100 % of bad requests, 2.5 % of others",
+        "   path   shop → db",
+        "   error  db",
+        "   trace  http://127.0.0.1:1/#/x",
+        "   log    db db",
+        "   link   http://127.0.0.1:1/#/x",
+        "",
+        "Affected  db",
+        "Missing   db: db",
+    ]
+
+
+def test_the_largest_report_has_at_most_40_lines():
+    report = build_report("db")
+    cause = replace(report.causes[0], changes=report.causes[0].changes * 9, tags=report.causes[0].tags * 9)
+    assert len(as_text(replace(report, causes=(cause,) * 3, impact=report.impact * 50)).splitlines()) <= 40
+
+
+def test_telemetry_does_not_control_the_terminal():
+    for line in as_text(build_report(MARKUP, MARKUP)).split("\n"):
+        assert line.isprintable()
+        assert not line.startswith("::")
+        assert "##[" not in line
+
+
+def test_telemetry_adds_no_markup_and_mentions_nobody():
+    def parse(report):
+        blocks = MarkdownIt().parse(format_markdown(report, report.env))
+        tokens = [token for block in blocks for token in block.children or [block]]
+        return [(token.type, token.content) for token in tokens if token.type != "code_inline"]
+
+    assert parse(build_report(MARKUP, f"http://127.0.0.1:1/#/) {MARKUP}")) == parse(build_report("db"))
+
+
+def test_the_timeline_is_in_order():
+    expected = "- **20:26:40** deployment in `db`: `1.1`\n- **20:27:10** alert: `db`\n"
+    assert expected in format_markdown(build_report("db"), "files")
+
+
+@pytest.mark.parametrize(("verdict", "words"), [("unchanged", "Nothing changed"), ("unknown", "No answer")])
+def test_no_change_and_no_data_read_differently(verdict, words):
+    report = replace(build_report("db"), verdict=verdict, causes=())
+    assert as_text(report).startswith(words)
+    assert format_markdown(report, "files").startswith(f"## {words}")
+
+
+@pytest.mark.parametrize(
+    ("value", "unit", "text"),
+    [(0.00004, "ratio", "0.004 %"), (999.7, "ms", "1,000 ms"), (3 * 2**29, "bytes", "1.5 GiB")],
+)
+def test_figures(value, unit, text):
+    assert format_value(value, unit) == text
