@@ -139,9 +139,7 @@ def judge(case: Case, environ: dict[str, str], *, verbose: bool) -> Iterator[tup
         report = investigate(question, monitor=None, slo=None, environ=environ, now_ms=question.end + 60_000)
         named = [cause.service for cause in report.causes]
         if verbose or (named[:1] != [case.service] if case.service else report.verdict != "unchanged"):
-            print(
-                f"{case.name}, {mode}: expected {case.service or 'nothing'}; {report.verdict} in {report.window.seconds:.0f} s"
-            )
+            print(f"{case.name}, {mode}: expected {case.service or 'nothing'}; {report.verdict}")
             for cause in report.causes:
                 change = cause.changes[0]
                 print(

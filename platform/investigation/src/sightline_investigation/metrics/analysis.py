@@ -96,7 +96,7 @@ def _find_splits(metrics: Metrics, question: Question) -> list[Split]:
 
 def _list_levels(metrics: Metrics, service: str) -> Iterator[list[float]]:
     whole = [metrics.requests[service]] if service in metrics.requests else []
-    for series in whole + metrics.select(service, ENTRIES, RESOURCE):
+    for series in whole + metrics.select(service, ["consumer"]) + metrics.select(service, ENTRIES, RESOURCE):
         # The constants keep changes of tiny values from counting.
         yield np.log(series.hits + 3).tolist()
         yield np.log(divide(series.errors, series.hits) + 0.005).tolist()

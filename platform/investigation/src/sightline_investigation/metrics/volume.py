@@ -58,6 +58,8 @@ class Volumes:
                 yield from self._explain_silence(service, degraded)
             elif service in self.shifts:
                 yield from self._explain_rise(service, degraded)
+            elif not self.asked or service in self.asked:
+                yield from self._find_stopped_consumers(service)
 
     def compare_operations(self, service: str) -> Iterator[Change]:
         """Yield the queries and calls that a service makes more or less often for each request."""
@@ -103,18 +105,25 @@ class Volumes:
             score = _POSSIBLE if noticed and caller not in degraded else SUPPORTING
             yield from self._compare_calls(caller, f"calls to {service}", metrics.requests[service].hits, score)
 
+    def _find_stopped_consumers(self, service: str) -> Iterator[Change]:
+        """Yield the consumers whose silence the other requests of their service hide."""
+        for series in self.metrics.select(service, ["consumer"]):
+            if (shift := self._compare_rate(series.hits)).strength >= 1 and shift.excess < 0:
+                text = f"messages of {series.operation}"
+                change = Change(service, "traffic", text, shift.before, shift.after, "per_second", _POSSIBLE)
+                yield add_culprits(change, self.metrics.find_upstream([service]))
+
     def _still_sends(self, service: str, degraded: Collection[str]) -> bool:
         sent = [self._compare_rate(each.hits - each.errors) for each in self.metrics.select(service, ["producer"])]
         return all(shift.strength < 1 or shift.excess > 0 for shift in sent) if sent else service not in degraded
 
     def _explain_rise(self, service: str, degraded: Collection[str]) -> Iterator[Change]:
         callers, hits = self.metrics.list_callers(service), self.metrics.requests[service].hits
-        harmful = service in self.metrics.find_upstream(degraded)
+        noticed = service in self.metrics.find_upstream([*degraded, *self.asked]) or not (self.asked or callers)
+        score = _POSSIBLE if noticed else SUPPORTING
         if len(callers) == 1 and callers[0] not in self.shifts:
-            score = _POSSIBLE if harmful or service in self.asked else SUPPORTING
             yield from self._compare_calls(callers[0], f"calls to {service}", hits, score)
         elif self.shifts[service].before:
-            score = _POSSIBLE if harmful or service in self.asked else SUPPORTING
             yield add_culprits(self._describe(service, "traffic", "requests", score), self.shifts.keys() & callers)
 
     def _compare_calls(self, caller: str, text: str, hits: Values, score: float) -> Iterator[Change]:

@@ -61,7 +61,7 @@ def investigate(
     if question.env in hits:
         roles = {service: assign_roles(service, counts) for service, counts in hits[question.env].items()}
         metrics = _read_metrics(Reader(api, grid, question.env, roles), question, names)
-        app = examples.find_app(target.host, environ.get("DD_SITE", ""))
+        app = examples.find_app(target.host, environ.get("DD_SITE") or environ.get("DATADOG_SITE", ""))
         report = _add_context(api, app, analyse(metrics, question), metrics)
     else:
         report = analyse(grid, question)

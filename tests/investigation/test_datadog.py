@@ -1,0 +1,204 @@
+"""The Datadog source, with the vendor's client against the local backend."""
+
+import json
+import time
+
+import pytest
+
+pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
+
+from sightline_core.cli import run
+from sightline_investigation.model import Question
+from sightline_investigation.sources.datadog import investigate
+from sightline_investigation.sources.datadog.examples import find_app
+from sightline_investigation.sources.datadog.filters import find_values
+from sightline_local.store.columns import LogColumns, SpanColumns
+from tests.local.kit import add_log, add_span, running, until
+from tests.slo.backend import Proxy, Said
+
+pytestmark = pytest.mark.slow
+BANK = "aws::bank/eu"
+WEB, HEALTHY = Question(("web",)), Question(("web",), "qa")
+
+
+def store_telemetry(store, onset):
+    """In `prod`, version 2 of the bank fails; in `qa`, only health checks do. `large` has 500 services."""
+    spans, logs = SpanColumns(), LogColumns()
+    for at in range(onset - 600, onset + 300, 5):
+        for env in ("prod", "qa"):
+            bad = env == "prod" and at >= onset
+            common = {"trace_lo": len(spans) + 1, "env": env, "at": at, "error": bad}
+            tags = json.dumps({"error.message": "no funds"} if bad else {})
+            add_span(spans, span_id=1, **common)
+            add_span(spans, span_id=26, parent_id=1, service=BANK, version=str(1 + bad), tags=tags, **common)
+        add_span(spans, trace_lo=0, env="qa", at=at, resource="GET /healthz", error=at >= onset)
+        store.metrics.set_gauge(
+            store.index.intern("process.cpu.utilization", "gauge", ("env:prod", "host:a", f"service:{BANK}")),
+            at // 10 * 10,
+            0.95 if at >= onset else 0.1,
+        )
+    for number in range(500):
+        for at in range(onset - 150, onset + 240, 30):
+            add_span(
+                spans,
+                trace_lo=0,
+                env="large",
+                service=f"s{number}",
+                name=f"rpc{number % 10}.server",
+                at=at,
+                duration_ns=10**9 if number == 321 and at >= onset else 10**6,
+            )
+    for env, delay in (("prod", 10), ("qa", 20)):
+        add_log(logs, at=onset + delay, service=BANK, level="error", env=env, message=f"refused in {env}")
+    store.offer_spans(spans)
+    store.offer_logs(logs)
+    store.flush()
+
+
+@pytest.fixture(scope="module")
+def backend(tmp_path_factory):
+    with running(tmp_path_factory.mktemp("datadog"), evaluate_every_s=0.5) as found:
+        found.onset = int(time.time()) // 30 * 30 - 300
+        store_telemetry(found.store, found.onset)
+        for env in ("prod", "qa"):
+            times = dict.fromkeys(("started_at", "finished_at"), (found.onset - 20) * 10**9)
+            found.api(
+                "POST",
+                "/api/v2/dora/deployment",
+                {"data": {"attributes": {"service": BANK, "env": env, "version": env, **times}}},
+            )
+        hits, errors = (
+            f"sum:trace.flask.request.{name}{{service:web,env:prod}}.as_count()" for name in ("hits", "errors")
+        )
+        slo = {
+            "type": "metric", "name": "Web works", "description": "sightline:shop:slo:web-up",
+            "thresholds": [{"timeframe": "30d", "target": 99}],
+            "query": {"numerator": f"{hits} - {errors}", "denominator": hits},
+        }  # fmt: skip
+        found.ids = {"slo": found.api("POST", "/api/v1/slo", slo)["data"][0]["id"]}
+        for name, kind, query in (
+            (
+                "grouped",
+                "query alert",
+                "sum(last_15m):sum:trace.flask.request.errors{service:web} by {env}.as_count() > 5",
+            ),
+            ("budget", "slo alert", 'error_budget("%(slo)s").over("30d") > 5'),
+            ("both", "composite", "%(grouped)s && %(budget)s"),
+        ):
+            body = {"name": name, "type": kind, "query": query % found.ids}
+            found.ids[name] = found.api("POST", "/api/v1/monitor", body)["id"]
+        until(lambda: {each["overall_state"] for each in found.api("GET", "/api/v1/monitor")} == {"Alert"}, 60)
+        yield found
+
+
+def ask(backend, question=WEB, *, monitor=None, slo=None, host=None):
+    environ = {"DD_HOST": host or backend.addresses["api"], "DD_SITE": "datadoghq.eu"}
+    return investigate(question, monitor=monitor, slo=slo, environ=environ, now_ms=(backend.onset + 310) * 1000)
+
+
+def answering(backend, part, said):
+    return Proxy(backend.addresses["api"], lambda _number, _method, path: said if part in path else None)
+
+
+def test_the_cause_has_examples_and_deployments_of_its_environment(backend):
+    report = ask(backend)
+    (cause,) = report.causes
+    assert (report.env, report.onset, report.affected) == ("prod", backend.onset * 1000, ("web",))
+    assert report.window.end == (backend.onset + 240) * 1000
+    assert (cause.path, {change.signal for change in cause.changes}) == (("web", BANK), {"errors", "cpu", "version"})
+    assert (cause.trace.error, cause.trace.span_id, cause.log.message) == ("no funds", f"{26:016x}", "refused in prod")
+    assert cause.trace.link.startswith("https://app.datadoghq.eu/apm/trace/")
+    assert [event.text for event in report.timeline[:2]] == [f"Deployment of {BANK} prod", f"First request of {BANK} 2"]
+    assert [gap.signal for gap in report.missing] == ["newest data", "other environments", "logs"]
+    assert ask(backend, HEALTHY).verdict == "unchanged"
+
+
+@pytest.mark.parametrize(
+    ("monitor", "slo", "alert"),
+    [
+        ("grouped", "", "grouped"),
+        ("budget", "", "budget"),
+        ("both", "", "both"),
+        ("", "web-up", "budget"),
+        ("", "", "both"),
+    ],
+)
+def test_alerts_give_service_and_environment(backend, monitor, slo, alert):
+    report = ask(backend, Question(), monitor=backend.ids.get(monitor), slo=slo)
+    assert (report.env, report.impact[0].service, report.causes[0].service) == ("prod", "web", BANK)
+    assert f"Alert: {alert}" in str(report.timeline)
+    assert "env:qa" not in str(report.timeline)
+
+
+@pytest.mark.parametrize(
+    ("part", "status", "question", "verdict", "said"),
+    [
+        ("v1/query", 403, HEALTHY, "unknown", "timeseries_query"),
+        ("resource_name", 429, Question((BANK,), "qa"), "unknown", "rate limit"),
+        ("v1/query", 200, HEALTHY, "unknown", "unexpected form"),
+        ("v1/metrics", 403, WEB, "cause", "metrics_read"),
+        ("v1/monitor", 403, Question(env="qa"), "unknown", "monitors_read"),
+        ("dependencies", 403, WEB, "cause", "apm_read"),
+        ("v2/", 403, WEB, "cause", "logs_read_data"),
+        ("spans", 429, WEB, "cause", "apm_read"),
+    ],
+)
+def test_a_refused_request_narrows_the_answer(backend, *, part, status, question, verdict, said):
+    with answering(backend, part, Said(status, {"errors": ["No"]}, {"X-RateLimit-Reset": "3600"})) as proxy:
+        report = ask(backend, question, host=proxy.address)
+    assert report.verdict == verdict
+    assert said in str(report.missing)
+    assert sum("spans" in path for _, path in proxy.log) <= 2
+
+
+def test_change_events_are_in_the_timeline(backend):
+    event = {"timestamp": "2026-01-01T00:00:00Z", "tags": ["service:web"], "attributes": {"title": "Flag on"}}
+    with answering(backend, "v2/events", Said(200, {"data": [{"attributes": event}]}, {})) as proxy:
+        assert ask(backend, host=proxy.address).timeline[0].text == "Flag on"
+
+
+def test_500_services_need_few_requests_and_none_writes(backend):
+    with Proxy(backend.addresses["api"]) as proxy:
+        (cause,) = ask(backend, Question(env="large", start=backend.onset * 1000), host=proxy.address).causes
+    assert (cause.service, cause.changes[0].after, cause.trace.duration_ms) == ("s321", 1000, 1000)
+    assert len(proxy.log) <= 12
+    assert all(method == "GET" or path.endswith(("/search", "/deployments")) for method, path in proxy.log)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "said"),
+    [
+        ("--service wep", "did you mean `web`?"),
+        ("--service web --env prd", "did you mean `prod`?"),
+        ("--service web --env large", "unknown service `web` in `large`"),
+        ("--slo web-op", "did you mean `web-up`?"),
+        ("--slo web-up --env qa", "not about `qa`"),
+        ("--monitor 7", "unknown monitor 7"),
+        ("--from 2020-01-01T00:00:00Z", "longer than 7 days"),
+    ],
+)
+def test_mistakes_are_explained(backend, monkeypatch, capsys, arguments, said):
+    monkeypatch.setenv("DD_HOST", backend.addresses["api"])
+    assert run(["investigate", *arguments.split()]) == 2
+    assert said in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("query", "services"),
+    [
+        ("avg(last_5m):avg:m{service IN (a, b) AND NOT service:c} > 1", ("a", "b")),
+        ("sum:m{!service:a,service:b*}", ("tagged",)),
+        ('logs("service:(a OR B) -service:c").index("*").rollup("count").last("5m") > 2', ("a", "b")),
+        ('"http.can_connect".over("service:a").by("host").last(2).count_by_status()', ("a",)),
+        ("service:a", ("a",)),
+        ("((", ("tagged",)),
+    ],
+)
+def test_services_are_read_from_queries(query, services):
+    assert find_values("service", ["service:N/A"], [query], ["service:tagged"]) == services
+
+
+def test_links_lead_to_the_app_of_the_site():
+    assert find_app("https://api.us3.datadoghq.com", "") == "https://us3.datadoghq.com"
+    assert find_app("https://api.ddog-gov.com", "") == "https://app.ddog-gov.com"
+    assert find_app("http://127.0.0.1:4280", "") == ""
