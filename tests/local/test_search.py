@@ -86,6 +86,7 @@ def test_searches_and_pasted_text(filled: Running, kind: str) -> None:
         ("env:(a AND b)", "env:(a AND b)", "only OR"),
         ("env:(-a)", "env:(-a)", "negation"),
         ("CIDR(@ip,10.0.0.0/8)", "CIDR", "not supported"),
+        ("a*" * 101, "a*" * 101, "100 wildcards"),
         ("a " * 50 + "b", "b", "50 terms"),
     ],
 )

@@ -16,6 +16,12 @@ export function term(key: string, value: string): string {
   return `${key.replace(/[^\w@./-]/gu, "\\$&")}:${/^[\w./-]+$/.test(value) ? value : phrase(value)}`;
 }
 
+/** The term for a resource, or for the beginning of a long one, such as a query. */
+export function resourceTerm(resource: string): string {
+  const start = [...resource].slice(0, 200).join("");
+  return term("resource_name", start) + (start === resource ? "" : "*");
+}
+
 /** Split off the `key:value` terms at the end of a search that every result must match. */
 export function splitSearch(search: string): { rest: string; terms: string[] } {
   const words = search.match(/\s*("(\\.|[^"\\])*"|\\.|\S)+/g) ?? [];

@@ -5,6 +5,7 @@ import { count, ms, percent, plural } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { rangeOf, rangeQuery, windowQuery } from "../data/range.ts";
 import { link, place } from "../data/router.ts";
+import { resourceTerm } from "../data/search.ts";
 import { CALLS, linkTo, REQUESTS, Table } from "../service/table.tsx";
 import type { ServicePage as Page } from "../service/types.ts";
 import { Chart, onGrid } from "../ui/chart.tsx";
@@ -83,7 +84,7 @@ function Detail({ page, among }: { page: Page; among: Parameters<typeof link>[1]
           <Table
             title="Operations"
             rows={page.resources}
-            columns={{ Operation: (row) => <a href={link(["traces"], { ...among, q: row.resource })}>{row.resource}</a>, ...REQUESTS }}
+            columns={{ Operation: (row) => <a href={link(["traces"], { ...among, q: resourceTerm(row.resource) })}>{row.resource}</a>, ...REQUESTS }}
           />
         </>
       )}

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { clock, ms, text } from "../data/format.ts";
 import { link } from "../data/router.ts";
+import { resourceTerm } from "../data/search.ts";
 import type { LogRow, TracePage } from "../data/types.ts";
 import { LogText } from "../ui/log.tsx";
 import { Badge, ServiceName } from "../ui/parts.tsx";
@@ -57,7 +58,7 @@ function SpanDetail({ node, page }: { node: Node; page: TracePage }): JSX.Elemen
         <Pair name="span ID" value={span.span_id} />
       </dl>
       <p class="links">
-        <a href={link(["traces"], { service: span.service, q: span.resource.slice(0, 80), from: from - 840_000, to })}>Similar traces</a>
+        <a href={link(["traces"], { service: span.service, q: resourceTerm(span.resource), from: from - 840_000, to })}>Similar traces</a>
         <a href={link(["logs"], { service: span.service, from, to })}>Logs at this time</a>
       </p>
       {logs.length > 0 && (

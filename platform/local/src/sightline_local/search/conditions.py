@@ -23,6 +23,7 @@ from sightline_local.search.tables import LOGS, Table, quote
 
 MAX_LENGTH = 10_000
 MAX_TERMS = 50
+MAX_WILDCARDS = 100
 _IDS = {"trace_id", "span_id", "parent_id"}
 
 
@@ -55,9 +56,12 @@ def read_search(text: str) -> tree.Filter:
         if text.startswith("CIDR(", term.at[0]):
             raise SearchError("CIDR() is not supported", *term.at)
         try:
-            read_term(term)
+            alternatives = read_term(term)
         except TermError as error:
             raise SearchError(str(error), *term.at) from None
+        has_wildcard = any(isinstance(each, Pattern) and each.literal is None for each in alternatives)
+        if has_wildcard and sum(text.count(sign, *term.at) for sign in "*?") > MAX_WILDCARDS:
+            raise SearchError(f"more than {MAX_WILDCARDS} wildcards in a term", *term.at)
     return where
 
 
