@@ -6,6 +6,7 @@ import { resourceTerm } from "../data/search.ts";
 import type { LogRow, TracePage } from "../data/types.ts";
 import { LogText } from "../ui/log.tsx";
 import { Badge, ServiceName } from "../ui/parts.tsx";
+import { Scroll } from "../ui/scroll.tsx";
 import type { Item, Node } from "./tree.ts";
 
 const FIRST = ["error.type", "error.message", "error.msg", "error.stack", "http.response.status_code", "http.status_code", "http.route"];
@@ -22,9 +23,11 @@ export function ErrorPanel({ item }: { item: Item }): JSX.Element | null {
   const stack = read(STACKS).join("\n");
   if (!message && !stack) return null;
   return (
-    <section class="panel error-panel" aria-label="Error" tabIndex={0}>
+    <section class="panel error-panel" aria-label="Error">
       <p class="bad-text">{message}</p>
-      <pre>{stack}</pre>
+      <Scroll key={stack} label="Stack trace">
+        <pre>{stack}</pre>
+      </Scroll>
     </section>
   );
 }

@@ -27,7 +27,7 @@ IN_RANGE = f"start_ns >= $1 AND start_ns < $2 AND {IN_ENV}"
 _NEAR_RANGE = f"start_ns >= $1 - {_MAX_DELAY_NS} AND start_ns < $2 + {_MAX_DELAY_NS}"
 _IS_CALL = "kind IN ('client', 'producer')"
 # ddtrace has the system of some SQL spans only in their name, such as `postgres.query`.
-_SQL_SYSTEM = "if(type = 'sql', regexp_replace(split_part(name, '.', 1), '^postgres$', 'postgresql'), NULL)"
+_SQL_SYSTEM = "if(type = 'sql', split(replace(name, 'postgres.', 'postgresql.'), '.')[1], NULL)"
 
 _CALLS = f"""
 WITH with_peer AS MATERIALIZED (
