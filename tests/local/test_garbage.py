@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 MB = 1024 * 1024
 PARAMETERS = (
-    "filter[env]", "source", "window[seconds]",
+    "filter[env]", "source", "primary_tag", "window[seconds]",
     "ids", "query", "tags_query", "limit", "offset", "page[size]", "page[number]", "page", "page_size", "per_page",
     "page[limit]",
     "page[offset]", "from_ts", "to_ts", "text", "name", "tags", "monitor_tags",
