@@ -16,7 +16,15 @@ _MIN_POINTS = 2
 
 
 def find_onset(series: Iterable[Sequence[float | None]], latest: int | None = None) -> int | None:
-    """Return the index of the first point of the new level, at most `latest`; None if no series has one.
+    """Return the index of the first point of the new level, at most `latest`; None if no series has one."""
+    found = find_split(series, latest)
+    return found[0] if found else None
+
+
+def find_split(
+    series: Iterable[Sequence[float | None]], latest: int | None = None, *, rises_only: bool = False
+) -> tuple[int, float] | None:
+    """Return the onset and its votes.
 
     All series have the same times, and a scale on which `MIN_STEP` matters, such as logarithms of durations.
     Each one votes for a split by the share of its variance that the split explains.
@@ -33,8 +41,8 @@ def find_onset(series: Iterable[Sequence[float | None]], latest: int | None = No
         explained = step**2 * counts * (count - counts) / count
         variance = (values**2).sum(axis=1, keepdims=True) - total**2 / count
         clear = explained * (count - 2) >= _MIN_T**2 * (variance - explained)
-        clear &= (abs(step) >= MIN_STEP) & (np.minimum(counts, count - counts) >= _MIN_POINTS)
+        clear &= ((step if rises_only else abs(step)) >= MIN_STEP) & (np.minimum(counts, count - counts) >= _MIN_POINTS)
         votes = np.where(clear, (explained / variance) ** 2 * np.minimum(abs(step), 3), 0).sum(axis=0)
     votes = votes[: None if latest is None else max(latest, 0)]
     # Of equal splits, in a time without data, the last is taken.
-    return len(votes) - int(votes[::-1].argmax()) if votes.any() else None
+    return (len(votes) - int(votes[::-1].argmax()), float(votes.max())) if votes.any() else None

@@ -2,12 +2,150 @@
 
 from __future__ import annotations
 
-from typing import Any
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
 
-from sightline_investigation.model import Question, Report, Window
+from sightline_investigation.model import Event, Gap, Impact, Report, Requests, Window
+from sightline_investigation.ranking import find_paths, rank
+from sightline_investigation.spans.charts import chart_finding, chart_requests
+from sightline_investigation.spans.comparison import compare
+from sightline_investigation.spans.examples import find_log, find_request, find_span, find_tags
+from sightline_investigation.spans.findings import score_rates, score_shares
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_investigation.model import Cause, Change, Question
+    from sightline_investigation.spans.comparison import Comparison
+
+MIN_REQUESTS = 10
+"""With fewer in the window or the baseline, "nothing changed" would be a guess."""
+_MAX_IMPACTS = 3
+_OTHER_SYMPTOM = {"errors": {"self_time", "latency", "network"}, "latency": {"errors", "logs"}, "": set()}
 
 
 def investigate(connection: Any, question: Question) -> Report:
-    """Return the report, without links."""
-    del connection
-    return Report("unknown", question.env, Window(question.start or 0, question.end or 0), None)
+    """Return the report, without links.
+
+    Raises:
+        SightlineError: the environment or a service is unknown.
+    """
+    with compare(connection, question) as comparison:
+        return write_report(comparison, question, select_changes(comparison, question))
+
+
+def select_changes(comparison: Comparison, question: Question) -> list[Change]:
+    """Return the changes that can explain the symptom; those of another kind count half.
+
+    They are in the services that it calls, and in what these suffer from. A change of its traffic can come from any
+    service that is connected with it.
+    """
+    changes = [evidence.change for evidence in comparison.evidence]
+    if question.services:
+        calls = {*comparison.calls, *((change.service, other) for change in changes for other in change.suffers_from)}
+        if any(_has_other_traffic(comparison, service) for service in question.services):
+            calls |= {(callee, caller) for caller, callee in calls}
+        related = find_paths(calls, question.services)
+        changes = [change for change in changes if change.service in related]
+    return [
+        replace(change, score=min(change.score, (change.score + 1) / 2))
+        if change.signal in _OTHER_SYMPTOM[question.symptom]
+        else change
+        for change in changes
+    ]
+
+
+def write_report(comparison: Comparison, question: Question, changes: Sequence[Change]) -> Report:
+    """Rank the changes, and add the impact, examples and the timeline."""
+    ranked, affected = rank(changes, comparison.calls, question.services)
+    causes = tuple(_illustrate(comparison, cause) for cause in ranked)
+    periods, baseline = comparison.periods, comparison.coverage.get(False)
+    impact = [
+        Impact(service, _count(comparison, service, during=False) if baseline else None, _count(comparison, service))
+        for service in question.services or _list_edges(comparison, causes)
+    ]
+    doubts = [] if causes else list(_list_doubts(impact))[:_MAX_IMPACTS]
+    missing = [*doubts, *comparison.missing]
+    elsewhere, _ = rank((evidence.change for evidence in comparison.evidence), comparison.calls)
+    if others := sorted({cause.service for cause in elsewhere} - {change.service for change in changes}):
+        missing.append(Gap("other services", f"{', '.join(others)} changed, outside of these requests"))
+    onset = periods.onset if causes or doubts else None
+    events = [*(event for event in question.events if event.kind == "alert"), *comparison.deployments]
+    if onset is not None:
+        events.append(Event(onset, "onset", "The change begins"))
+    events += [
+        Event(cause.trace.at, "error", f"{cause.title}: {cause.trace.error}", cause.service)
+        for cause in causes
+        if cause.trace and cause.trace.error
+    ]
+    return Report(
+        verdict="cause" if causes else "unknown" if doubts else "unchanged",
+        env=comparison.env,
+        window=periods.window,
+        baseline=Window(baseline.start, baseline.end) if baseline else None,
+        onset=onset,
+        impact=tuple(replace(row, charts=chart_requests(comparison, row.service)) for row in impact[:_MAX_IMPACTS]),
+        causes=causes,
+        affected=affected,
+        missing=tuple(missing),
+        timeline=tuple(sorted(events, key=lambda event: (event.at, event.text))),
+    )
+
+
+def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
+    own = {found.change.text: found for found in comparison.evidence if found.change.service == cause.service}
+    listed = [own[change.text] for change in cause.changes]
+    shown = next((evidence for evidence in listed if evidence.spans), None)
+    span = find_span(comparison.sample, shown) if shown else None
+    alike = [evidence for evidence in own.values() if shown and evidence.change.signal == shown.change.signal]
+    return replace(
+        cause,
+        title=listed[0].finding.title or cause.title,
+        trace=span or find_request(comparison.sample, cause.service),
+        log=find_log(comparison.sample, cause.service, list(own.values()), span),
+        tags=find_tags(comparison.source, comparison.sample, alike),
+        charts=tuple(chart for evidence in listed[:2] for chart in chart_finding(comparison, evidence.finding)),
+    )
+
+
+def _list_edges(comparison: Comparison, causes: Sequence[Cause]) -> list[str]:
+    """Return the services at which traces begin, the busiest first; with causes, those that lead to one."""
+    if causes:
+        return list(dict.fromkeys(cause.path[0] for cause in causes))
+    rows = comparison.sample.rows(
+        "SELECT service FROM requests GROUP BY ALL HAVING avg((parent IS NULL)::INT) > 0.5 "
+        "ORDER BY round(sum(weight)) DESC, service"
+    )
+    return [service for (service,) in rows]
+
+
+def _count(comparison: Comparison, service: str, *, during: bool = True) -> Requests:
+    totals = comparison.totals.get((service, during))
+    if totals is None:
+        return Requests(0, 0, 0, None)
+    seconds = comparison.periods.window.seconds if during else comparison.coverage[False].seconds
+    return Requests(totals.requests, totals.errors, totals.requests / seconds, totals.latency_ms)
+
+
+def _has_other_traffic(comparison: Comparison, service: str) -> bool:
+    before, after = _count(comparison, service, during=False), _count(comparison, service)
+    if not before.count or 0.6 < after.per_second / before.per_second < 2:
+        return False
+    seconds = comparison.coverage[False].seconds, comparison.periods.window.seconds
+    return score_rates(before.count, seconds[0], after.count, seconds[1]) >= 0.5
+
+
+def _list_doubts(impact: Sequence[Impact]) -> Iterator[Gap]:
+    """Yield the reasons not to say that nothing changed."""
+    pairs = [(row.service, row.before, row.after) for row in impact if row.before]
+    compared = [pair for pair in pairs if min(pair[1].count, pair[2].count) >= MIN_REQUESTS]
+    if not compared:
+        yield Gap("requests", f"fewer than {MIN_REQUESTS} in the window or its baseline")
+    for service, before, after in compared:
+        more_errors = after.errors / after.count > before.errors / before.count
+        if more_errors and score_shares(before.errors, before.count, after.errors, after.count) >= 1:
+            yield Gap("cause", f"more requests of {service} fail, and no single service explains it")
+        elif (after.latency_ms or 0) > 2 * (before.latency_ms or 0) + 10:
+            yield Gap("cause", f"{service} is slower, and no single service explains it")
+        elif not 1 / 3 < after.per_second / before.per_second < 3:
+            yield Gap("cause", f"the traffic of {service} changed, or its spans are incomplete")

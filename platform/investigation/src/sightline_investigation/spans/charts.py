@@ -1,0 +1,71 @@
+"""Charts of the time before and in the window."""
+
+from __future__ import annotations
+
+import math
+from typing import TYPE_CHECKING, Any
+
+from sightline_investigation.model import Chart
+from sightline_investigation.spans.database import MS
+from sightline_investigation.spans.periods import MINUTE
+from sightline_investigation.spans.sample import select_period
+from sightline_investigation.usage import GAUGES
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_investigation.model import Unit
+    from sightline_investigation.spans.comparison import Comparison
+    from sightline_investigation.spans.database import Database
+    from sightline_investigation.spans.findings import Finding
+
+_POINTS = 40
+
+
+def chart_requests(comparison: Comparison, service: str) -> tuple[Chart, ...]:
+    """Return the rate, the errors and the duration of a service's requests."""
+    table = f"(FROM input_spans WHERE entry AND service = $service AND {select_period('start_ns')})"
+    lines: list[tuple[str, Unit, str]] = [
+        ("Requests", "per_second", "count(*) * 1e9 / $step"),
+        ("Failed requests", "ratio", "avg(error::INT)"),
+        ("Mean duration", "ms", f"avg(duration_ns) / {MS}"),
+    ]
+    return tuple(_draw(comparison, comparison.source, table, lines, service=service))
+
+
+def chart_finding(comparison: Comparison, finding: Finding) -> Iterator[Chart]:
+    """Yield the chart of what changed, if there is one."""
+    change = finding.change
+    if finding.observations:
+        table = f"({finding.observations}) JOIN spans USING (id)"
+        value = "quantile_disc(value, $quantile)" if change.unit == "ms" else "sum(value * weight) / sum(weight)"
+        yield from _draw(comparison, comparison.sample, table, [(change.text, change.unit, value)], **finding.parameters)
+    elif change.signal == "traffic":
+        yield chart_requests(comparison, change.service)[0]
+    elif change.signal in {"cpu", "memory"}:
+        factors = {name: gauge.factor for name, gauge in GAUGES.items() if gauge[:2] == (change.signal, change.unit)}
+        table = f"(SELECT *, at_ns AS start_ns FROM input_usage WHERE service = $service AND {select_period('at_ns')})"
+        line = (f"highest {change.signal} usage", change.unit, f"max(value * (MAP {factors})[metric])")
+        yield from _draw(comparison, comparison.source, table, [line], service=change.service)
+
+
+def _draw(
+    comparison: Comparison, database: Database, table: str, lines: Sequence[tuple[str, Unit, str]], /, **parameters: Any
+) -> Iterator[Chart]:
+    """Yield a chart for each title, unit and aggregate. An interval begins with the window."""
+    window, baseline = comparison.periods.window, comparison.coverage.get(False)
+    length = window.end - window.start
+    first = max(baseline.start if baseline else window.start, comparison.periods.since)
+    lead = max(min(window.start - first, max(2 * length, 5 * MINUTE)), 0)
+    step = math.ceil((lead + length) / _POINTS / 5000) * 5000
+    start = window.start - lead // step * step
+    size = max((window.end - start) // step, 1)
+    rows = database.rows(
+        f"SELECT (start_ns - $first) // $step, {', '.join(f'round({line[2]}, 6)' for line in lines)} FROM {table} "
+        "WHERE NOT reference AND start_ns >= $first GROUP BY 1",
+        **parameters | {"first": start * MS, "step": step * MS},
+    )
+    for column, (title, unit, _) in enumerate(lines, 1):
+        values = {row[0]: row[column] for row in rows}
+        empty = 0.0 if unit == "per_second" else None
+        yield Chart(title, unit, start, step, tuple(values.get(slot, empty) for slot in range(size)))

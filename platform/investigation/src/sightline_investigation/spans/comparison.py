@@ -1,0 +1,161 @@
+"""Runs all comparisons of a window with its baseline, and says which could not be made."""
+
+from __future__ import annotations
+
+import tempfile
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+import duckdb
+
+from sightline_investigation.model import Change, Gap
+from sightline_investigation.ranking import MIN_SCORE
+from sightline_investigation.spans import services
+from sightline_investigation.spans.database import MS, Database
+from sightline_investigation.spans.durations import compare_durations
+from sightline_investigation.spans.errors import compare_errors, find_origins
+from sightline_investigation.spans.findings import Finding
+from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
+from sightline_investigation.spans.periods import choose_env, choose_periods
+from sightline_investigation.spans.precedence import weigh
+from sightline_investigation.spans.sample import list_calls, load_sample
+from sightline_investigation.spans.steps import compare_steps
+from sightline_investigation.usage import compare_usage
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from sightline_investigation.model import Event, Question
+    from sightline_investigation.spans.periods import Periods
+    from sightline_investigation.spans.precedence import Evidence
+    from sightline_investigation.spans.sample import Totals
+
+COMMON_SLOWDOWN = 2
+_MEMORY = "400MB"
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """All changes of an environment. Its databases are open inside `compare`."""
+
+    source: Database
+    sample: Database
+    env: str
+    periods: Periods
+    coverage: Mapping[bool, services.Coverage]
+    totals: Mapping[tuple[str, bool], Totals]
+    calls: frozenset[tuple[str, str]]
+    evidence: Sequence[Evidence]
+    deployments: Sequence[Event]
+    missing: Sequence[Gap]
+
+
+@contextmanager
+def compare(connection: Any, question: Question) -> Iterator[Comparison]:
+    """Compare the telemetry in the tables of `tables.py`. The connection is only scanned, so it needs little memory.
+
+    Raises:
+        SightlineError: the environment or a service is unknown.
+    """
+    source = Database(connection)
+    end = _find_end(source) if question.end is None else question.end
+    env, gaps = choose_env(source, question, end)
+    periods = choose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1))
+    window = periods.window
+    source = source.bind(env=env, since=periods.since * MS, start=window.start * MS, end=window.end * MS)
+    with tempfile.TemporaryDirectory() as spill:
+        config = {"memory_limit": _MEMORY, "threads": 2, "temp_directory": spill, "autoinstall_known_extensions": False}
+        with closing(duckdb.connect(config=config)) as own:
+            yield _compare(source, Database(own), question, periods, list(gaps))
+
+
+def _find_end(source: Database) -> int:
+    ((end,),) = source.rows(
+        "SELECT coalesce((SELECT max(start_ns) FROM input_spans WHERE NOT reference), "
+        "(SELECT max(at_ns) FROM input_logs WHERE NOT reference), "
+        "(SELECT max(at_ns) FROM input_usage WHERE NOT reference), 0)"
+    )
+    return int(end) // MS + 1
+
+
+def _compare(source: Database, sample: Database, question: Question, periods: Periods, gaps: list[Gap]) -> Comparison:
+    window = periods.window
+    totals, logged, usages = load_sample(source, sample), load_logs(source, sample), services.read_usage(source)
+    traced = services.measure_coverage(source, "input_spans", "start_ns")
+    coverage = traced or services.measure_coverage(source, "input_logs", "at_ns")
+    find_origins(sample, question.services)
+    findings, slowdown = compare_durations(sample, name_slowest=question.symptom == "latency")
+    slower = slowdown >= COMMON_SLOWDOWN or _names_cause(findings)
+    findings += [*compare_errors(sample), *compare_steps(sample), *map(Finding, compare_usage(usages))]
+    if baseline := coverage.get(False):
+        findings += compare_untraced_logs(sample, baseline.seconds, window.seconds)
+        findings += services.compare_traffic(sample, totals, baseline.seconds, window, slower=slower)
+    if question.symptom == "errors" and not _names_cause(findings):
+        standing = [found for found in compare_errors(sample, changed_only=False) if found.change.after >= 0.05]
+        findings = [found for found in findings if found.change.signal not in {"errors", "no_answer"}] + standing
+        if _names_cause(standing) and baseline:
+            gaps.append(Gap("baseline", "the errors are too few or too old to show a change; this is where they begin"))
+    versions = list(services.compare_versions(sample, window))
+    findings += [finding for finding, _ in versions]
+    deployments = [
+        event
+        for event in question.events
+        if event.kind == "deployment" and window.start - services.RECENT <= event.at < window.end
+    ]
+    for service in {event.service for event in deployments} - {event.service for _, event in versions}:
+        findings.append(_describe_deployment(sample, service, max(e.at for e in deployments if e.service == service)))
+
+    measured = {side for usage in usages for side, values in ((False, usage.before), (True, usage.after)) if values}
+    gaps += [*_find_gap("traces", traced), *_find_gap("logs", logged), *_find_gap("CPU and memory", measured)]
+    gaps += _list_sample_gaps(sample) if traced else ()
+    if slowdown >= COMMON_SLOWDOWN:
+        gaps.append(Gap("hosts", f"most services are {slowdown:.1f} times slower; check what they share"))
+    calls = list_calls(sample)
+    evidence = weigh(sample, findings, calls)
+    deployments += [event for _, event in versions]
+    env = source.parameters["env"]
+    return Comparison(source, sample, env, periods, coverage, totals, calls, evidence, deployments, gaps)
+
+
+def _describe_deployment(sample: Database, service: str, at: int) -> Finding:
+    shares = dict(
+        sample.rows(
+            "SELECT during, avg((start_ns >= $at)::INT) FROM requests WHERE service = $service GROUP BY ALL",
+            service=service,
+            at=at * MS,
+        )
+    )
+    figures = shares.get(False), shares.get(True, 0)
+    return Finding(
+        Change(service, "version", "requests after a deployment", *figures, "ratio", services.DEPLOYMENT_SCORE)
+    )
+
+
+def _names_cause(findings: Sequence[Finding]) -> bool:
+    return any(finding.change.score >= MIN_SCORE for finding in findings)
+
+
+def _find_gap(signal: str, periods: Collection[bool]) -> Iterator[Gap]:
+    if not periods:
+        yield Gap(signal, "none found")
+    elif len(periods) == 1:
+        yield Gap(signal, f"none in the {'baseline' if True in periods else 'window'}")
+
+
+def _list_sample_gaps(sample: Database) -> Iterator[Gap]:
+    ((versions, statuses, rate),) = sample.rows(
+        "SELECT bool_or(version <> ''), bool_or(error OR kind <> 'internal'), (SELECT min(rate) FROM rates) FROM spans"
+    )
+    if not versions:
+        yield Gap("versions", "no span has one")
+    if not statuses:
+        yield Gap("errors", "no span has a kind or has failed, so failures may not be marked")
+    if rate < 1:
+        yield Gap("traces", f"causes are from a sample of at least {100 * rate:.2g} %; the impact counts all")
+    for (service,) in sample.rows(
+        "SELECT peer FROM spans WHERE kind = 'client' AND NOT error AND peer IS NOT NULL GROUP BY ALL "
+        "HAVING count_if(during) >= 20 AND avg((called IS NULL)::INT) FILTER (during) "
+        "> 0.5 + avg((called IS NULL)::INT) FILTER (NOT during) ORDER BY ALL LIMIT 3"
+    ):
+        yield Gap("traces", f"{service} answers, but its spans are missing")

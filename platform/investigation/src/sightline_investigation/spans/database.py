@@ -1,0 +1,51 @@
+"""Queries on a DuckDB connection."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from arro3.core import RecordBatchReader
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+MS = 1_000_000
+"""In nanoseconds."""
+IN_ENV = "(reference OR $env = '' OR coalesce(env, '') IN ($env, ''))"
+"""SQL for the rows of an environment. Those without one may belong to any."""
+_PARAMETER = re.compile(r"\$([a-z_]+)")
+
+
+@dataclass(frozen=True, slots=True)
+class Database:
+    """A connection, with the parameters that all its queries may use. Text from telemetry is only ever a parameter."""
+
+    connection: Any
+    parameters: Mapping[str, Any] = field(default_factory=dict)
+
+    def bind(self, **parameters: Any) -> Database:
+        """Return the database with further parameters."""
+        return Database(self.connection, {**self.parameters, **parameters})
+
+    def rows(self, sql: str, **parameters: Any) -> list[Any]:
+        """Run a statement, and return its rows."""
+        found: list[Any] = self.connection.execute(sql, self._select(sql, parameters)).fetchall()
+        return found
+
+    def run(self, script: str, **parameters: Any) -> None:
+        """Run statements that are separated by a semicolon and an empty line."""
+        for statement in script.split(";\n\n"):
+            self.rows(statement, **parameters)
+
+    def copy(self, sql: str, target: Database, table: str, **parameters: Any) -> None:
+        """Copy the rows of a query into a new table of another database."""
+        relation = self.connection.sql(sql, params=self._select(sql, parameters))
+        target.connection.register("copied", RecordBatchReader.from_arrow(relation).read_all())
+        target.rows(f"CREATE TABLE {table} AS FROM copied")
+        target.connection.unregister("copied")
+
+    def _select(self, sql: str, parameters: Mapping[str, Any]) -> dict[str, Any]:
+        known = {**self.parameters, **parameters}
+        return {name: known[name] for name in _PARAMETER.findall(sql)}

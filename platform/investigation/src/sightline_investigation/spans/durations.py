@@ -1,0 +1,175 @@
+"""Finds where requests spend more time than before: in a service, or between caller and callee."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from dataclasses import replace
+from statistics import median
+from typing import TYPE_CHECKING, NamedTuple
+
+import numpy as np
+
+from sightline_investigation.model import Change
+from sightline_investigation.ranking import MIN_SCORE
+from sightline_investigation.spans.database import MS
+from sightline_investigation.spans.findings import MAX_SCORE, SUPPORTING, Finding, score_shares
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_investigation.model import Signal
+    from sightline_investigation.spans.database import Database
+
+_QUANTILES = {0.5: "median", 0.75: "p75", 0.9: "p90", 0.95: "p95", 0.98: "p98", 0.995: "p99.5"}
+_MIN_SLOW = 3
+_NOISE_MS = 5
+_SHARE_OF_TRACE = 0.1
+"""Time that is small beside its whole trace matters less."""
+_MIN_RATIO = 2.5
+_MIN_SERVICES = 4
+_TIMES = f"""
+CREATE TABLE times AS
+WITH own AS (FROM spans WHERE counted AND peer IS NULL),
+parts AS (
+    SELECT 'self' AS part, service, operation, '' AS other, trace, during, arg_max(id, (self_ns, id)) AS id,
+        sum(self_ns) AS ns FROM own GROUP BY service, operation, trace, during, request
+    UNION ALL SELECT 'store', store, '', service, trace, during, id, self_ns FROM own WHERE store IS NOT NULL
+    UNION ALL SELECT if(called IS NULL, 'external', 'network'), peer, '', service, trace, during, id, self_ns FROM spans
+    WHERE counted AND peer IS NOT NULL AND (called IS NOT NULL OR peer NOT IN (SELECT service FROM requests))
+    UNION ALL SELECT 'queue', r.service, '', p.service, r.trace, p.during, r.id,
+        greatest(r.start_ns - p.start_ns - p.duration_ns, 0)
+    FROM requests r JOIN spans p ON p.id = r.parent WHERE r.queued AND p.counted)
+-- The spans of a trace are not independent, so it is one observation.
+SELECT hash(part, service, operation, other) AS key, part, service, operation, other, trace, during,
+    arg_max(id, (ns, id)) AS id, avg(ns) / {MS} AS ms FROM parts GROUP BY ALL
+"""
+_SERIES = f"""
+WITH traces AS (SELECT trace, max(end_ns - start_ns) / {MS} AS trace_ms FROM requests GROUP BY ALL)
+SELECT key, part, t.service, t.operation, other, coalesce(median(trace_ms) FILTER (NOT t.during), 0),
+    coalesce(list(ms) FILTER (NOT t.during), []), list(ms ORDER BY id) FILTER (t.during),
+    list(start_ns // 1000000000 ORDER BY id) FILTER (t.during)
+FROM times t JOIN traces USING (trace) JOIN spans USING (id) GROUP BY ALL HAVING bool_or(t.during) ORDER BY key
+"""
+_OBSERVATIONS = "SELECT id, NULL AS at_ns, ms AS value, ms >= $slow_ms AS bad FROM times WHERE key = $key"
+_PARTS: dict[str, tuple[Signal, str]] = {
+    "self": ("self_time", "self time of {operation}"),
+    "store": ("latency", "duration of calls from {other}"),
+    "external": ("latency", "duration of calls from {other}"),
+    "network": ("network", "time between {other} and {service}"),
+    "queue": ("network", "wait of messages from {other}"),
+}
+
+
+class _Series(NamedTuple):
+    """The milliseconds of one part of the traces. `other` is the caller; `seconds` has the times of `after`."""
+
+    key: int
+    part: str
+    service: str
+    operation: str
+    other: str
+    trace_ms: float
+    before: list[float]
+    after: list[float]
+    seconds: list[int]
+
+
+def compare_durations(sample: Database, *, name_slowest: bool) -> tuple[list[Finding], float]:
+    """Return the rises, and the factor by which most services are slower, which is blamed on none of them.
+
+    Args:
+        sample: the database.
+        name_slowest: score the parts without a baseline by their share of all time.
+    """
+    sample.rows(_TIMES)
+    listed = [_Series(*row) for row in sample.rows(_SERIES)]
+    compared = [series for series in listed if min(len(series.before), len(series.after)) >= _MIN_SLOW]
+    common = _find_common_factors(compared)
+    found = {series.key: finding for series in compared if (finding := _compare(series, common))}
+    findings = list(_assign(compared, found))
+    if name_slowest:
+        total = sum(sum(series.after) for series in listed if series.part != "store") or 1
+        for series in listed:
+            if len(series.before) < _MIN_SLOW and series.part != "store":
+                now = median(series.after)
+                findings.append(_describe(series, 0.5, (None, now), now, 5 * sum(series.after) / total))
+    return findings, common[0]
+
+
+def _find_common_factors(compared: Sequence[_Series]) -> list[float]:
+    ratios = defaultdict(list)
+    for series in compared:
+        if series.part == "self":
+            before, after = (np.quantile(values, list(_QUANTILES)) + 1 for values in (series.before, series.after))
+            ratios[series.service].append(after / before)
+    if len(ratios) < _MIN_SERVICES:
+        return [1.0] * len(_QUANTILES)
+    by_service = [np.median(found, axis=0) for found in ratios.values()]
+    return [max(float(factor), 1) for factor in np.quantile(by_service, 0.5, axis=0, method="lower")]
+
+
+def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
+    """Return the quantile that rose most clearly. Both the size of the rise and the evidence limit its score."""
+    before, after, seconds = np.array(series.before), np.array(series.after), np.array(series.seconds)
+    levels = (np.quantile(values, list(_QUANTILES), method="higher").tolist() for values in (before, after))
+    best, best_score = None, SUPPORTING
+    for quantile, factor, usual, now in zip(_QUANTILES, common, *levels, strict=True):
+        expected = usual * factor
+        floor = (_NOISE_MS + _SHARE_OF_TRACE * series.trace_ms) * factor
+        ratio = (now + floor) / (expected + floor)
+        # Half as much again is a lot, if this part is most of the trace.
+        size = max(math.log(ratio, _MIN_RATIO), min(2 * (now - expected) / max(series.trace_ms, 100, expected), 1.5))
+        if size < SUPPORTING:
+            continue
+        slow_ms = (expected + floor) * math.sqrt(ratio) - floor
+        slow = after >= slow_ms
+        # One pause delays many requests at once.
+        bursts = len(set(seconds[slow])) / len(set(seconds))
+        count = min(int(slow.sum()), len(set(seconds[slow]))) if bursts < 0.25 else int(slow.sum())
+        earlier = int((before * factor >= slow_ms).sum())
+        if count < _MIN_SLOW or count / len(after) <= earlier / len(before):
+            continue
+        # Chance explains a few slower requests, but hardly a few that are fifty times slower.
+        evidence = score_shares(earlier, len(before), count, len(after)) * max(size / 1.5, 1)
+        score = min(size**1.5, evidence, MAX_SCORE)
+        if score > best_score * (1.25 if best_score >= MIN_SCORE else 1):
+            best, best_score = _describe(series, quantile, (usual, now), slow_ms, score), score
+    return best
+
+
+def _describe(
+    series: _Series, quantile: float, figures: tuple[float | None, float], slow_ms: float, score: float
+) -> Finding:
+    signal, template = _PARTS[series.part]
+    text = f"{_QUANTILES[quantile]} {template.format_map(series._asdict())}"
+    change = Change(series.service, signal, text, *figures, "ms", score, series.operation)
+    title = f"Messages wait for {series.service}" if series.part == "queue" else ""
+    return Finding(change, _OBSERVATIONS, {"key": series.key, "slow_ms": slow_ms, "quantile": quantile}, title=title)
+
+
+def _assign(compared: Sequence[_Series], found: dict[int, Finding]) -> Iterator[Finding]:
+    """Give a slow connection to the end that has more of them, and slow queries to a store that is slow for several."""
+    connections, slow, users = defaultdict(set), defaultdict(set), defaultdict(set)
+    rises = {key: finding.change.after - (finding.change.before or 0) for key, finding in found.items()}
+    for series in compared:
+        if series.part in {"network", "external"}:
+            for end in (series.service, series.other):
+                connections[end].add(series.key)
+                slow[end] |= {series.key} & found.keys()
+        elif series.part == "store" and series.key in found and found[series.key].change.score >= MIN_SCORE:
+            users[series.service].add(series.other)
+    shared = {store: services for store, services in users.items() if len(services) > 1}
+    for series in compared:
+        if series.key not in found or (series.part == "store" and series.service not in shared):
+            continue
+        change = found[series.key].change
+        if series.part == "self":
+            change = replace(change, suffers_from=tuple(store for store in shared if series.service in shared[store]))
+        elif series.part in {"network", "external"}:
+            at_caller, at_callee = (
+                sum(rises[key] >= rises[series.key] / 4 for key in slow[end]) for end in (series.other, series.service)
+            )
+            if at_caller > at_callee and 2 * at_caller > len(connections[series.other]):
+                change = replace(change, service=series.other, signal="network")
+        yield replace(found[series.key], change=change)

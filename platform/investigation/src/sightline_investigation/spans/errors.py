@@ -1,0 +1,107 @@
+"""Follows failed requests down to the span in which they began to fail."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_investigation.model import Change
+from sightline_investigation.spans.findings import MAX_SCORE, Finding, score_shares
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_investigation.spans.database import Database
+
+_HANDLED = 0.2
+"""The weight of errors that a caller has survived."""
+_FAILED = 1.5
+"""The weight of errors that reach the request: they are rarely noise."""
+_MIN_RATIO = 2
+_NO_ANSWER = "(?i)connect|timed? ?out|refused|reset|unavailable|unreachable|deadline|no such host|resolve"
+_ORIGINS = f"""
+CREATE TABLE origins AS
+WITH RECURSIVE failed AS (
+    -- A failed request is a step of its caller, too.
+    SELECT id, request, service, resource, peer FROM spans WHERE error AND NOT entry
+    UNION ALL SELECT id, caller, service, operation, NULL FROM requests WHERE error AND NOT queued),
+healthy AS (
+    SELECT id, service, operation, count(*) OVER (PARTITION BY service, operation) AS total FROM requests
+    WHERE NOT error AND NOT during),
+tolerated AS (
+    SELECT f.service, resource, peer FROM failed f JOIN healthy h ON h.id = f.request
+    GROUP BY f.service, resource, peer, h.service, h.operation HAVING count(*) > 0.2 * max(total)),
+steps AS (
+    FROM failed f ANTI JOIN tolerated t
+    ON t.service = f.service AND t.resource = f.resource AND t.peer IS NOT DISTINCT FROM f.peer),
+last AS (
+    SELECT f.request, arg_max(s.id, (s.start_ns + s.duration_ns, s.id)) AS id FROM steps f JOIN spans s USING (id)
+    WHERE s.entry OR s.id NOT IN (SELECT parent FROM steps JOIN spans USING (id) WHERE parent IS NOT NULL)
+    GROUP BY ALL),
+reaching AS (
+    SELECT id FROM requests WHERE error AND (caller IS NULL OR queued OR list_contains($services, service)
+        OR calling = service)
+    UNION SELECT last.id FROM reaching JOIN last ON last.request = reaching.id)
+SELECT s.id, r.id AS request, r.service AS seen_by, r.operation, r.during, r.weight, s.resource,
+    s.start_ns + s.duration_ns AS at_ns, r.id IN (FROM reaching) AS reaches,
+    coalesce(s.status_code, 0) = 0 AND (s.peer IS NOT NULL AND (s.called IS NULL OR s.self_ns = 0)
+        OR coalesce(s.peer, s.store) IS NOT NULL AND regexp_matches(s.message, '{_NO_ANSWER}')) AS unanswered,
+    coalesce(s.peer, CASE WHEN unanswered THEN s.store END, s.service) AS service
+FROM requests r LEFT JOIN last ON last.request = r.id JOIN spans s ON s.id = coalesce(last.id, r.id)
+WHERE s.error AND s.request = r.id AND r.during IS NOT NULL
+"""
+_COUNTS = """
+WITH served AS (
+    SELECT service AS seen_by, operation, coalesce(sum(weight) FILTER (NOT during), 0) AS of_before,
+        sum(weight) FILTER (during) AS of_after FROM requests GROUP BY GROUPING SETS ((service), (service, operation))),
+failed AS (
+    SELECT service, seen_by, operation, unanswered, reaches, coalesce(sum(weight) FILTER (NOT during), 0) AS before,
+        sum(weight) FILTER (during) AS after, count_if(during) AS seen, count(DISTINCT origins.operation) AS operations
+    FROM origins GROUP BY service, seen_by, unanswered, reaches, ROLLUP (operation) HAVING seen > 0)
+SELECT service, f.seen_by, f.operation, unanswered, reaches, seen, before, of_before, after, of_after
+FROM failed f JOIN served s ON s.seen_by = f.seen_by AND s.operation IS NOT DISTINCT FROM f.operation
+WHERE f.operation IS NOT NULL OR operations > 1
+"""
+_OBSERVATIONS = """
+SELECT coalesce(o.id, r.id) AS id, at_ns, (o.id IS NOT NULL)::INT AS value, o.id IS NOT NULL AS bad
+FROM requests r LEFT JOIN origins o
+    ON o.request = r.id AND o.service = $service AND unanswered = $unanswered AND reaches = $reaches
+WHERE r.service = $seen_by AND r.operation = coalesce($operation, r.operation)
+"""
+
+
+def find_origins(sample: Database, services: Sequence[str]) -> None:
+    """Fill the table `origins`. Errors that healthy requests usually have, such as cache misses, explain nothing."""
+    sample.rows(_ORIGINS, services=[*services, ""])
+
+
+def compare_errors(sample: Database, *, changed_only: bool = True) -> Iterator[Finding]:
+    """Yield the origins of errors whose share rose, or has no baseline."""
+    for service, seen_by, operation, unanswered, reaches, seen, *counts in sample.rows(_COUNTS):
+        before, of_before, after, of_after = counts
+        usual, share = before / of_before if of_before else None, after / of_after
+        if usual is None or not changed_only:
+            score = score_shares(0, seen / share, seen, seen / share) if reaches else 0
+            score += reaches and not changed_only
+        elif share >= min(_MIN_RATIO * usual, usual + 0.25):
+            score = score_shares(*(count * seen / after for count in counts))
+        else:
+            continue
+        requests = operation or "all operations"
+        if service == seen_by:
+            text = f"failed requests of {requests}" if reaches else f"handled errors in {requests}"
+        else:
+            text = f"{'unanswered' if unanswered else 'failed'} calls from {seen_by} in {requests}"
+        score = min(score * (_FAILED if reaches else _HANDLED), MAX_SCORE)
+        yield Finding(
+            Change(
+                service, "no_answer" if unanswered else "errors", text, usual, share, "ratio", score, operation or ""
+            ),
+            _OBSERVATIONS,
+            {
+                "service": service,
+                "seen_by": seen_by,
+                "operation": operation,
+                "unanswered": unanswered,
+                "reaches": reaches,
+            },
+        )

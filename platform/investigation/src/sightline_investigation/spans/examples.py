@@ -1,0 +1,128 @@
+"""Chooses the span, the log line and the tag values that show a cause."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING
+
+from sightline_investigation.model import ExampleLog, ExampleSpan, TagValue
+from sightline_investigation.ranking import MIN_SCORE
+from sightline_investigation.spans.database import MS
+from sightline_investigation.spans.findings import score_shares
+from sightline_investigation.spans.sample import select_period
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_investigation.spans.database import Database
+    from sightline_investigation.spans.precedence import Evidence
+
+    Tags = dict[str, str]
+
+MAX_TAGS = 3
+_REQUESTS = 200
+_MIN_DIFFERENCE = 0.4
+_TRACE_ID = "printf('%016x%016x', coalesce(trace_hi, 0), trace_lo)"
+_IDS = "(SELECT unnest(from_json($ids, '[\"INTEGER\"]')))"
+_IGNORED = re.compile(r"^(_|error|exception|events|links|otel\.|sightline\.fault|(service\.)?version$)|status|response")
+"""Tags that are internal, or are the outcome itself."""
+_PREFERRED = re.compile("version|pod|tenant|host|region|zone")
+
+
+def find_span(sample: Database, evidence: Evidence, *, latest: bool = False) -> ExampleSpan | None:
+    """Return the first span of the most frequent kind among the bad ones, or the latest of all."""
+    order = "id DESC" if latest else "count(*) OVER (PARTITION BY service, resource) DESC, id"
+    return _select_span(sample, f"id IN {_IDS} ORDER BY {order}", ids=json.dumps(evidence.spans))
+
+
+def find_request(sample: Database, service: str) -> ExampleSpan | None:
+    """Return the last request of a service, for a change that no span shows."""
+    return _select_span(sample, "service = $service AND entry AND counted ORDER BY reference, id DESC", service=service)
+
+
+def _select_span(sample: Database, condition: str, **parameters: str) -> ExampleSpan | None:
+    rows = sample.rows(
+        f"SELECT {_TRACE_ID}, printf('%016x', span_id), service, resource, start_ns // {MS}, duration_ns / {MS}, "
+        f"message FROM spans WHERE {condition} LIMIT 1",
+        **parameters,
+    )
+    return ExampleSpan(*rows[0]) if rows else None
+
+
+def find_log(sample: Database, service: str, listed: Sequence[Evidence], span: ExampleSpan | None) -> ExampleLog | None:
+    """Return the most severe line of the window that has a new pattern or is in the span's trace."""
+    rows = sample.rows(
+        f"SELECT at_ns // {MS}, service, level, message, coalesce({_TRACE_ID}, '') FROM ("
+        "SELECT *, service = $service AND list_contains($patterns, pattern) AS is_new, "
+        "coalesce(service = $seen_by AND trace_lo = $trace, false) AS in_trace FROM logs WHERE during) "
+        "WHERE is_new OR in_trace ORDER BY severity DESC, is_new DESC, in_trace DESC, at_ns, message LIMIT 1",
+        service=service,
+        patterns=[
+            "\n",
+            *(e.finding.pattern for e in listed if e.finding.pattern and e.change.after > (e.change.before or 0)),
+        ],
+        seen_by=span.service if span else "",
+        trace=int(span.trace_id[-16:], 16) if span else 0,
+    )
+    return ExampleLog(*rows[0]) if rows else None
+
+
+def find_tags(source: Database, sample: Database, listed: Sequence[Evidence]) -> tuple[TagValue, ...]:
+    """Return what sets the bad requests apart, by their own tags and those of the first request of their trace.
+
+    The route is compared with the other requests of the service, the version also with the baseline, and all other
+    tags within the same routes: many only repeat the route.
+    """
+    rows = sample.rows(
+        f"WITH bad AS (SELECT request, service, operation, id FROM spans WHERE id IN {_IDS}), "
+        "roots AS (SELECT trace, arg_min(span_id, id) AS root FROM spans WHERE entry GROUP BY ALL), "
+        "compared AS (SELECT *, unnest(CASE WHEN id IN (SELECT request FROM bad) THEN ['bad'] "
+        "WHEN NOT counted THEN [] WHEN NOT during THEN ['all'] "
+        "WHEN operation IN (SELECT operation FROM bad) THEN ['all', 'window', 'route'] ELSE ['all', 'window'] END) "
+        "AS part FROM spans WHERE entry AND service IN (SELECT service FROM bad)) "
+        "SELECT part, operation, version, trace_lo, span_id, root FROM compared JOIN roots USING (trace) "
+        f"QUALIFY row_number() OVER (PARTITION BY part ORDER BY hash(id), id) <= {_REQUESTS} ORDER BY id",
+        ids=json.dumps([span for evidence in listed for span in evidence.spans]),
+    )
+    wanted = [row[3:] for row in rows if row[0] in {"bad", "route"}]
+    stored = _read_tags(source, wanted) if any(row[0] == "route" for row in rows) else {}
+    parts: dict[str, list[Tags]] = defaultdict(list)
+    for part, operation, version, trace, span, root in rows:
+        tags = stored.get((trace, root), {}) | stored.get((trace, span), {})
+        parts[part].append(tags | {"resource_name": operation} | ({"version": version} if version else {}))
+    found = [
+        *(tag for tag in _compare_tags(parts["bad"], parts["all"]) if tag.key == "version"),
+        *(tag for tag in _compare_tags(parts["bad"], parts["window"]) if tag.key == "resource_name"),
+        *_compare_tags(parts["bad"], parts["route"]),
+    ]
+    found.sort(key=lambda tag: (round(tag.others - tag.bad, 1), not _PREFERRED.search(tag.key), tag.key, tag.value))
+    distinct = {tag.value: tag for tag in reversed(found)}
+    return tuple(dict.fromkeys(tag for tag in found if distinct[tag.value] == tag))[:MAX_TAGS]
+
+
+def _read_tags(source: Database, wanted: Sequence[tuple[int, int, int]]) -> dict[tuple[int, int], Tags]:
+    traces = ", ".join({str(trace) for trace, _, _ in wanted})
+    spans = ", ".join({str(span) for _, *ids in wanted for span in ids})
+    rows = source.rows(
+        f"SELECT trace_lo, span_id, tags FROM input_spans WHERE {select_period('start_ns')} AND start_ns >= $start "
+        f"AND trace_lo IN ({traces}) AND span_id IN ({spans})"
+    )
+    return {
+        (trace, span): {
+            key: value[:100] if isinstance(value, str) else json.dumps(value)
+            for key, value in json.loads(tags or "{}").items()
+            if isinstance(value, str | int) and not _IGNORED.search(key)
+        }
+        for trace, span, tags in rows
+    }
+
+
+def _compare_tags(bad: Sequence[Tags], others: Sequence[Tags]) -> Iterator[TagValue]:
+    among_others = Counter(pair for tags in others for pair in tags.items())
+    for pair, count in Counter(pair for tags in bad for pair in tags.items()).items() if others else ():
+        tag = TagValue(*pair, count / len(bad), among_others[pair] / len(others))
+        score = score_shares(among_others[pair], len(others), count, len(bad))
+        if tag.bad - tag.others >= _MIN_DIFFERENCE and score >= MIN_SCORE:
+            yield tag

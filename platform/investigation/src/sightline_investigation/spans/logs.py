@@ -1,0 +1,73 @@
+"""Reduces log lines to patterns, and compares the rates of those that belong to no trace."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_investigation.model import Change
+from sightline_investigation.spans.findings import Finding, score_rates
+from sightline_investigation.spans.sample import select_period, select_window
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_investigation.spans.database import Database
+
+MAX_LINES = 60_000
+"""With a trace, and without one."""
+_WORDS = 14
+_MIN_RATIO = 10
+_VARIABLE = r"[\w-]*\d[\w.:-]*|=[^\s,;)\]}]+|\S+@\S+"
+_WORD = r"\pL[\pL_./-]*"
+_EMPTY_FIELD = r'"([^"]{1,40})": ?(?:0|""|\[\])[,}]'
+_SEVERITY = r"""CASE WHEN level IN ('error', 'critical', 'fatal') THEN 2 WHEN level LIKE 'warn%' THEN 1
+    WHEN regexp_matches(left(message, 120), '\b(ERROR|FATAL|SEVERE|CRITICAL)\b|(level|severity)\W{1,4}(error|fatal)') THEN 2
+    WHEN regexp_matches(left(message, 120), '\bWARN(ING)?\b|(level|severity)\W{1,4}warn') THEN 1 ELSE 0 END"""
+_TRACED = "trace_lo IS NOT NULL AND span_id IS NOT NULL AND service IN (SELECT service FROM totals)"
+_SELECTED = f"if({_TRACED}, trace_lo IN (SELECT trace_lo FROM chosen), {select_period('at_ns')})"
+_COPY = f"""
+SELECT at_ns, service, level, left(message, 400) AS message, trace_lo, trace_hi, span_id, reference,
+    {_TRACED} AS traced, {select_window("at_ns")} AS during, if({_TRACED}, 1, $untraced) AS weight,
+    regexp_extract_all(attributes, '{_EMPTY_FIELD}', 1) AS empty_fields
+FROM input_logs WHERE {_SELECTED}
+    AND if({_TRACED}, hash(trace_lo) % $traced, hash(at_ns, message) % $untraced) = 0
+"""
+_BUILD = f"""
+CREATE TABLE logs AS
+WITH patterns AS (
+    SELECT message, level, {_SEVERITY} AS severity, array_to_string(
+        regexp_extract_all(regexp_replace(message, '{_VARIABLE}', ' ', 'g'), '{_WORD}')[:{_WORDS}], ' ') AS pattern
+    FROM (SELECT DISTINCT message, level FROM lines))
+SELECT l.* REPLACE (coalesce(s.during, l.during) AS during), severity, pattern, request, trace
+FROM lines l JOIN patterns USING (message, level) LEFT JOIN spans s USING (reference, trace_lo, span_id);
+
+DROP TABLE lines
+"""
+
+
+def load_logs(source: Database, sample: Database) -> set[bool]:
+    """Fill the table `logs`. Return the values of `during` that have lines."""
+    counts = dict(source.rows(f"SELECT {_TRACED}, count(*) FROM input_logs WHERE {_SELECTED} GROUP BY ALL"))
+    traced, untraced = (counts.get(key, 0) // MAX_LINES + 1 for key in (True, False))
+    source.copy(_COPY, sample, "lines", traced=traced, untraced=untraced)
+    sample.run(_BUILD)
+    return {during for (during,) in sample.rows("SELECT DISTINCT during FROM logs")}
+
+
+def compare_untraced_logs(sample: Database, before_s: float, after_s: float) -> Iterator[Finding]:
+    """Yield the patterns that are ten times as frequent, and the regular ones that are gone from a service that logs."""
+    rows = sample.rows(
+        "SELECT service, pattern, max(severity), max(weight), count_if(NOT during), count_if(during), "
+        "count(DISTINCT at_ns // 5000000000) FILTER (NOT during), count(DISTINCT at_ns // 5000000000) FILTER (during), "
+        "service IN (SELECT service FROM logs GROUP BY ALL HAVING count(DISTINCT during) = 2) "
+        "FROM logs WHERE NOT traced GROUP BY service, pattern HAVING count(*) >= 5"
+    )
+    for service, pattern, severity, weight, before, after, slots_before, slots_after, in_both in rows:
+        usual, now = before * weight / before_s, after * weight / after_s
+        rose = now >= _MIN_RATIO * usual and (in_both or severity)
+        if rose or (not after and in_both and not severity and slots_before * 5 >= before_s / 2):
+            # A burst, such as one stack trace or a start, is little evidence.
+            score = score_rates(min(before, 3 * slots_before), before_s, min(after, 3 * slots_after), after_s)
+            score = min(score / 2, 1) if not severity else min(score, 1 + severity)
+            change = Change(service, "logs", f'log lines "{pattern}"', usual, now, "per_second", score)
+            yield Finding(change, pattern=pattern)

@@ -1,0 +1,157 @@
+"""Chooses the environment, the window and its baseline."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from sightline_core.errors import SightlineError
+from sightline_core.suggest import did_you_mean
+from sightline_investigation.model import Gap, Window
+from sightline_investigation.onset import find_split
+from sightline_investigation.spans.database import IN_ENV, MS
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Sequence
+
+    from numpy.typing import NDArray
+
+    from sightline_investigation.model import Question
+    from sightline_investigation.spans.database import Database
+
+MINUTE = 60_000
+BASELINE = 60 * MINUTE
+DEFAULT_WINDOW = 15 * MINUTE
+EXPORT_DELAY = 10_000
+"""The newest spans are still on their way."""
+_LOOK_BACK = (240 * MINUTE, 60 * MINUTE, 15 * MINUTE, 5 * MINUTE, 2 * MINUTE)
+_ALERT_DELAY = 5 * MINUTE
+_MIN_STEP, _MAX_STEPS, _POINTS = 2000, 1800, 60
+_MAX_SERVICES = 100
+
+
+@dataclass(frozen=True, slots=True)
+class Periods:
+    """The window, and the start of the baseline that precedes it."""
+
+    since: int
+    window: Window
+    onset: int | None = None
+
+
+def choose_env(source: Database, question: Question, end: int) -> tuple[str, tuple[Gap, ...]]:
+    """Return the environment that was asked for, else the busiest one and a gap that names the others.
+
+    Raises:
+        SightlineError: there are spans, but none of the environment or of a service that no alert has named.
+    """
+    rows = source.rows(
+        "SELECT coalesce(env, ''), service, count_if(NOT reference AND start_ns BETWEEN $start AND $end) "
+        "FROM input_spans GROUP BY ALL",
+        start=((question.start or end) - BASELINE) * MS,
+        end=end * MS,
+    )
+    if rows and not any(event.kind == "alert" for event in question.events):
+        _require("environment", [question.env] if question.env else [], {env for env, _, _ in rows})
+        _require("service", question.services, {service for _, service, _ in rows})
+    counts: dict[str, int] = defaultdict(int)
+    for env, service, count in rows:
+        if env and count and (service in question.services or not question.services):
+            counts[env] += count
+    if question.env or not counts:
+        return question.env, ()
+    env, *others = sorted(counts, key=lambda name: (-counts[name], name))
+    return env, (Gap("environments", f"{', '.join(others[:5])} left out; choose one with --env"),) if others else ()
+
+
+def _require(noun: str, names: Sequence[str], known: Collection[str]) -> None:
+    for name in names:
+        if name not in known:
+            near, listed = did_you_mean(name, sorted(known)), ", ".join(sorted(filter(None, known))[:10])
+            hint = f"use one of: {listed}" if listed else f"the spans name no {noun}; leave it out"
+            raise SightlineError(f"no spans of the {noun} `{name}`", help=f"did you mean `{near}`?" if near else hint)
+
+
+def choose_periods(source: Database, question: Question, end: int) -> Periods:
+    """Return the window that was asked for, else the one from the onset, else a recent one."""
+    if question.start is not None:
+        return Periods(question.start - BASELINE, Window(question.start, end))
+    alerted = min((event.at for event in question.events if event.kind == "alert" and event.at <= end), default=None)
+    anchor = end if alerted is None else max(alerted, end - 24 * BASELINE)
+    ((first, has_reference),) = source.rows(
+        f"SELECT min(start_ns) FILTER (NOT reference) // {MS}, bool_or(reference) FROM input_spans "
+        f"WHERE {IN_ENV} AND (reference OR start_ns >= $start AND start_ns < $end)",
+        start=(anchor - _LOOK_BACK[0]) * MS,
+        end=end * MS,
+    )
+    if first is None:
+        return Periods(end - DEFAULT_WINDOW, Window(end - DEFAULT_WINDOW, end))
+    if found := _find_onset(source, Window(first, end), anchor, question.services):
+        since, onset = found
+        # A given baseline is known to be healthy; the time before a step is not.
+        return Periods(onset if has_reference else max(since, onset - BASELINE), Window(onset, end), onset)
+    if has_reference:
+        start = first
+    elif alerted is None:
+        start = max(end - DEFAULT_WINDOW, (first + end) // 2)
+    else:
+        start = max(anchor - _ALERT_DELAY, (first + anchor) // 2 if anchor - first > 2 * MINUTE else first)
+    return Periods(start - BASELINE, Window(start, end))
+
+
+def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[str]) -> tuple[int, int] | None:
+    """Return the start of the range with the clearest step, and that step. Short ranges leave out earlier incidents."""
+    step = max(_MIN_STEP, math.ceil(data.seconds / _MAX_STEPS) * 1000)
+    size = (data.end - data.start) // step + 1
+    rows = source.rows(
+        "SELECT service, list([slot, requests, errors, logarithms, total]) FROM ("
+        "SELECT service, (start_ns - $start) // $step AS slot, count(*) AS requests, count_if(error) AS errors, "
+        f"sum(ln(duration_ns / {MS} + 5)) AS logarithms, sum(duration_ns / {MS} + 5) AS total FROM input_spans "
+        f"WHERE entry AND NOT reference AND {IN_ENV} AND start_ns >= $start AND start_ns < $end GROUP BY ALL) "
+        "GROUP BY ALL ORDER BY list_contains($services, service) DESC, sum(errors) DESC, sum(requests) DESC, service "
+        f"LIMIT {_MAX_SERVICES}",
+        start=data.start * MS,
+        end=data.end * MS,
+        step=step * MS,
+        services=[*services, ""],
+    )
+    totals = np.zeros((len(rows), size, 4))
+    for number, (_, slots) in enumerate(rows):
+        values = np.array(slots)
+        totals[number, values[:, 0].astype(int)] = values[:, 1:]
+    best, best_votes = None, 0.0
+    for chosen in (totals[[service in services for service, _ in rows]], totals):
+        for first in dict.fromkeys(max(anchor - length - data.start, 0) // step for length in _LOOK_BACK):
+            merged = math.ceil((size - first) / _POINTS)
+            points = np.add.reduceat(chosen[:, first:], np.arange(0, size - first, merged), axis=1)
+            since, width = data.start + first * step, merged * step
+            split = find_split(_list_series(points, width), (anchor - since) // width, rises_only=True)
+            if not split:
+                continue
+            onset = since + split[0] * width
+            if best and abs(onset - best[1]) <= best[2]:
+                best, best_votes = (best[0], onset, width), max(split[1], best_votes)  # the same step, more exactly
+            elif split[1] > best_votes:
+                best, best_votes = (since, onset, width), split[1]
+        if best:
+            return best[:2]
+    return None
+
+
+def _list_series(points: NDArray[np.float64], width: int) -> Iterator[list[float]]:
+    """Yield series that rise when a service gets worse."""
+    for requests, errors, logarithms, total in points.transpose(0, 2, 1):
+        known = np.where(requests > 0, requests, np.nan)
+        yield (6 * np.sqrt(errors / known)).tolist()
+        yield (logarithms / known).tolist()
+        yield np.log(total / known).tolist()
+        # A short burst that has ended is no outage.
+        if np.count_nonzero(requests) * width >= MINUTE:
+            level = np.log(requests + requests.mean() / 4)
+            level[-1 - math.ceil(EXPORT_DELAY / width) :] = np.nan
+            yield (-level).tolist()
+            yield (level / 2).tolist()

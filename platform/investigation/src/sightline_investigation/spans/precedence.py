@@ -1,0 +1,96 @@
+"""Decides which changes follow from others: within a trace, what went wrong first explains the rest."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from sightline_investigation.ranking import MIN_SCORE, find_paths
+from sightline_investigation.spans.findings import SUPPORTING
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping, Sequence
+
+    from sightline_investigation.model import Change
+    from sightline_investigation.spans.database import Database
+    from sightline_investigation.spans.findings import Finding
+
+_MAX_FINDINGS, _PER_SIGNAL = 40, 3
+_MIN_OVERLAP = 0.6
+_WAITING = frozenset({"self_time", "latency", "network", "no_answer", "cpu"})
+
+
+@dataclass(frozen=True, slots=True)
+class Evidence:
+    """A finding with its bad spans in the window, in order of time, and when each of their traces went wrong."""
+
+    finding: Finding
+    change: Change
+    spans: Sequence[int]
+    traces: Mapping[int, int | None]
+
+
+def weigh(sample: Database, findings: Iterable[Finding], calls: Collection[tuple[str, str]]) -> list[Evidence]:
+    """Return the strongest findings, with `suffers_from`. One that explains a stronger one takes its score."""
+    counts: Counter[tuple[str, str]] = Counter()
+    listed: list[Evidence] = []
+    for finding in sorted(findings, key=lambda found: (-found.change.score, found.change.service, found.change.text)):
+        change = finding.change
+        counts[change.service, change.signal] += 1
+        has_room = len(listed) < _MAX_FINDINGS or not finding.observations
+        if change.score >= SUPPORTING and counts[change.service, change.signal] <= _PER_SIGNAL and has_room:
+            listed.append(_read_evidence(sample, finding))
+    scores = [evidence.change.score for evidence in listed]
+    blamed = [set(evidence.change.suffers_from) for evidence in listed]
+    for effect, services in zip(listed, blamed, strict=True):
+        below = find_paths(calls, [effect.change.service])
+        for number, cause in enumerate(listed):
+            if cause.change.service == effect.change.service:
+                continue
+            if _precedes(cause, effect):
+                services.add(cause.change.service)
+                scores[number] = max(scores[number], effect.change.score)
+            elif cause.change.service in below and _holds_up(cause.change, effect):
+                services.add(cause.change.service)
+    return [
+        replace(evidence, change=replace(evidence.change, score=round(score, 3), suffers_from=tuple(sorted(services))))
+        for evidence, score, services in zip(listed, scores, blamed, strict=True)
+    ]
+
+
+def _read_evidence(sample: Database, finding: Finding) -> Evidence:
+    rows = []
+    if finding.observations:
+        rows = sample.rows(
+            f"SELECT id, trace, at_ns FROM ({finding.observations}) JOIN spans USING (id) "
+            "WHERE bad AND during IS NOT false ORDER BY id",
+            **finding.parameters,
+        )
+    return Evidence(finding, finding.change, [row[0] for row in rows], {row[1]: row[2] for row in reversed(rows)})
+
+
+def _precedes(cause: Evidence, effect: Evidence) -> bool:
+    """Return whether most traces of the effect had gone wrong before, and the cause usually has that effect."""
+    earlier = sum(
+        at is not None and (first := cause.traces.get(trace)) is not None and first < at
+        for trace, at in effect.traces.items()
+    )
+    if not earlier or earlier < _MIN_OVERLAP * len(effect.traces):
+        return False
+    if effect.change.signal == "no_answer":
+        return False  # what a caller does about it, such as a retry, comes before its last failed call
+    # A harmless change of all requests, such as a new log line, precedes every error.
+    return cause.change.signal in {"errors", "no_answer"} or earlier >= 0.25 * len(cause.traces)
+
+
+def _holds_up(cause: Change, effect: Evidence) -> bool:
+    """Return whether a callee can explain a change of other traces: waiting for it takes a caller's workers."""
+    signal = effect.change.signal
+    if cause.score < max(MIN_SCORE, effect.change.score / 2):
+        return False
+    if signal == "logs" and not effect.traces:
+        return True
+    if signal in {"calls", "logs"}:
+        return cause.signal == "no_answer"
+    return signal == "network" and cause.signal in _WAITING - {"network"}

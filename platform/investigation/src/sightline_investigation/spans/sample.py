@@ -1,0 +1,165 @@
+"""Copies whole traces into a database of the analysis, and finds their structure.
+
+The table `spans` has, besides the columns of the input:
+
+- `id`, `parent`: row numbers, in order of time; `trace`: one key for its trace;
+- `during`: true in the window, false in the baseline, NULL for the context around them;
+- `request`, `operation`: the ID and the resource of the span with which its service was entered;
+- `peer`, `called`: the service or address that it calls, and the operation that answered;
+- `store`: the database or queue that it calls;
+- `self_ns`: its duration without the union of its children;
+- `counted`: whether it is in the even sample of its service; `weight`: how many traces its own stands for.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from sightline_investigation.spans import peers
+from sightline_investigation.spans.database import IN_ENV, MS
+
+if TYPE_CHECKING:
+    from sightline_investigation.spans.database import Database
+
+MAX_SPANS = 60_000
+"""Of the window, and of the baseline. Quiet services and failed spans add up to `_EXTRA_TRACES` each."""
+_EXTRA_TRACES, _EXTRA_PER_SERVICE = 1500, 200
+SPAN_ERROR = (
+    "left(concat_ws(': ', tags ->> '/error.type', coalesce(tags ->> '/error.message', tags ->> '/error.msg')), 500)"
+)
+"""SQL for the type and the beginning of the message of a span's error; empty if it has neither."""
+_MAX_DEPTH = 100
+_MARGIN_NS = 60_000 * MS
+_DRAW = "(hash(trace_lo) % 1000003 / 1000003)"
+_AROUND = f"(reference OR start_ns >= $since - {_MARGIN_NS} AND start_ns < $end + {_MARGIN_NS})"
+_ID = r"\b([0-9a-fA-F-]{16,}|[0-9]+)\b"
+
+
+def select_period(column: str) -> str:
+    """Return SQL for the rows of window and baseline."""
+    return f"{IN_ENV} AND (reference OR {column} >= $since AND {column} < $end)"
+
+
+def select_window(column: str) -> str:
+    """Return SQL that tells the rows of the window from those of the baseline."""
+    return f"(NOT reference AND {column} >= $start)"
+
+
+class Totals(NamedTuple):
+    """All spans of a service in the window or the baseline."""
+
+    spans: int
+    requests: int
+    errors: int
+    latency_ms: float | None
+
+
+_CHOOSE = f"""
+CREATE OR REPLACE TEMP TABLE totals AS
+SELECT service, {select_window("start_ns")} AS during, count(*) AS spans, count_if(entry) AS requests,
+    count_if(entry AND error) AS errors, avg(duration_ns) FILTER (entry) / {MS} AS latency, count_if(error) AS failed
+FROM input_spans WHERE {select_period("start_ns")} GROUP BY ALL;
+
+CREATE OR REPLACE TEMP TABLE rates AS
+SELECT service, during, least(1, greatest(even, extra / if(requests > 0, requests, spans))) AS rate,
+    least(1, greatest(rate, extra / greatest(failed, 1))) AS error_rate
+FROM (SELECT *, $max_spans / sum(spans) OVER period AS even,
+        least({_EXTRA_PER_SERVICE}, {_EXTRA_TRACES} / count(*) OVER period) AS extra
+    FROM totals WINDOW period AS (PARTITION BY during));
+
+CREATE OR REPLACE TEMP TABLE chosen AS
+SELECT trace_lo, 1 / max(if(error, error_rate, rate)) AS weight
+FROM input_spans s JOIN rates r ON r.service = s.service AND r.during = {select_window("start_ns")}
+WHERE {select_period("start_ns")} AND {_DRAW} < if(error, error_rate, rate) GROUP BY ALL
+"""
+_COPY = f"""
+SELECT trace_lo, trace_hi, span_id, parent_id, service, left(resource, 120) AS resource, kind, start_ns, duration_ns,
+    error, entry, status_code, version, reference, weight,
+    CASE WHEN {select_period("start_ns")} THEN {select_window("start_ns")} END AS during,
+    CASE WHEN kind IN ('client', 'producer') THEN {peers.ADDRESS} END AS address,
+    CASE WHEN kind IN ('client', 'producer') THEN {peers.PEER_SERVICE} END AS peer_service,
+    CASE kind WHEN 'client' THEN {peers.DATABASE} WHEN 'producer' THEN {peers.QUEUE} END AS system,
+    CASE WHEN error THEN {SPAN_ERROR} ELSE '' END AS message
+FROM input_spans JOIN chosen USING (trace_lo) WHERE {_AROUND}
+"""
+_BUILD = f"""
+CREATE TABLE numbered AS
+WITH names AS (
+    SELECT resource, regexp_replace(regexp_replace(resource, '{_ID}', '?', 'g'), '\\s+', ' ', 'g') AS name
+    FROM (SELECT DISTINCT resource FROM raw)),
+once AS (SELECT min(rowid) AS kept FROM raw GROUP BY reference, trace_lo, span_id)
+SELECT raw.* REPLACE (coalesce(name, '') AS resource), hash(trace_lo, reference) AS trace,
+    row_number() OVER (ORDER BY start_ns, trace_lo, span_id, reference)::INTEGER AS id
+FROM raw SEMI JOIN once ON kept = raw.rowid LEFT JOIN names USING (resource);
+
+DROP TABLE raw;
+
+CREATE TABLE links AS
+SELECT s.id, p.id AS parent, s.kind = 'consumer' OR coalesce(p.kind = 'producer', false) AS queued,
+    s.entry OR coalesce(p.service <> s.service, s.parent_id = 0) AS entry,
+    greatest(s.start_ns, p.start_ns) AS low, least(s.start_ns + s.duration_ns, p.start_ns + p.duration_ns) AS high,
+    s.duration_ns, p.service <> s.service AS remote, s.service, s.resource
+FROM numbered s LEFT JOIN numbered p ON p.trace = s.trace AND p.span_id = s.parent_id AND p.id <> s.id;
+
+CREATE TABLE children AS
+SELECT parent AS id, count(*) AS children,
+    -- The clocks of two hosts differ, so only the duration of a single callee is used.
+    if(count(*) = 1 AND bool_and(remote), max(duration_ns), sum(greatest(high - greatest(low, reached), 0))) AS covered,
+    CASE WHEN count(*) = 1 AND bool_and(remote) THEN min(service) END AS callee, min(resource) AS called
+FROM (SELECT *, max(high) OVER (PARTITION BY parent ORDER BY low, id ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
+    AS reached FROM links WHERE parent IS NOT NULL AND NOT queued) GROUP BY parent;
+
+CREATE TABLE spans AS
+WITH RECURSIVE owners AS (
+    SELECT id, id AS request, resource AS operation, 0 AS depth FROM links WHERE entry
+    UNION ALL SELECT l.id, request, operation, depth + 1 FROM owners o JOIN links l ON l.parent = o.id
+    WHERE NOT l.entry AND depth < {_MAX_DEPTH}),
+joined AS (
+    SELECT s.* REPLACE (l.entry AS entry), parent, queued, request, operation, depth,
+        coalesce(children, 0) AS children, greatest(s.duration_ns - coalesce(covered, 0), 0)::BIGINT AS self_ns,
+        CASE WHEN NOT l.entry OR kind = 'client' THEN callee END AS answered,
+        CASE WHEN answered IS NOT NULL THEN called END AS called
+    FROM numbered s JOIN links l USING (id) JOIN owners USING (id) LEFT JOIN children USING (id)),
+by_address AS (
+    SELECT address, min(answered) AS known FROM joined GROUP BY ALL HAVING min(answered) = max(answered)),
+by_name AS (
+    SELECT service, operation, resource, address, min(answered) AS known FROM joined GROUP BY ALL
+    HAVING min(answered) = max(answered) AND avg((answered IS NOT NULL)::INT) FILTER (NOT during) > 0.9)
+SELECT s.* EXCLUDE (address, peer_service, system, answered, parent_id) REPLACE (r.during AS during),
+    CASE WHEN s.system <> 'sqlite' THEN coalesce(s.peer_service, s.system) END AS store,
+    coalesce(answered, CASE WHEN children = 0 AND s.system IS NULL
+        THEN coalesce(a.known, n.known, s.peer_service, s.address) END) AS peer,
+    coalesce({_DRAW.replace("trace_lo", "s.trace_lo")} < rate, false) AS counted
+FROM joined s JOIN numbered r ON r.id = s.request LEFT JOIN by_address a ON a.address = s.address
+LEFT JOIN by_name n ON n.service = s.service AND n.operation = s.operation AND n.resource = s.resource
+    AND n.address IS NOT DISTINCT FROM s.address
+LEFT JOIN rates ON rates.service = s.service AND rates.during = r.during;
+
+DROP TABLE numbered;
+
+CREATE TABLE requests AS
+SELECT s.id, s.trace, s.service, s.operation, s.start_ns, s.start_ns + s.duration_ns AS end_ns, s.error, s.during,
+    s.counted, s.weight, s.queued, s.parent, s.status_code, s.reference, p.request AS caller, p.service AS calling
+FROM spans s LEFT JOIN spans p ON p.id = s.parent WHERE s.entry
+"""
+
+
+def load_sample(source: Database, sample: Database) -> dict[tuple[str, bool], Totals]:
+    """Fill `spans` and `requests`. Return the exact totals by service and `during`."""
+    source.run(_CHOOSE, max_spans=MAX_SPANS)
+    source.copy("FROM rates", sample, "rates")
+    source.copy(_COPY, sample, "raw")
+    sample.run(_BUILD)
+    return {(row[0], row[1]): Totals(*row[2:6]) for row in source.rows("FROM totals")}
+
+
+def list_calls(sample: Database) -> frozenset[tuple[str, str]]:
+    """Return who calls whom. A consumer depends on its queue, too."""
+    return frozenset(
+        sample.rows(
+            "FROM (SELECT calling AS caller, service AS callee FROM requests "
+            "UNION SELECT service, coalesce(peer, store) FROM spans "
+            "UNION SELECT r.service, store FROM requests r JOIN spans p ON p.id = r.parent WHERE r.queued) "
+            "WHERE caller <> callee"
+        )
+    )
