@@ -35,6 +35,7 @@ class Event:
     kind: Literal["alert", "deployment", "onset", "error"]
     text: str
     service: str = ""
+    env: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +49,7 @@ class Question:
         end: None is now, or the end of the data in files.
         symptom: what the alerts measure, if it is known.
         events: the alerts, and the deployments that the source knows of.
+        route: the alerts' route, as metrics are tagged with it: `/orders/:id`.
     """
 
     services: tuple[str, ...] = ()
@@ -56,6 +58,7 @@ class Question:
     end: int | None = None
     symptom: Literal["errors", "latency", ""] = ""
     events: tuple[Event, ...] = ()
+    route: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,6 +11,7 @@ from sightline_investigation.spans.charts import chart_finding, chart_requests
 from sightline_investigation.spans.comparison import compare
 from sightline_investigation.spans.examples import find_log, find_request, find_span, find_tags
 from sightline_investigation.spans.findings import score_rates, score_shares
+from sightline_investigation.spans.precedence import normalize_route
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -35,24 +36,28 @@ def investigate(connection: Any, question: Question) -> Report:
 
 
 def select_changes(comparison: Comparison, question: Question) -> list[Change]:
-    """Return the changes that can explain the symptom; those of another kind count half.
+    """Return the changes that can explain the symptom; those of another kind or route count less.
 
     They are in the services that it calls, and in what these suffer from. A change of its traffic can come from any
     service that is connected with it.
     """
-    changes = [evidence.change for evidence in comparison.evidence]
+    routes = {(service, normalize_route(question.route)) for service in question.services if question.route}
+    on_route = any(routes & evidence.routes for evidence in comparison.evidence)
+    changes = []
+    for evidence in comparison.evidence:
+        change, score = evidence.change, evidence.change.score
+        if on_route and evidence.routes and not routes & evidence.routes:
+            score = min(score, 1)
+        elif change.signal in _OTHER_SYMPTOM[question.symptom]:
+            score = min(score, (score + 1) / 2)
+        changes.append(replace(change, score=score))
     if question.services:
         calls = {*comparison.calls, *((change.service, other) for change in changes for other in change.suffers_from)}
         if any(_has_other_traffic(comparison, service) for service in question.services):
             calls |= {(callee, caller) for caller, callee in calls}
         related = find_paths(calls, question.services)
         changes = [change for change in changes if change.service in related]
-    return [
-        replace(change, score=min(change.score, (change.score + 1) / 2))
-        if change.signal in _OTHER_SYMPTOM[question.symptom]
-        else change
-        for change in changes
-    ]
+    return changes
 
 
 def write_report(comparison: Comparison, question: Question, changes: Sequence[Change]) -> Report:
@@ -123,7 +128,7 @@ def _count(comparison: Comparison, service: str, *, during: bool = True) -> Requ
     totals = comparison.totals.get((service, during))
     if totals is None:
         return Requests(0, 0, 0, None)
-    seconds = comparison.periods.window.seconds if during else comparison.coverage[False].seconds
+    seconds = comparison.window_s if during else comparison.coverage[False].seconds
     return Requests(totals.requests, totals.errors, totals.requests / seconds, totals.latency_ms)
 
 
@@ -131,7 +136,7 @@ def _has_other_traffic(comparison: Comparison, service: str) -> bool:
     before, after = _count(comparison, service, during=False), _count(comparison, service)
     if not before.count or 0.6 < after.per_second / before.per_second < 2:
         return False
-    seconds = comparison.coverage[False].seconds, comparison.periods.window.seconds
+    seconds = comparison.coverage[False].seconds, comparison.window_s
     return score_rates(before.count, seconds[0], after.count, seconds[1]) >= 0.5
 
 

@@ -39,7 +39,9 @@ def chart_finding(comparison: Comparison, finding: Finding) -> Iterator[Chart]:
     if finding.observations:
         table = f"({finding.observations}) JOIN spans USING (id)"
         value = "quantile_disc(value, $quantile)" if change.unit == "ms" else "sum(value * weight) / sum(weight)"
-        yield from _draw(comparison, comparison.sample, table, [(change.text, change.unit, value)], **finding.parameters)
+        yield from _draw(
+            comparison, comparison.sample, table, [(change.text, change.unit, value)], **finding.parameters
+        )
     elif change.signal == "traffic":
         yield chart_requests(comparison, change.service)[0]
     elif change.signal in {"cpu", "memory"}:

@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from sightline_investigation.spans.sample import Totals
 
 COMMON_SLOWDOWN = 2
+_MIN_COVERAGE_S = 5
 _MEMORY = "400MB"
 
 
@@ -43,6 +44,7 @@ class Comparison:
     sample: Database
     env: str
     periods: Periods
+    window_s: float
     coverage: Mapping[bool, services.Coverage]
     totals: Mapping[tuple[str, bool], Totals]
     calls: frozenset[tuple[str, str]]
@@ -52,8 +54,10 @@ class Comparison:
 
 
 @contextmanager
-def compare(connection: Any, question: Question) -> Iterator[Comparison]:
+def compare(connection: Any, question: Question, *, live: bool = False) -> Iterator[Comparison]:
     """Compare the telemetry in the tables of `tables.py`. The connection is only scanned, so it needs little memory.
+
+    Unless the data is `live`, it may begin or end inside the window, which is no change of traffic.
 
     Raises:
         SightlineError: the environment or a service is unknown.
@@ -67,7 +71,7 @@ def compare(connection: Any, question: Question) -> Iterator[Comparison]:
     with tempfile.TemporaryDirectory() as spill:
         config = {"memory_limit": _MEMORY, "threads": 2, "temp_directory": spill, "autoinstall_known_extensions": False}
         with closing(duckdb.connect(config=config)) as own:
-            yield _compare(source, Database(own), question, periods, list(gaps))
+            yield _compare(source, Database(own, source.parameters), question, periods, list(gaps), live=live)
 
 
 def _find_end(source: Database) -> int:
@@ -79,18 +83,24 @@ def _find_end(source: Database) -> int:
     return int(end) // MS + 1
 
 
-def _compare(source: Database, sample: Database, question: Question, periods: Periods, gaps: list[Gap]) -> Comparison:
-    window = periods.window
+def _compare(
+    source: Database, sample: Database, question: Question, periods: Periods, gaps: list[Gap], *, live: bool
+) -> Comparison:
+    window, env = periods.window, source.parameters["env"]
     totals, logged, usages = load_sample(source, sample), load_logs(source, sample), services.read_usage(source)
     traced = services.measure_coverage(source, "input_spans", "start_ns")
     coverage = traced or services.measure_coverage(source, "input_logs", "at_ns")
+    window_s = window.seconds
+    if not live and True in coverage and _MIN_COVERAGE_S <= coverage[True].seconds < 0.9 * window_s:
+        window_s = coverage[True].seconds
+        gaps.append(Gap("window", f"the data covers {window_s:.0f} of its {window.seconds:.0f} seconds"))
     find_origins(sample, question.services)
     findings, slowdown = compare_durations(sample, name_slowest=question.symptom == "latency")
     slower = slowdown >= COMMON_SLOWDOWN or _names_cause(findings)
     findings += [*compare_errors(sample), *compare_steps(sample), *map(Finding, compare_usage(usages))]
     if baseline := coverage.get(False):
-        findings += compare_untraced_logs(sample, baseline.seconds, window.seconds)
-        findings += services.compare_traffic(sample, totals, baseline.seconds, window, slower=slower)
+        findings += compare_untraced_logs(sample, baseline.seconds, window_s)
+        findings += services.compare_traffic(sample, totals, baseline.seconds, window_s, window.start, slower=slower)
     if question.symptom == "errors" and not _names_cause(findings):
         standing = [found for found in compare_errors(sample, changed_only=False) if found.change.after >= 0.05]
         findings = [found for found in findings if found.change.signal not in {"errors", "no_answer"}] + standing
@@ -101,7 +111,9 @@ def _compare(source: Database, sample: Database, question: Question, periods: Pe
     deployments = [
         event
         for event in question.events
-        if event.kind == "deployment" and window.start - services.RECENT <= event.at < window.end
+        if event.kind == "deployment"
+        and event.env in {env, ""}
+        and window.start - services.RECENT <= event.at < window.end
     ]
     for service in {event.service for event in deployments} - {event.service for _, event in versions}:
         findings.append(_describe_deployment(sample, service, max(e.at for e in deployments if e.service == service)))
@@ -114,8 +126,7 @@ def _compare(source: Database, sample: Database, question: Question, periods: Pe
     calls = list_calls(sample)
     evidence = weigh(sample, findings, calls)
     deployments += [event for _, event in versions]
-    env = source.parameters["env"]
-    return Comparison(source, sample, env, periods, coverage, totals, calls, evidence, deployments, gaps)
+    return Comparison(source, sample, env, periods, window_s, coverage, totals, calls, evidence, deployments, gaps)
 
 
 def _describe_deployment(sample: Database, service: str, at: int) -> Finding:

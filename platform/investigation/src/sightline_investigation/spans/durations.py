@@ -87,6 +87,12 @@ def compare_durations(sample: Database, *, name_slowest: bool) -> tuple[list[Fin
     compared = [series for series in listed if min(len(series.before), len(series.after)) >= _MIN_SLOW]
     common = _find_common_factors(compared)
     found = {series.key: finding for series in compared if (finding := _compare(series, common))}
+    # Of two clear rises, the one that costs more time in all comes first.
+    costs = {s.key: max(sum(s.after) - len(s.after) * median(s.before), 1) for s in compared if s.key in found}
+    for key, finding in found.items():
+        score = finding.change.score
+        score = min(score, MIN_SCORE + max(score - MIN_SCORE, 0) * (costs[key] / max(costs.values())) ** 0.25)
+        found[key] = replace(finding, change=replace(finding.change, score=score))
     findings = list(_assign(compared, found))
     if name_slowest:
         total = sum(sum(series.after) for series in listed if series.part != "store") or 1

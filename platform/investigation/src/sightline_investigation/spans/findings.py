@@ -37,10 +37,20 @@ class Finding:
 
 
 def score_shares(before: float, of_before: float, after: float, of_after: float) -> float:
-    """Return the score of the difference between two shares, by a G-test. It grows slowly beyond 1."""
+    """Return the score of the difference between two shares."""
+    return score_evidence(weigh_shares(before, of_before, after, of_after))
+
+
+def weigh_shares(before: float, of_before: float, after: float, of_after: float) -> float:
+    """Return the log-likelihood ratio of a G-test for two shares."""
     apart = _log_likelihood(before, of_before) + _log_likelihood(after, of_after)
-    evidence = max(apart - _log_likelihood(before + after, of_before + of_after), 0) / MIN_EVIDENCE
-    return evidence if evidence < 1 else min(1 + 2 * math.log(evidence), MAX_SCORE)
+    return max(apart - _log_likelihood(before + after, of_before + of_after), 0)
+
+
+def score_evidence(evidence: float) -> float:
+    """Return the score of a log-likelihood ratio. It grows slowly beyond 1."""
+    ratio = evidence / MIN_EVIDENCE
+    return ratio if ratio < 1 else min(1 + 2 * math.log(ratio), MAX_SCORE)
 
 
 def score_rates(before: float, before_s: float, after: float, after_s: float) -> float:

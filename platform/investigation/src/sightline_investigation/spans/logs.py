@@ -15,7 +15,8 @@ if TYPE_CHECKING:
 
 MAX_LINES = 60_000
 """With a trace, and without one."""
-_WORDS = 14
+_WORDS, _ERROR_WORDS = 14, 24
+"""A pattern is the first words of a line: values follow. Frameworks begin all their errors alike."""
 _MIN_RATIO = 10
 _VARIABLE = r"[\w-]*\d[\w.:-]*|=[^\s,;)\]}]+|\S+@\S+"
 _WORD = r"\pL[\pL_./-]*"
@@ -36,7 +37,8 @@ _BUILD = f"""
 CREATE TABLE logs AS
 WITH patterns AS (
     SELECT message, level, {_SEVERITY} AS severity, array_to_string(
-        regexp_extract_all(regexp_replace(message, '{_VARIABLE}', ' ', 'g'), '{_WORD}')[:{_WORDS}], ' ') AS pattern
+        regexp_extract_all(regexp_replace(message, '{_VARIABLE}', ' ', 'g'), '{_WORD}')
+        [:if(severity = 2, {_ERROR_WORDS}, {_WORDS})], ' ') AS pattern
     FROM (SELECT DISTINCT message, level FROM lines))
 SELECT l.* REPLACE (coalesce(s.during, l.during) AS during), severity, pattern, request, trace
 FROM lines l JOIN patterns USING (message, level) LEFT JOIN spans s USING (reference, trace_lo, span_id);

@@ -80,7 +80,8 @@ def choose_periods(source: Database, question: Question, end: int) -> Periods:
     """Return the window that was asked for, else the one from the onset, else a recent one."""
     if question.start is not None:
         return Periods(question.start - BASELINE, Window(question.start, end))
-    alerted = min((event.at for event in question.events if event.kind == "alert" and event.at <= end), default=None)
+    alerted = max((event.at for event in question.events if event.kind == "alert" and event.at <= end), default=None)
+    # An alert that has fired for days must not hide the newest one.
     anchor = end if alerted is None else max(alerted, end - 24 * BASELINE)
     ((first, has_reference),) = source.rows(
         f"SELECT min(start_ns) FILTER (NOT reference) // {MS}, bool_or(reference) FROM input_spans "
@@ -112,8 +113,8 @@ def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[
         "SELECT service, (start_ns - $start) // $step AS slot, count(*) AS requests, count_if(error) AS errors, "
         f"sum(ln(duration_ns / {MS} + 5)) AS logarithms, sum(duration_ns / {MS} + 5) AS total FROM input_spans "
         f"WHERE entry AND NOT reference AND {IN_ENV} AND start_ns >= $start AND start_ns < $end GROUP BY ALL) "
-        "GROUP BY ALL ORDER BY list_contains($services, service) DESC, sum(errors) DESC, sum(requests) DESC, service "
-        f"LIMIT {_MAX_SERVICES}",
+        "GROUP BY service ORDER BY list_contains($services, service) DESC, sum(errors) DESC, sum(requests) DESC, "
+        f"service LIMIT {_MAX_SERVICES}",
         start=data.start * MS,
         end=data.end * MS,
         step=step * MS,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import re
 from collections import Counter
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
@@ -23,12 +25,16 @@ _WAITING = frozenset({"self_time", "latency", "network", "no_answer", "cpu"})
 
 @dataclass(frozen=True, slots=True)
 class Evidence:
-    """A finding with its bad spans in the window, in order of time, and when each of their traces went wrong."""
+    """A finding with its bad spans in the window, in order of time, and when each of their traces went wrong.
+
+    `routes` has the service and the route of each request in those traces.
+    """
 
     finding: Finding
     change: Change
     spans: Sequence[int]
     traces: Mapping[int, int | None]
+    routes: frozenset[tuple[str, str]]
 
 
 def weigh(sample: Database, findings: Iterable[Finding], calls: Collection[tuple[str, str]]) -> list[Evidence]:
@@ -45,13 +51,16 @@ def weigh(sample: Database, findings: Iterable[Finding], calls: Collection[tuple
     blamed = [set(evidence.change.suffers_from) for evidence in listed]
     for effect, services in zip(listed, blamed, strict=True):
         below = find_paths(calls, [effect.change.service])
+        above = find_paths(((callee, caller) for caller, callee in calls), [effect.change.service])
         for number, cause in enumerate(listed):
             if cause.change.service == effect.change.service:
                 continue
             if _precedes(cause, effect):
                 services.add(cause.change.service)
                 scores[number] = max(scores[number], effect.change.score)
-            elif cause.change.service in below and _holds_up(cause.change, effect):
+            elif (cause.change.service in below and _holds_up(cause.change, effect)) or (
+                cause.change.service in above and _changes_mix(cause, effect)
+            ):
                 services.add(cause.change.service)
     return [
         replace(evidence, change=replace(evidence.change, score=round(score, 3), suffers_from=tuple(sorted(services))))
@@ -67,7 +76,19 @@ def _read_evidence(sample: Database, finding: Finding) -> Evidence:
             "WHERE bad AND during IS NOT false ORDER BY id",
             **finding.parameters,
         )
-    return Evidence(finding, finding.change, [row[0] for row in rows], {row[1]: row[2] for row in reversed(rows)})
+    traces = {trace: at for _, trace, at in reversed(rows)}
+    requests = sample.rows(
+        "SELECT DISTINCT service, operation FROM requests "
+        """WHERE trace IN (SELECT unnest(from_json($traces, '["UBIGINT"]')))""",
+        traces=json.dumps(list(traces)),
+    )
+    routes = frozenset((service, normalize_route(operation)) for service, operation in requests)
+    return Evidence(finding, finding.change, [row[0] for row in rows], traces, routes)
+
+
+def normalize_route(text: str) -> str:
+    """Return the path of a route or a resource, with the parameters of all frameworks written alike."""
+    return re.sub(r"<[^<>]*>|\{[^{}]*\}|:\w+", ":", text.rpartition(" ")[2].lower())
 
 
 def _precedes(cause: Evidence, effect: Evidence) -> bool:
@@ -94,3 +115,17 @@ def _holds_up(cause: Change, effect: Evidence) -> bool:
     if signal in {"calls", "logs"}:
         return cause.signal == "no_answer"
     return signal == "network" and cause.signal in _WAITING - {"network"}
+
+
+def _changes_mix(cause: Evidence, effect: Evidence) -> bool:
+    """Return whether a caller that skips calls in other traces has only changed the mix of a callee's requests."""
+    change = effect.change
+    was_mixed = change.unit == "per_request" or 0.05 < (change.before or 0) < 0.95
+    return (
+        cause.change.signal in {"calls", "errors"}
+        and cause.change.score >= max(MIN_SCORE, change.score / 2)
+        and change.signal in {"calls", "logs"}
+        and was_mixed
+        and not effect.finding.title
+        and len(cause.traces.keys() - effect.traces.keys()) >= len(effect.traces)
+    )

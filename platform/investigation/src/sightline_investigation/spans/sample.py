@@ -76,9 +76,7 @@ _COPY = f"""
 SELECT trace_lo, trace_hi, span_id, parent_id, service, left(resource, 120) AS resource, kind, start_ns, duration_ns,
     error, entry, status_code, version, reference, weight,
     CASE WHEN {select_period("start_ns")} THEN {select_window("start_ns")} END AS during,
-    CASE WHEN kind IN ('client', 'producer') THEN {peers.ADDRESS} END AS address,
-    CASE WHEN kind IN ('client', 'producer') THEN {peers.PEER_SERVICE} END AS peer_service,
-    CASE kind WHEN 'client' THEN {peers.DATABASE} WHEN 'producer' THEN {peers.QUEUE} END AS system,
+    CASE WHEN kind IN ('client', 'producer') THEN {peers.PEER} END AS target,
     CASE WHEN error THEN {SPAN_ERROR} ELSE '' END AS message
 FROM input_spans JOIN chosen USING (trace_lo) WHERE {_AROUND}
 """
@@ -88,7 +86,8 @@ WITH names AS (
     SELECT resource, regexp_replace(regexp_replace(resource, '{_ID}', '?', 'g'), '\\s+', ' ', 'g') AS name
     FROM (SELECT DISTINCT resource FROM raw)),
 once AS (SELECT min(rowid) AS kept FROM raw GROUP BY reference, trace_lo, span_id)
-SELECT raw.* REPLACE (coalesce(name, '') AS resource), hash(trace_lo, reference) AS trace,
+SELECT raw.* EXCLUDE (target) REPLACE (coalesce(name, '') AS resource), hash(trace_lo, reference) AS trace,
+    target.address, target.service AS peer_service, coalesce(target.database, target.queue) AS system,
     row_number() OVER (ORDER BY start_ns, trace_lo, span_id, reference)::INTEGER AS id
 FROM raw SEMI JOIN once ON kept = raw.rowid LEFT JOIN names USING (resource);
 

@@ -49,7 +49,13 @@ def measure_coverage(source: Database, table: str, column: str) -> dict[bool, Co
 
 
 def compare_traffic(
-    sample: Database, totals: Mapping[tuple[str, bool], Totals], before_s: float, window: Window, *, slower: bool
+    sample: Database,
+    totals: Mapping[tuple[str, bool], Totals],
+    before_s: float,
+    after_s: float,
+    start: int,
+    *,
+    slower: bool,
 ) -> Iterator[Finding]:
     """Yield the services at which traces begin that fell silent or have a surge, which is a cause if `slower`."""
     rows = sample.rows(
@@ -59,12 +65,12 @@ def compare_traffic(
     )
     for service, slots, last in rows:
         before, after = (totals[service, side].requests if (service, side) in totals else 0 for side in (False, True))
-        if not before or slots < 5 or window.end - window.start < 2 * EXPORT_DELAY:
+        if not before or slots < 5 or after_s * 1000 < 2 * EXPORT_DELAY:
             continue
-        usual, now = before / before_s, after / window.seconds
-        score = score_rates(before, before_s, after, window.seconds)
+        usual, now = before / before_s, after / after_s
+        score = score_rates(before, before_s, after, after_s)
         # A job that runs now and then, or has ended long ago, is not silent.
-        steady = slots * 10 >= before_s / 2 and last is not None and last >= window.start - MINUTE
+        steady = slots * 10 >= before_s / 2 and last is not None and last >= start - MINUTE
         if now <= _SILENT * usual and steady:
             score, title = min(score, 5), f"{service} is silent: it is down, or no requests reach it"
         elif now >= _SURGE * usual:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import math
+from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
 from sightline_investigation.model import Change
 from sightline_investigation.spans.database import MS
-from sightline_investigation.spans.findings import Finding, score_shares
-from sightline_investigation.spans.periods import EXPORT_DELAY
+from sightline_investigation.spans.findings import Finding, score_evidence, weigh_shares
+from sightline_investigation.spans.periods import EXPORT_DELAY, MINUTE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -20,18 +21,31 @@ _MIN_RATIO = 5
 """By which the share of the unusual requests must rise: the mix of requests varies."""
 _MIN_MULTIPLE = 2.5
 _MAX_SCORE = 6.0
+_RARE, _REGULAR = 0.02, 0.5
+_NEW_ERROR, _FAMILIAR_ERROR, _OPTIONAL_STEP = 2, 0.25, 0.4
+"""The weight of evidence. Errors that a system has anyway come in bursts, and so do kinds of requests."""
+_HARMFUL = frozenset({"error", "status", "empty"})
 _BUILD = f"""
+CREATE TABLE familiar AS
+-- An error from just before the window may be the beginning of the incident.
+SELECT DISTINCT pattern FROM logs WHERE severity = 2 AND (reference OR at_ns BETWEEN 1 AND $start - {2 * MINUTE * MS});
+
 CREATE TABLE subjects AS
-WITH served AS (SELECT id, trace, service, operation, during, end_ns FROM requests WHERE counted),
+WITH served AS (SELECT id, trace, service, operation, during, reference, end_ns FROM requests WHERE counted),
+-- A request that fails as usual skips steps, which is no change of its own.
+clean AS (FROM served ANTI JOIN (SELECT trace FROM logs SEMI JOIN familiar USING (pattern)) USING (trace)),
 sent AS (
-    SELECT id, trace, service, resource, during, start_ns + duration_ns AS end_ns, kind, peer FROM spans
-    WHERE counted AND NOT error AND (reference OR end_ns < (SELECT max(end_ns) FROM served WHERE during) - {EXPORT_DELAY * MS}))
-SELECT 'request' AS population, * FROM served
+    SELECT id, trace, service, resource, during, reference, start_ns + duration_ns AS end_ns, kind, peer FROM spans
+    WHERE counted AND NOT error
+        AND (reference OR end_ns < (SELECT max(end_ns) FROM served WHERE during) - {EXPORT_DELAY * MS}))
+SELECT 'request' AS population, * FROM clean
+UNION ALL SELECT 'any', * FROM served WHERE $quiet OR trace IN (SELECT trace FROM logs)
 -- Logs are late, sampled or missing for reasons of their own.
-UNION ALL SELECT 'logged', * FROM served WHERE trace IN (SELECT trace FROM logs)
+UNION ALL SELECT 'logged', * FROM clean WHERE trace IN (SELECT trace FROM logs)
 UNION ALL SELECT 'message', * EXCLUDE (kind, peer) FROM sent WHERE kind = 'producer'
 -- Without kinds, there may be no status either: the missing child is the only sign of a failed call.
-UNION ALL SELECT 'call', id, trace, service, peer, during, end_ns FROM sent WHERE kind = 'internal' AND peer IS NOT NULL;
+UNION ALL SELECT 'call', id, trace, service, peer, during, reference, end_ns FROM sent
+WHERE kind = 'internal' AND peer IS NOT NULL;
 
 CREATE TABLE steps AS
 WITH events AS (
@@ -41,12 +55,12 @@ WITH events AS (
     FROM requests r JOIN spans p ON p.id = r.parent WHERE p.peer IS NULL AND NOT r.queued AND r.service <> p.service
     UNION ALL SELECT 'request', id, 'status', status_code::VARCHAR, end_ns FROM requests
     WHERE status_code >= 300 AND NOT error
-    UNION ALL SELECT if(severity > 0 AND $quiet, 'request', 'logged'), request, if(severity = 2, 'error', 'log'),
+    UNION ALL SELECT if(severity = 2 OR $quiet, 'any', 'logged'), request, if(severity = 2, 'error', 'log'),
         pattern, at_ns FROM logs
     UNION ALL SELECT 'logged', request, 'empty', unnest(empty_fields), at_ns FROM logs
     UNION ALL SELECT 'message', parent, 'consumer', service, start_ns FROM requests WHERE queued
     UNION ALL SELECT 'call', id, 'answer', peer, start_ns FROM spans WHERE called IS NOT NULL)
-SELECT population, service, operation, kind, name, id, during, count(*) AS times, min(at_ns) AS at_ns
+SELECT population, service, operation, kind, name, id, during, reference, count(*) AS times, min(at_ns) AS at_ns
 FROM events JOIN subjects USING (population, id) GROUP BY ALL
 """
 _COUNTS = """
@@ -54,22 +68,16 @@ WITH sizes AS (
     SELECT population, service, operation, count_if(NOT during) AS of_before, count_if(during) AS of_after,
         count(DISTINCT trace) / count(*) AS independence
     FROM subjects GROUP BY ALL HAVING of_before > 0 AND of_after > 0),
-usual AS (
-    SELECT population, service, operation, kind, name,
-        quantile_disc(times, 0.75) FILTER (NOT during) AS usual_times FROM steps GROUP BY ALL HAVING count(*) >= 3)
-SELECT population, service, operation, kind, name, of_before, of_after, independence, usual_times,
-    count_if(NOT during), count_if(during),
-    count(*) FILTER (NOT during AND times >= $multiple * usual_times),
-    count(*) FILTER (during AND times >= $multiple * usual_times),
-    count(*) FILTER (NOT during AND times * 2 <= usual_times), count(*) FILTER (during AND times * 2 <= usual_times),
-    coalesce(sum(times) FILTER (NOT during), 0) / of_before, coalesce(sum(times) FILTER (during), 0) / of_after
-FROM steps JOIN usual USING (population, service, operation, kind, name)
-JOIN sizes USING (population, service, operation)
-GROUP BY population, service, operation, kind, name, of_before, of_after, independence, usual_times
+counts AS (
+    SELECT population, service, operation, kind, name, times, count_if(reference) AS given,
+        count_if(NOT during) AS before, count_if(during) AS after FROM steps GROUP BY ALL)
+SELECT population, service, operation, kind, name, of_before, of_after, independence, name IN (FROM familiar),
+    list([times, given, before, after])
+FROM counts JOIN sizes USING (population, service, operation) GROUP BY ALL HAVING sum(before + after) >= 3
 """
 _OBSERVATIONS = """
-SELECT s.id, if($low = 1 AND at_ns > 0, least(at_ns, end_ns), end_ns) AS at_ns,
-    least(coalesce(times, 0), $cap) AS value, coalesce(times, 0) BETWEEN $low AND $high AS bad
+SELECT s.id, if($appears AND at_ns > 0, least(at_ns, end_ns), end_ns) AS at_ns,
+    least(coalesce(times, 0), $cap) AS value, list_contains($times, coalesce(times, 0)) AS bad
 FROM subjects s LEFT JOIN (FROM steps WHERE kind = $kind AND name = $name) USING (population, id)
 WHERE s.population = $population AND s.service = $service AND s.operation = $operation
 """
@@ -85,13 +93,20 @@ _KINDS: dict[str, tuple[Signal, str]] = {
 }
 _TITLES = {
     "consumer": "{name} does not process its messages",
+    "error": "{service} logs errors",
     "empty": "Empty results in {service}",
     "status": "{service} answers with status {name}",
 }
 
 
 class _Step(NamedTuple):
-    """How many requests of an operation have a step: at all, many times as often as usual, or half as often."""
+    """A step of an operation.
+
+    Attributes:
+        independence: traces per request.
+        familiar: it is an error that the baseline has, too, in any service.
+        counts: how often a request has it, and the number of such requests in reference, baseline and window.
+    """
 
     population: str
     service: str
@@ -101,15 +116,19 @@ class _Step(NamedTuple):
     of_before: int
     of_after: int
     independence: float
-    usual_times: int | None
-    before: int
-    after: int
-    many_before: int
-    many_after: int
-    few_before: int
-    few_after: int
-    mean_before: float
-    mean_after: float
+    familiar: bool
+    counts: list[list[int]]
+
+
+class _Shift(NamedTuple):
+    """A rise in the share of the requests that have a step one of `times` times."""
+
+    step: _Step
+    direction: str
+    times: list[int]
+    usual: float
+    now: float
+    evidence: float
 
 
 def compare_steps(sample: Database) -> Iterator[Finding]:
@@ -117,39 +136,70 @@ def compare_steps(sample: Database) -> Iterator[Finding]:
     # Where only problems are logged, a trace without lines is a healthy one.
     ((quiet,),) = sample.rows("SELECT count(*) = 0 FROM logs WHERE traced AND severity = 0")
     sample.run(_BUILD, quiet=quiet)
-    for step in map(_Step._make, sample.rows(_COUNTS, multiple=_MIN_MULTIPLE)):
-        without = step.of_before - step.before, step.of_after - step.after
-        if step.kind not in {"consumer", "answer"} and (score := _score(step, step.before, step.after)):
-            yield _describe(step, score, 1, math.inf, counted=step.mean_after > 2 and step.kind in {"span", "call"})
-        if step.kind not in {"error", "status", "empty"} and (score := _score(step, *without, vanished=True)):
-            yield _describe(step, score, 0, 0)
-        if step.kind in {"span", "call"} and step.usual_times:
-            if score := _score(step, step.many_before, step.many_after):
-                yield _describe(step, score, _MIN_MULTIPLE * step.usual_times, math.inf, counted=True)
-            if score := _score(step, step.few_before, step.few_after, vanished=True):
-                yield _describe(step, score, 0.5, step.usual_times / 2, counted=True)
+    alike = defaultdict(list)
+    for step in map(_Step._make, sample.rows(_COUNTS)):
+        for shift in _find_shifts(step):
+            alike[step.service, step.kind, step.name, shift.direction].append(shift)
+    for shifts in alike.values():
+        # The same change in several operations adds up; each pays for having been chosen.
+        total = sum(max(shift.evidence - 2, 0) for shift in shifts) + 2
+        best = max(shift.evidence for shift in shifts)
+        for shift in shifts:
+            # A few spans are always lost.
+            size = (shift.now - shift.usual) * (100 if shift.direction in {"appears", "multiplies"} else 25)
+            score = min(score_evidence(total if shift.evidence == best else shift.evidence), size, _MAX_SCORE)
+            yield _describe(shift, score)
 
 
-def _score(step: _Step, before: int, after: int, *, vanished: bool = False) -> float:
-    """Return the score of a rise in the number of unusual requests."""
-    usual, now = before / step.of_before, after / step.of_after
-    if now <= usual or (now < _MIN_RATIO * usual and 1 - usual < _MIN_RATIO * (1 - now)):
-        return 0
-    score = score_shares(*(count * step.independence for count in (before, step.of_before, after, step.of_after)))
-    # A few spans are always lost.
-    return min(score, _MAX_SCORE, (now - usual) * (25 if vanished else 100))
+def _find_shifts(step: _Step) -> Iterator[_Shift]:
+    reference, before, after = (Counter({row[0]: row[column] for row in step.counts}) for column in (1, 2, 3))
+    present, normal = sorted(before), +reference or +before
+    share = before.total() / step.of_before
+    before[0], after[0] = step.of_before - before.total(), step.of_after - after.total()
+    unusual = {}
+    # More of a usual step is another mix of requests, or a recovery.
+    if step.kind in _HARMFUL or (share <= _RARE and step.kind not in {"consumer", "answer"}):
+        unusual["appears"] = present
+    if step.kind not in _HARMFUL and share > _RARE:
+        unusual["vanishes"] = [0]
+    if step.kind in {"span", "call"} and normal:
+        high = sorted(normal.elements())[normal.total() * 3 // 4]
+        unusual["multiplies"] = [times for times in present if times >= _MIN_MULTIPLE * high]
+    if step.kind in {"span", "call", "log"} and normal.total() >= 4 * len(normal) > 0:
+        unusual["differs"] = [times for times in present if normal[times] <= _RARE * normal.total()]
+    for direction, times in unusual.items():
+        earlier, later = (sum(counted[key] for key in times) for counted in (before, after))
+        usual, now = earlier / step.of_before, later / step.of_after
+        if now > usual and (now >= _MIN_RATIO * usual or 1 - usual >= _MIN_RATIO * (1 - now)):
+            evidence = weigh_shares(earlier, step.of_before, later, step.of_after) * step.independence
+            if step.kind == "error":
+                evidence *= _FAMILIAR_ERROR if step.familiar else _NEW_ERROR
+            elif direction == "vanishes" and share < _REGULAR:
+                evidence *= _OPTIONAL_STEP
+            yield _Shift(step, direction, times, usual, now, evidence)
 
 
-def _describe(step: _Step, score: float, low: float, high: float, *, counted: bool = False) -> Finding:
-    fields = step._asdict()
+def _describe(shift: _Shift, score: float) -> Finding:
+    step, fields = shift.step, shift.step._asdict()
     signal, template = _KINDS[step.kind]
     service = step.name if signal == "no_answer" else step.service
+    means = [sum(row[0] * row[column] for row in step.counts) for column in (2, 3)]
+    before, after = means[0] / step.of_before, means[1] / step.of_after
+    counted = shift.direction in {"multiplies", "differs"} or (shift.direction == "appears" and after > 2)
     if counted:
-        text = f"calls of {step.name} in {step.operation}"
-        change = Change(service, signal, text, step.mean_before, step.mean_after, "per_request", score, step.operation)
+        text = f'log lines "{step.name}"' if signal == "logs" else f"calls of {step.name}"
+        change = Change(
+            service, signal, f"{text} in {step.operation}", before, after, "per_request", score, step.operation
+        )
     else:
-        shares = step.before / step.of_before, step.after / step.of_after
-        change = Change(service, signal, template.format_map(fields), *shares, "ratio", score, step.operation)
-    parameters = fields | {"low": low, "high": high, "cap": math.inf if counted else 1}
-    pattern = step.name if step.kind in {"log", "error"} else ""
-    return Finding(change, _OBSERVATIONS, parameters, pattern, _TITLES.get(step.kind, "").format_map(fields))
+        before, after = (share if shift.direction == "appears" else 1 - share for share in (shift.usual, shift.now))
+        change = Change(service, signal, template.format_map(fields), before, after, "ratio", score, step.operation)
+    parameters = fields | {
+        "times": shift.times,
+        "appears": shift.direction == "appears",
+        "cap": math.inf if counted else 1,
+    }
+    title = _TITLES.get(
+        step.kind, "{service} makes more calls" if counted and signal == "calls" and after > before else ""
+    )
+    return Finding(change, _OBSERVATIONS, parameters, step.name if signal == "logs" else "", title.format_map(fields))

@@ -162,7 +162,7 @@ def compute_remaining_budget(points: Sequence[tuple[int, Count]], budget: float)
     return result
 
 
-TRACE_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic"}
+TRACE_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic", "env": "env"}
 
 
 def find_trace_filter(slo: Slo, start: int, end: int) -> dict[str, Any]:

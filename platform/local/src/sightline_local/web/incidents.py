@@ -1,76 +1,207 @@
-"""Groups firing alerts into incidents: alerts whose requests fail or wait in the same service belong together."""
+"""Groups firing alerts into incidents: alerts with the same cause belong together."""
 
 from __future__ import annotations
 
+import threading
+import time
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, Literal
 
-from sightline_local.reads.causes import Symptom, find_causes
+from sightline_investigation.model import Event, Question
+from sightline_investigation.ranking import rank
+from sightline_investigation.spans.analysis import select_changes, write_report
+from sightline_local.api.dora import DEPLOYMENT
+from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 
-    from sightline_local.store import Store
+    from sightline_investigation.model import Change, Report
+    from sightline_local.backend import Backend
     from sightline_local.web.explanation import Explanation
 
-
-def find_incidents(store: Store, groups: Iterable[Explanation], now: int) -> list[dict[str, Any]]:
-    """Return the incidents of the groups that fire, those with the most alerts first.
-
-    An alert without failed or slow requests belongs to the incident of its own service. Without a service, too, its
-    SLO or monitor is an incident of its own.
-    """
-    alerts = []
-    starts: dict[Symptom, int] = {}
-    for group in groups:
-        if group.state is None or not group.is_firing:
-            continue
-        evidence = group.find_trace_filter(now)
-        symptom = _read_symptom(evidence)
-        alerts.append((group.describe_row(), evidence.get("service"), symptom))
-        if symptom:
-            starts[symptom] = min(starts.get(symptom, now), max(group.state.since - group.windows_s[0], 0))
-    causes = find_causes(store, starts)
-    rows: dict[tuple[str, str], list[dict[str, Any]]] = defaultdict(list)
-    found: dict[tuple[str, str], list[dict[str, Any]]] = defaultdict(list)
-    for row, own_service, symptom in alerts:
-        cause = causes.get(symptom) if symptom else None
-        service = cause["service"] if cause else own_service
-        key = ("service", service) if service else ("alert", str(row["slo_id"] or row["id"]))
-        rows[key].append(row)
-        if cause:
-            found[key].append(cause)
-    incidents = [_describe(key, rows[key], found[key]) for key in rows]
-    return sorted(incidents, key=lambda incident: (incident["state"] != "ALERT", -len(incident["alerts"])))
+MAX_ENVIRONMENTS = 5
+"""The alerts of further ones stay with their own services, until they are investigated one by one."""
+_MAX_EVENTS = 20
+_REST = 5
+"""An answer is reused for this many times as long as it took, so that open pages leave time for the intake."""
 
 
-def _read_symptom(evidence: Mapping[str, Any]) -> Symptom | None:
-    if evidence.get("traffic") == "synthetic":
-        # A journey fails in whichever service it uses.
-        tag = "traffic:synthetic"
-    elif "service" in evidence:
-        tag = f"service:{evidence['service']}"
-    else:
-        return None
-    return Symptom(tag, evidence.get("route", ""), min(max(int(evidence.get("min_ms", 0) * 1e6), 0), 2**62))
+@dataclass(frozen=True, slots=True)
+class Symptom:
+    """The requests that an alert is about. Journeys fail in whichever service they use, so they have none."""
+
+    env: str
+    service: str
+    route: str
+    kind: Literal["errors", "latency"]
+    has_requests: bool
+
+    @classmethod
+    def read(cls, evidence: Mapping[str, Any]) -> Symptom:
+        """Read a filter for traces."""
+        journey = evidence.get("traffic") == "synthetic"
+        service = "" if journey else evidence.get("service", "")
+        kind: Literal["errors", "latency"] = "latency" if evidence.get("min_ms") else "errors"
+        return cls(evidence.get("env", ""), service, evidence.get("route", ""), kind, journey or bool(service))
 
 
-def _describe(
-    key: tuple[str, str], alerts: Sequence[dict[str, Any]], causes: Sequence[dict[str, Any]]
-) -> dict[str, Any]:
-    ordered = sorted(alerts, key=lambda alert: (alert["since"], alert["name"]))
-    slos: dict[str, dict[str, Any]] = {}
-    for alert in ordered:
-        if alert["slo_name"]:
-            slos.setdefault(
-                alert["slo_id"], {"id": alert["slo_id"], "name": alert["slo_name"], "since": alert["since"]}
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """A firing group of a monitor, with its row in the format of the API."""
+
+    row: dict[str, Any]
+    symptom: Symptom
+
+    @property
+    def key(self) -> Hashable:
+        """What identifies it while it fires."""
+        return self.row["id"], self.row["group"], self.row["since"], self.row["state"], self.symptom
+
+
+@dataclass(frozen=True, slots=True)
+class Incident:
+    """Alerts, and the answer if it has a cause."""
+
+    id: str
+    env: str
+    service: str | None
+    alerts: Sequence[Alert]
+    cause: dict[str, Any] | None = None
+    report: Report | None = None
+
+    def describe(self) -> dict[str, Any]:
+        """Return it in the format of the API."""
+        rows = sorted((alert.row for alert in self.alerts), key=lambda row: (row["since"], row["name"]))
+        slos: dict[str, dict[str, Any]] = {}
+        for row in rows:
+            if row["slo_name"]:
+                slos.setdefault(row["slo_id"], {"id": row["slo_id"], "name": row["slo_name"], "since": row["since"]})
+        return {
+            "id": self.id,
+            "env": self.env,
+            "service": self.service,
+            "state": "ALERT" if any(row["state"] == "ALERT" for row in rows) else "WARN",
+            "since": rows[0]["since"],
+            "slos": list(slos.values()),
+            "cause": self.cause,
+            "alerts": rows,
+        }
+
+
+def list_alerts(groups: Iterable[Explanation], now: int) -> list[Alert]:
+    """Return the groups that fire."""
+    return [
+        Alert(group.describe_row(), Symptom.read(group.find_trace_filter(now))) for group in groups if group.is_firing
+    ]
+
+
+def ask_about(alerts: Sequence[Alert], env: str) -> Question:
+    """Return the question that alerts raise, with the first and the last ones as events."""
+    symptoms = {alert.symptom for alert in alerts}
+    services = {symptom.service for symptom in symptoms if symptom.has_requests}
+    kinds, routes = {symptom.kind for symptom in symptoms}, {symptom.route for symptom in symptoms}
+    events = sorted({(alert.row["since"], alert.row["name"], alert.symptom.service) for alert in alerts})
+    del events[_MAX_EVENTS - 1 : -1]
+    return Question(
+        services=() if "" in services else tuple(sorted(services)),
+        env=env,
+        symptom=kinds.pop() if len(kinds) == 1 else "",
+        route=routes.pop() if len(routes) == 1 else "",
+        events=tuple(Event(at, "alert", name, service) for at, name, service in events),
+    )
+
+
+class Investigator:
+    """Runs one analysis at a time, and keeps the answers for a moment."""
+
+    def __init__(self, backend: Backend, clock: Callable[[], float] = time.monotonic) -> None:
+        self._backend = backend
+        self._clock = clock
+        self._lock = threading.Lock()
+        self._answers: dict[Hashable, tuple[float, Any]] = {}
+
+    def find_incidents(self, alerts: Sequence[Alert]) -> list[Incident]:
+        """Return the incidents, those with the most alerts first.
+
+        An alert without a cause belongs to the incident of its own service. Without a service, too, its SLO or monitor
+        is an incident of its own.
+        """
+        return (
+            list(self._reuse(frozenset(alert.key for alert in alerts), lambda: self._group(alerts))) if alerts else []
+        )
+
+    def investigate(self, question: Question) -> Report:
+        """Return the answer, with links."""
+
+        def run() -> Report:
+            asked = self._complete(question)
+            with compare_stored(self._backend.store, asked) as comparison:
+                return add_links(write_report(comparison, asked, select_changes(comparison, asked)), asked.services)
+
+        report: Report = self._reuse(question, run)
+        return report
+
+    def _reuse(self, key: Hashable, compute: Callable[[], Any]) -> Any:
+        with self._lock:
+            start = self._clock()
+            self._answers = {known: kept for known, kept in self._answers.items() if kept[0] > start}
+            if key not in self._answers:
+                found = compute()
+                self._answers[key] = (self._clock() + _REST * (self._clock() - start), found)
+            return self._answers[key][1]
+
+    def _complete(self, question: Question) -> Question:
+        """Return the question with its end and the deployments."""
+        now = self._backend.now_s() * 1000 + 1000
+        events = [
+            Event(
+                fields["finished_at"] // 10**6,
+                "deployment",
+                f"Deployment of {fields['service']} {fields.get('version', '')}".strip(),
+                fields["service"],
+                fields.get("env", ""),
             )
-    return {
-        "id": ":".join(key),
-        "service": key[1] if key[0] == "service" else None,
-        "state": "ALERT" if any(alert["state"] == "ALERT" for alert in alerts) else "WARN",
-        "since": ordered[0]["since"],
-        "slos": list(slos.values()),
-        "cause": min(causes, key=lambda cause: (cause["kind"] != "error", cause["at"]), default=None),
-        "alerts": ordered,
-    }
+            for fields in (deployment["attributes"] for deployment in self._backend.objects.all(DEPLOYMENT))
+        ]
+        return replace(question, end=min(question.end or now, now), events=(*question.events, *events))
+
+    def _group(self, alerts: Sequence[Alert]) -> list[Incident]:
+        envs = {alert.symptom.env for alert in alerts} - {""}
+        default = envs.pop() if len(envs) == 1 else ""
+        by_env = defaultdict(list)
+        for alert in alerts:
+            by_env[alert.symptom.env or default].append(alert)
+        incidents = []
+        for number, (env, own) in enumerate(sorted(by_env.items(), key=lambda pair: (-len(pair[1]), pair[0]))):
+            traced = [alert for alert in own if alert.symptom.has_requests and number < MAX_ENVIRONMENTS]
+            found = {incident.id: incident for incident in self._explain(traced, env)} if traced else {}
+            names = {alert.key: name for name, incident in found.items() for alert in incident.alerts}
+            groups = defaultdict(list)
+            for alert in own:
+                row = alert.row
+                service = alert.symptom.service or row["service"]
+                name = names.get(alert.key, f"service:{service}" if service else f"alert:{row['slo_id'] or row['id']}")
+                groups[name].append(alert)
+                found.setdefault(name, Incident(name, env, service, ()))
+            suffix = f"@{env}" if len(by_env) > 1 else ""
+            incidents += [replace(found[name], id=name + suffix, alerts=groups[name]) for name in groups]
+        return sorted(incidents, key=lambda incident: (incident.describe()["state"] != "ALERT", -len(incident.alerts)))
+
+    def _explain(self, alerts: Sequence[Alert], env: str) -> Iterator[Incident]:
+        """Yield an incident for each service that is the best cause of an alert."""
+        by_symptom = defaultdict(list)
+        for alert in alerts:
+            by_symptom[alert.symptom].append(alert)
+        with compare_stored(self._backend.store, self._complete(ask_about(alerts, env))) as comparison:
+            groups: dict[str, tuple[list[Change], list[Alert]]] = {}
+            for own in by_symptom.values() if comparison.evidence else ():
+                changes = select_changes(comparison, ask_about(own, env))
+                if causes := rank(changes, comparison.calls)[0]:
+                    groups.setdefault(causes[0].service, (changes, []))[1].extend(own)
+            for service, (changes, own) in groups.items():
+                question = ask_about(own, env)
+                report = add_links(write_report(comparison, question, changes), question.services)
+                cause = describe_cause(self._backend.store, comparison, report.causes[0])
+                yield Incident(f"service:{service}", comparison.env, service, own, cause, report)

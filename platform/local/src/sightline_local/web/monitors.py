@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from starlette.routing import Route
@@ -15,7 +16,8 @@ from sightline_local.metadata import Metadata
 from sightline_local.sources import open_sources
 from sightline_local.web import PREFIX, arithmetic
 from sightline_local.web.explanation import FIRING, Explanation, evaluate_history
-from sightline_local.web.incidents import find_incidents
+from sightline_local.web.incidents import Alert, Investigator, Symptom, list_alerts
+from sightline_local.web.investigation import answer_request
 from sightline_local.web.parameters import read_end_s, read_window
 
 if TYPE_CHECKING:
@@ -44,6 +46,7 @@ def routes(backend: Backend) -> list[Route]:
         Route(f"{PREFIX}/monitors/{{id}}", pages.show_monitor),
         Route(f"{PREFIX}/monitors/{{id}}/history", pages.show_history),
         Route(f"{PREFIX}/incidents", pages.list_incidents),
+        Route(f"{PREFIX}/investigation", pages.investigate),
     ]
 
 
@@ -62,6 +65,7 @@ class MonitorPages:
 
     def __init__(self, backend: Backend) -> None:
         self._backend = backend
+        self._investigator = Investigator(backend)
 
     def list_monitors(self, _request: Request) -> Response:
         """Return every monitor with the state of its worst group."""
@@ -69,25 +73,25 @@ class MonitorPages:
 
     def list_incidents(self, _request: Request) -> Response:
         """Return the alerts that fire, grouped by their cause."""
-        firing = list(self._explain_all(firing=True))
-        # One condition of an SLO's guarded alert is no incident, until the alert fires.
-        confirmed = {part for groups in firing for part in list_part_ids(groups[0].body)}
-        groups = (
-            group
-            for groups in firing
-            if arithmetic.GUARD_PARTS.isdisjoint(groups[0].body["tags"]) or str(groups[0].body["id"]) in confirmed
-            for group in groups
+        incidents = self._investigator.find_incidents(self._list_alerts())
+        return answer({"incidents": [incident.describe() for incident in incidents]})
+
+    def investigate(self, request: Request) -> Response:
+        """Return the report of `sightline investigate`."""
+        backend, monitor_id = self._backend, request.query_params.get("monitor")
+        monitor = (
+            Symptom.read(self._explain_one(monitor_id)[0].find_trace_filter(backend.now_s())) if monitor_id else None
         )
-        return answer({"incidents": find_incidents(self._backend.store, groups, self._backend.now_s())})
+        return answer(asdict(answer_request(request, backend, self._investigator, self._list_alerts(), monitor)))
 
     def show_monitor(self, request: Request) -> Response:
         """Return one monitor: state, last evaluation, groups, transitions, and the cause if it fires."""
-        backend, groups = self._backend, self._explain_one(request)
+        backend, groups = self._backend, self._explain_one(request.path_params["id"])
         end = read_end_s(request, backend)
         worst = groups[0]
         row, state = worst.describe_row(), worst.state
         query, _ = parse_monitor_query(row["type"], row["query"])
-        incidents = find_incidents(backend.store, [worst], end)
+        incidents = self._investigator.find_incidents(list_alerts([worst], end))
         return answer(
             {
                 "monitor": worst.body,
@@ -107,13 +111,13 @@ class MonitorPages:
                 "slo_id": row["slo_id"],
                 "slo_name": row["slo_name"],
                 "evidence": worst.find_trace_filter(end),
-                "cause": incidents[0]["cause"] if incidents else None,
+                "cause": incidents[0].cause if incidents else None,
             }
         )
 
     def show_history(self, request: Request) -> Response:
         """Return the values that a monitor compares with its threshold over time, for its worst groups."""
-        groups = self._explain_one(request)
+        groups = self._explain_one(request.path_params["id"])
         end, window = read_end_s(request, self._backend), read_window(request)
         points = _POINTS if len(groups) <= MAX_GROUPS else _POINTS_OF_MANY_GROUPS
         step = -(-window // points // _SLICE_S) * _SLICE_S
@@ -124,6 +128,18 @@ class MonitorPages:
         shown = [{"group": group, "values": lines[group]} for group in ordered[:MAX_LINES]]
         return answer({"seconds": seconds, "lines": shown, "line_count": len(lines)})
 
+    def _list_alerts(self) -> list[Alert]:
+        firing = list(self._explain_all(firing=True))
+        # One condition of an SLO's guarded alert is no incident, until the alert fires.
+        confirmed = {part for groups in firing for part in list_part_ids(groups[0].body)}
+        groups = (
+            group
+            for groups in firing
+            if arithmetic.GUARD_PARTS.isdisjoint(groups[0].body["tags"]) or str(groups[0].body["id"]) in confirmed
+            for group in groups
+        )
+        return list_alerts(groups, self._backend.now_s())
+
     def _explain_all(self, *, firing: bool = False) -> Iterator[list[Explanation]]:
         backend = self._backend
         states, metadata = backend.group_states.every(), Metadata(backend)
@@ -133,8 +149,8 @@ class MonitorPages:
             if not firing or any(group.state in FIRING for group in groups.values()):
                 yield _explain(body, groups, slos.get(arithmetic.find_slo_id(body)), metadata)
 
-    def _explain_one(self, request: Request) -> list[Explanation]:
-        backend, monitor_id = self._backend, request.path_params["id"]
+    def _explain_one(self, monitor_id: str) -> list[Explanation]:
+        backend = self._backend
         body = backend.objects.get("monitor", monitor_id)
         if body is None:
             raise Refusal(404, "Monitor not found")

@@ -1,0 +1,103 @@
+"""Lets the analysis read the store, and gives its answers the links and the format of the console's API."""
+
+from __future__ import annotations
+
+import re
+from contextlib import closing, contextmanager
+from dataclasses import asdict, replace
+from typing import TYPE_CHECKING, Any
+from urllib.parse import quote, urlencode
+
+from sightline_investigation.spans.comparison import compare
+from sightline_investigation.spans.examples import find_span
+from sightline_investigation.usage import GAUGES
+from sightline_local.reads.origins import describe_spans, load_children
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_investigation.model import Cause, ExampleSpan, Question, Report
+    from sightline_investigation.spans.comparison import Comparison
+    from sightline_local.store import Store
+
+_NUMBER = re.compile(r"[0-9a-f-]{8,}|[0-9]+")
+_SLOW = frozenset({"self_time", "network", "latency", "cpu", "memory"})
+
+
+def _select_tag(*keys: str) -> str:
+    found = (f"list_filter(tags, lambda tag: starts_with(tag, '{key}:'))[1][{len(key) + 2}:]" for key in keys)
+    return f"coalesce({', '.join(found)}, '')"
+
+
+_VIEWS = f"""
+CREATE TEMP VIEW input_spans AS SELECT *, false AS reference FROM spans;
+CREATE TEMP VIEW input_logs AS
+SELECT *, false AS reference FROM logs WHERE NOT contains(coalesce(attributes, ''), '"dogstatsd":');
+CREATE TEMP VIEW input_usage AS
+SELECT ts::BIGINT * 1000000000 AS at_ns, service, instance, name AS metric, value, env, false AS reference
+FROM gauges JOIN (
+    SELECT id, name, {_select_tag("service", "kube_deployment")} AS service, {_select_tag("env")} AS env,
+        {_select_tag("pod_name", "host")} AS instance FROM series WHERE name IN {tuple(GAUGES)}
+) ON id = gauges.series WHERE service <> ''
+"""  # noqa: S608 - only constants
+
+
+@contextmanager
+def compare_stored(store: Store, question: Question) -> Iterator[Comparison]:
+    """Compare the stored telemetry."""
+    with closing(store.cursor()) as cursor:
+        cursor.execute(_VIEWS)
+        with compare(cursor, question, live=True) as comparison:
+            yield comparison
+
+
+def add_links(report: Report, services: Sequence[str]) -> Report:
+    """Return the report with addresses of the console. Its own has the window, so that it lasts."""
+    shared = {"from": report.window.start, "to": report.window.end} | ({"env": report.env} if report.env else {})
+    causes = []
+    for cause in report.causes:
+        span = cause.trace and replace(cause.trace, link=f"#/traces/{cause.trace.trace_id}?span={cause.trace.span_id}")
+        causes.append(
+            replace(cause, trace=span, link=f"#/services/{quote(cause.service, safe='')}?{urlencode(shared)}")
+        )
+    own = shared | ({"service": services[0]} if len(services) == 1 else {})
+    return replace(report, causes=tuple(causes), link=f"#/investigation?{urlencode(own)}")
+
+
+def describe_cause(store: Store, comparison: Comparison, cause: Cause) -> dict[str, Any]:
+    """Return the `cause` of an incident. `latest` is the service's newest error, if it is another one than the first."""
+    first = _describe_span(store, cause.trace) or {
+        **dict.fromkeys(("trace_id", "span_id", "log")),
+        "resource": "",
+        "at": comparison.periods.window.start,
+        "duration_ms": 0,
+        "error": "",
+    }
+    failed = [
+        evidence
+        for evidence in comparison.evidence
+        if (evidence.change.service, evidence.change.signal) == (cause.service, "errors") and evidence.spans
+    ]
+    newest = max(failed, key=lambda evidence: evidence.spans[-1], default=None)
+    latest = _describe_span(store, find_span(comparison.sample, newest, latest=True)) if newest else None
+    return {
+        **first,
+        "kind": "slow" if cause.changes[0].signal in _SLOW else "error",
+        "service": cause.service,
+        "title": cause.title,
+        "changes": [asdict(change) for change in cause.changes],
+        "latest": latest if latest and _name_error(latest) != _name_error(first) else None,
+    }
+
+
+def _describe_span(store: Store, example: ExampleSpan | None) -> dict[str, Any] | None:
+    if example is None:
+        return None
+    children = load_children(store, [int(example.trace_id[-16:], 16)])
+    spans = {span for siblings in children.values() for span in siblings if span.id == int(example.span_id, 16)}
+    return next(iter(describe_spans(store, spans).values()), None) if spans else None
+
+
+def _name_error(described: Mapping[str, Any]) -> str:
+    """Return the error of the span, else its log message, without numbers: IDs make no other error."""
+    return _NUMBER.sub("", described["error"] or (described["log"] or {}).get("message", ""))

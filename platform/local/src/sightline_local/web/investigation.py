@@ -1,0 +1,83 @@
+"""Turns the parameters of `GET /investigation` into a question, and answers it."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.errors import SightlineError
+from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.matching import by_key
+from sightline_datadog.evaluate.slos import read_slo
+from sightline_investigation.model import Gap
+from sightline_investigation.subjects import find_slo
+from sightline_local.api.answers import Refusal
+from sightline_local.web import arithmetic
+from sightline_local.web.incidents import Symptom, ask_about
+from sightline_local.web.parameters import read_ms
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from starlette.requests import Request
+
+    from sightline_investigation.model import Report
+    from sightline_local.backend import Backend
+    from sightline_local.web.incidents import Alert, Investigator
+
+
+def answer_request(
+    request: Request, backend: Backend, investigator: Investigator, firing: Sequence[Alert], monitor: Symptom | None
+) -> Report:
+    """Return the report on an incident, a monitor, an SLO or a service; by default on the first incident.
+
+    Raises:
+        Refusal: the subject is unknown, or the range is empty.
+    """
+    start, end = read_ms(request, "from"), read_ms(request, "to")
+    if start is not None and start >= min(end or start + 1, backend.now_s() * 1000):
+        raise Refusal(400, "The value provided for parameter 'from' is invalid: use a time before 'to' and before now")
+    query = request.query_params
+    env, gaps = query.get("env", ""), []
+    try:
+        subject, alerts = _read_subject(query, backend, firing, monitor)
+        if start is not None or end is not None:
+            alerts = [alert for alert in alerts if (start or 0) <= alert.row["since"] <= (end or alert.row["since"])]
+        elif subject is None:
+            incidents = [found for found in investigator.find_incidents(firing) if not env or found.env in {env, ""}]
+            chosen = next((found for found in incidents if query.get("incident") in {found.id, "", None}), None)
+            if query.get("incident") and chosen is None:
+                raise Refusal(404, "Incident not found: it has ended or has another cause now; choose a time range")
+            if others := [found.service or found.alerts[0].row["name"] for found in incidents if found is not chosen]:
+                gaps.append(Gap("other incidents", ", ".join(others[:5])))
+            if chosen and chosen.report:
+                return replace(chosen.report, missing=(*chosen.report.missing, *gaps))
+            alerts = list(chosen.alerts) if chosen else []
+        env = env or next(filter(None, (alert.symptom.env for alert in alerts)), subject.env if subject else "")
+        question = ask_about([alert for alert in alerts if alert.symptom.env in {env, ""}], env)
+        if subject and subject.service and not question.events:
+            question = replace(question, services=(subject.service,), route=subject.route)
+        report = investigator.investigate(replace(question, start=start, end=end))
+    except SightlineError as error:
+        raise Refusal(404, f"{error.message}; {error.help}") from error
+    return replace(report, missing=(*report.missing, *gaps))
+
+
+def _read_subject(
+    query: Mapping[str, str], backend: Backend, firing: Sequence[Alert], monitor: Symptom | None
+) -> tuple[Symptom | None, list[Alert]]:
+    """Return what was asked about, and its alerts."""
+    if monitor:
+        return monitor, [alert for alert in firing if str(alert.row["id"]) == query["monitor"]]
+    if query.get("slo"):
+        slo = find_slo(backend.objects.all("slo"), query["slo"])
+        evidence: dict[str, Any] = {
+            key: min(values) for key, values in by_key(slo["tags"]).items() if key in {"service", "env"} and values
+        }
+        with suppress(NotEvaluatedError):
+            evidence |= arithmetic.find_trace_filter(read_slo(slo), 0, 0)
+        return Symptom.read(evidence), [alert for alert in firing if alert.row["slo_id"] == slo["id"]]
+    if service := query.get("service"):
+        return Symptom.read({"service": service}), [alert for alert in firing if alert.symptom.service == service]
+    return None, list(firing)
