@@ -78,5 +78,7 @@ def compare_usage(usages: Iterable[Usage]) -> Iterator[Change]:
             score = 4 + 6 * min(now - usual, 1) if now >= _SATURATED else 2 * (now - high)
         else:
             score = min(now / max(3 * high, _MIN_RISE[gauge.unit]), 3)
+        if gauge.signal == "memory":
+            score /= 3  # caches and heaps fill what they are given
         text = f"{'CPU' if gauge.signal == 'cpu' else 'memory'} usage of {usage.instance or usage.service}"
         yield Change(usage.service, gauge.signal, text, usual, now, gauge.unit, score)

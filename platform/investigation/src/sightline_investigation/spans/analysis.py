@@ -102,7 +102,11 @@ def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
     listed = [own[change.text] for change in cause.changes]
     shown = next((evidence for evidence in listed if evidence.spans), None)
     span = find_span(comparison.sample, shown) if shown else None
-    alike = [evidence for evidence in own.values() if shown and evidence.change.signal == shown.change.signal]
+    alike = [
+        evidence
+        for evidence in own.values()
+        if shown and evidence.change.signal == shown.change.signal and evidence.change.score >= shown.change.score / 3
+    ]
     return replace(
         cause,
         title=listed[0].finding.title or cause.title,

@@ -13,7 +13,7 @@ import numpy as np
 from sightline_investigation.model import Change
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans.database import MS
-from sightline_investigation.spans.findings import MAX_SCORE, SUPPORTING, Finding, score_shares
+from sightline_investigation.spans.findings import SUPPORTING, Finding, score_shares
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -23,10 +23,13 @@ if TYPE_CHECKING:
 
 _QUANTILES = {0.5: "median", 0.75: "p75", 0.9: "p90", 0.95: "p95", 0.98: "p98", 0.995: "p99.5"}
 _MIN_SLOW = 3
+_LASTING = 0.8
 _NOISE_MS = 5
 _SHARE_OF_TRACE = 0.1
 """Time that is small beside its whole trace matters less."""
-_MIN_RATIO = 2.5
+_MIN_RATIO, _MIN_TAIL_RATIO, _TAIL = 2.5, 4, 0.9
+_MAX_SCORE = 9
+"""Below that of errors: a call that times out is slow, too."""
 _MIN_SERVICES = 4
 _TIMES = f"""
 CREATE TABLE times AS
@@ -124,8 +127,10 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         expected = usual * factor
         floor = (_NOISE_MS + _SHARE_OF_TRACE * series.trace_ms) * factor
         ratio = (now + floor) / (expected + floor)
-        # Half as much again is a lot, if this part is most of the trace.
-        size = max(math.log(ratio, _MIN_RATIO), min(2 * (now - expected) / max(series.trace_ms, 100, expected), 1.5))
+        size = math.log(ratio, _MIN_RATIO if quantile < _TAIL else _MIN_TAIL_RATIO)
+        if quantile == 0.5:
+            # Half as much again is a lot, if this part is most of the trace.
+            size = max(size, min(2 * (now - expected) / max(series.trace_ms, 100, expected), 1.5))
         if size < SUPPORTING:
             continue
         slow_ms = (expected + floor) * math.sqrt(ratio) - floor
@@ -136,9 +141,11 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         earlier = int((before * factor >= slow_ms).sum())
         if count < _MIN_SLOW or count / len(after) <= earlier / len(before):
             continue
-        # Chance explains a few slower requests, but hardly a few that are fifty times slower.
-        evidence = score_shares(earlier, len(before), count, len(after)) * max(size / 1.5, 1)
-        score = min(size**1.5, evidence, MAX_SCORE)
+        # Chance explains a few slower requests, but hardly that all are much slower from some time on.
+        lasting = slow[slow.argmax() :].mean() >= _LASTING or slow[-_MIN_SLOW - 1 :].all()
+        weight = max(size / 1.2, 1) if lasting else max(size / 3, 0.7)
+        evidence = score_shares(earlier, len(before), count, len(after)) * weight
+        score = min(size**1.5, evidence, _MAX_SCORE)
         if score > best_score * (1.25 if best_score >= MIN_SCORE else 1):
             best, best_score = _describe(series, quantile, (usual, now), slow_ms, score), score
     return best

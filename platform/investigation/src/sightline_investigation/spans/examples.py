@@ -26,7 +26,9 @@ _REQUESTS = 200
 _MIN_DIFFERENCE = 0.4
 _TRACE_ID = "printf('%016x%016x', coalesce(trace_hi, 0), trace_lo)"
 _IDS = "(SELECT unnest(from_json($ids, '[\"INTEGER\"]')))"
-_IGNORED = re.compile(r"^(_|error|exception|events|links|otel\.|sightline\.fault|(service\.)?version$)|status|response")
+_IGNORED = re.compile(
+    r"^(_|error|exception|events|links|otel\.|sightline\.fault|(service\.)?version$)|status|response|route|endpoint|url_rule"
+)
 """Tags that are internal, or are the outcome itself."""
 _PREFERRED = re.compile("version|pod|tenant|host|region|zone")
 

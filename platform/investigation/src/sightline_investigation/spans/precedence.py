@@ -72,8 +72,10 @@ def _read_evidence(sample: Database, finding: Finding) -> Evidence:
     rows = []
     if finding.observations:
         rows = sample.rows(
-            f"SELECT id, trace, at_ns FROM ({finding.observations}) JOIN spans USING (id) "
-            "WHERE bad AND during IS NOT false ORDER BY id",
+            # A request that outlasts its caller's timeout had gone wrong by then.
+            "SELECT o.id, s.trace, CASE WHEN at_ns IS NOT NULL THEN least(at_ns, c.start_ns + c.duration_ns - 1) END "
+            f"FROM ({finding.observations}) o JOIN spans s ON s.id = o.id JOIN requests r ON r.id = s.request "
+            "LEFT JOIN spans c ON c.id = r.parent AND NOT r.queued WHERE bad AND s.during IS NOT false ORDER BY o.id",
             **finding.parameters,
         )
     traces = {trace: at for _, trace, at in reversed(rows)}

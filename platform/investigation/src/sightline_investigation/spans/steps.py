@@ -174,7 +174,9 @@ def _find_shifts(step: _Step) -> Iterator[_Shift]:
             evidence = weigh_shares(earlier, step.of_before, later, step.of_after) * step.independence
             if step.kind == "error":
                 evidence *= _FAMILIAR_ERROR if step.familiar else _NEW_ERROR
-            elif direction == "vanishes" and share < _REGULAR:
+            elif max(share, now if direction == "appears" else 0) < _REGULAR and (
+                direction == "vanishes" or step.kind == "call"
+            ):
                 evidence *= _OPTIONAL_STEP
             yield _Shift(step, direction, times, usual, now, evidence)
 
