@@ -5,6 +5,7 @@ import { place } from "./data/router.ts";
 import { DashboardPage, DashboardsPage } from "./pages/dashboards.tsx";
 import { EventsPage } from "./pages/events.tsx";
 import { IntakePage } from "./pages/intake.tsx";
+import { InvestigationPage } from "./pages/investigation.tsx";
 import { JourneyPage } from "./pages/journey.tsx";
 import { JourneysPage } from "./pages/journeys.tsx";
 import { LogsPage } from "./pages/logs.tsx";
@@ -30,6 +31,8 @@ function page(): ComponentChildren {
   switch (name) {
     case "":
       return <OverviewPage />;
+    case "investigation":
+      return <InvestigationPage />;
     case "slos":
       return id ? <SloPage key={id} id={id} /> : <SlosPage />;
     case "monitors":

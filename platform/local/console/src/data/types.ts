@@ -1,4 +1,5 @@
 // The console's API as `sightline_local.web` and `sightline_local.reads` answer it.
+import type { Change } from "../investigation/types.ts";
 
 export type State = "OK" | "WARN" | "ALERT" | "NO DATA" | "NOT EVALUATED";
 export type SloState = "ok" | "warning" | "breached" | "no_data";
@@ -150,20 +151,23 @@ export interface Origin {
   resource: string;
   at: number;
   duration_ms: number;
-  trace_id: string;
-  span_id: string;
+  trace_id: string | null;
+  span_id: string | null;
   error: string;
   log: LogRow | null;
 }
 
 export interface Cause extends Origin {
   kind: "error" | "slow";
+  title: string;
+  changes: Change[];
   /** The newest error of the service, if it is another one than the first. */
   latest: Origin | null;
 }
 
 export interface Incident {
   id: string;
+  env: string | null;
   service: string | null;
   state: State;
   since: number;

@@ -110,7 +110,7 @@ export interface RunPage {
   details: RunDetails | null;
   files: EvidenceFile[];
   traced: boolean;
-  origin: (Origin & { kind: "error" | "slow" | "status" | "log"; in_step: boolean }) | null;
+  origin: (Origin & { trace_id: string; kind: "error" | "slow" | "status" | "log"; in_step: boolean }) | null;
 }
 
 export interface Status extends Period {

@@ -3,12 +3,13 @@ import type { JSX } from "preact";
 import { ago, ms, plural } from "../data/format.ts";
 import { link } from "../data/router.ts";
 import type { Cause, Incident, Origin } from "../data/types.ts";
+import { Changes } from "../investigation/parts.tsx";
 import { LogText } from "../ui/log.tsx";
 import { Badge, Fold, Limited, ServiceName, Time } from "../ui/parts.tsx";
 import { MonitorRows } from "./rows.tsx";
 
 function titleOf({ cause, service, slos, alerts }: Incident): string {
-  if (cause) return `${cause.kind === "slow" ? "Slow requests" : "Errors"} in ${cause.service}`;
+  if (cause) return cause.title;
   return service && alerts.length > 1 ? `Alerts of ${service}` : (slos[0]?.name ?? alerts[0]?.name ?? "");
 }
 
@@ -21,8 +22,9 @@ export function IncidentCard({ incident }: { incident: Incident }): JSX.Element 
           <Badge state={incident.state} text={incident.state === "WARN" ? "Warning" : "Incident"} /> {titleOf(incident)}
         </h2>
         <span class="muted">
-          alerting since <Time at={incident.since} /> ({ago(incident.since)})
+          {incident.env && `env ${incident.env}, `}alerting since <Time at={incident.since} /> ({ago(incident.since)})
         </span>
+        <Investigate incident={incident.id} />
       </header>
       <div class="halves">
         {cause && <CauseView cause={cause} />}
@@ -51,12 +53,16 @@ export function IncidentCard({ incident }: { incident: Incident }): JSX.Element 
   );
 }
 
+export function Investigate(subject: { incident?: string; monitor?: string; slo?: string }): JSX.Element {
+  return <a class="button primary" href={link(["investigation"], { ...subject })}>Investigate</a>;
+}
+
 export function CauseView({ cause }: { cause: Cause }): JSX.Element {
   const slow = cause.kind === "slow";
   return (
     <div class="cause">
-      <h3>{slow ? "Most time is spent in" : "Deepest failing service"}</h3>
-      <OriginView origin={cause} label={slow ? `${ms(cause.duration_ms)} at` : "first error at"} />
+      <Changes changes={cause.changes} />
+      <OriginView origin={cause} label={!cause.trace_id ? "since" : slow ? `${ms(cause.duration_ms)} at` : "first error at"} />
       {cause.latest && <OriginView origin={cause.latest} label="latest error at" />}
     </div>
   );
@@ -75,10 +81,12 @@ function OriginView({ origin, label }: { origin: Origin; label: string }): JSX.E
         </span>
       </p>
       {(origin.log || origin.error) && <blockquote>{origin.log ? <LogText log={origin.log} spanError={origin.error} /> : origin.error}</blockquote>}
-      <p>
-        <a class="button" href={link(["traces", origin.trace_id], { span: origin.span_id })}>Open the trace</a>
-        <a class="button" href={link(["logs"], { trace_id: origin.trace_id })}>Logs of the trace</a>
-      </p>
+      {origin.trace_id && (
+        <p>
+          <a class="button" href={link(["traces", origin.trace_id], { span: origin.span_id })}>Open the trace</a>
+          <a class="button" href={link(["logs"], { trace_id: origin.trace_id })}>Logs of the trace</a>
+        </p>
+      )}
     </>
   );
 }

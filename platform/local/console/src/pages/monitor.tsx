@@ -8,7 +8,7 @@ import { link, place, tracesOf } from "../data/router.ts";
 import type { BurnWindow, Measurement, MonitorPage as Page, Transition } from "../data/types.ts";
 import { findJourney } from "../journey/parts.tsx";
 import { History } from "../monitor/history.tsx";
-import { CauseView } from "../monitor/incident.tsx";
+import { CauseView, Investigate } from "../monitor/incident.tsx";
 import { describeState } from "../monitor/sentence.ts";
 import { Badge, Empty, Fact, Loaded, Panel, Tags, Time } from "../ui/parts.tsx";
 import { Scroll } from "../ui/scroll.tsx";
@@ -24,6 +24,7 @@ export function MonitorPage({ id }: { id: string }): JSX.Element {
   return (
     <>
       <Heading title={data?.monitor.name ?? "Monitor"} crumb={["Monitors", "#/monitors"]}>
+        <Investigate monitor={id} />
         {data?.evidence && <Evidences evidence={data.evidence} />}
       </Heading>
       <Loaded live={live}>{(page) => <Detail page={page} />}</Loaded>
@@ -76,7 +77,7 @@ function Detail({ page }: { page: Page }): JSX.Element {
         {measurement ? <History id={monitor.id} measurement={measurement} evidence={page.evidence} range={range} /> : <Values page={page} />}
       </Panel>
       {page.cause && (
-        <Panel title="Likely cause">
+        <Panel title={`Likely cause: ${page.cause.title}`}>
           <CauseView cause={page.cause} />
         </Panel>
       )}

@@ -5,6 +5,7 @@ import { ago, count, moment, percent } from "../data/format.ts";
 import { useLive } from "../data/live.ts";
 import { link, tracesOf } from "../data/router.ts";
 import type { Evidence, SloPage as Page } from "../data/types.ts";
+import { Investigate } from "../monitor/incident.tsx";
 import { Chart, onGrid } from "../ui/chart.tsx";
 import { Badge, budgetTone, Empty, Fold, Loaded, Meter, Panel, Tags } from "../ui/parts.tsx";
 import { Heading } from "../ui/shell.tsx";
@@ -20,6 +21,7 @@ export function SloPage({ id }: { id: string }): JSX.Element {
   return (
     <>
       <Heading title={data?.slo.name ?? "SLO"} crumb={["SLOs", "#/slos"]}>
+        <Investigate slo={id} />
         {data?.evidence && <Evidences evidence={data.evidence} />}
       </Heading>
       <Loaded live={live}>{(page) => <Detail page={page} />}</Loaded>
@@ -32,7 +34,7 @@ export function Evidences({ evidence }: { evidence: Evidence }): JSX.Element {
   const { from, to, service } = evidence;
   return (
     <>
-      <a class="button primary" href={tracesOf(evidence)}>
+      <a class="button" href={tracesOf(evidence)}>
         {evidence.min_ms ? "Slow traces" : "Failing traces"}
       </a>
       <a class="button" href={link(["logs"], { service, level: evidence.min_ms ? null : "error", from, to })}>

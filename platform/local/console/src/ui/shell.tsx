@@ -11,6 +11,7 @@ import type { Counter, Counters } from "../data/types.ts";
 
 const PAGES: [string, string][] = [
   ["", "Overview"],
+  ["investigation", "Investigation"],
   ["slos", "SLOs"],
   ["monitors", "Monitors"],
   ["journeys", "Journeys"],

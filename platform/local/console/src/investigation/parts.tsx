@@ -1,0 +1,107 @@
+// The causes and the impact of a report, with figures and charts before and after.
+import type { JSX } from "preact";
+import { NONE, exact, ms, plural, rate, ratio } from "../data/format.ts";
+import { link } from "../data/router.ts";
+import { NO_UNIT, amount } from "../data/units.ts";
+import { Chart } from "../ui/chart.tsx";
+import { Fact, Panel, Time } from "../ui/parts.tsx";
+import type { Change, Impact, RankedCause, Report, Requests, Series, Unit } from "./types.ts";
+
+const FORMATS: Record<Unit, (value: number) => string> = {
+  ratio,
+  ms,
+  per_second: (value) => `${rate(value)}/s`,
+  per_request: (value) => `${exact(value)}/request`,
+  cores: (value) => plural(value, "core"),
+  bytes: (value) => amount(value, { ...NO_UNIT, name: "byte" }),
+};
+
+export function Changes({ changes }: { changes: Change[] }): JSX.Element {
+  return (
+    <ul class="figures">
+      {changes.map(({ text, before, after, unit }) => (
+        <li key={text}>
+          <span>{text}</span>
+          <span class="nowrap">
+            {before !== null && `${FORMATS[unit](before)} → `}
+            <b>{after === null ? NONE : FORMATS[unit](after)}</b>
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Charts({ charts, report, colour }: { charts: Series[]; report: Report; colour: string }): JSX.Element {
+  return (
+    <div>
+      {charts.map(({ title, unit, start, step, values }) => (
+        <Chart
+          key={title}
+          label={title}
+          seconds={values.map((_, index) => (start + index * step) / 1000)}
+          lines={[{ label: title, values, colour, kind: "step" }]}
+          show={FORMATS[unit]}
+          height={110}
+          markers={[{ at: report.onset ?? report.window.start, label: report.onset === null ? "window starts" : "onset" }]}
+        />
+      ))}
+    </div>
+  );
+}
+
+export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: number; report: Report }): JSX.Element {
+  const { service, trace, log } = cause;
+  const scope = { env: report.env, from: report.window.start, to: report.window.end };
+  return (
+    <Panel title={`${rank === 0 ? "Likely cause" : "Also possible"}: ${cause.title}`} class={`cause incident${rank === 0 ? "" : " warn"}`}>
+      <div class="halves">
+        <div>
+          <Changes changes={cause.changes} />
+          <dl class="pairs">
+            {cause.tags.map(({ key, value, bad, others }) => (
+              <Fact key={`${key} ${value}`} name={key}>
+                <b>{value}</b> in {ratio(bad)} of bad requests, {ratio(others)} of others
+              </Fact>
+            ))}
+            <Fact name="Path">{cause.path.length > 1 && cause.path.join(" → ")}</Fact>
+            {trace && (
+              <Fact name="Example">
+                {trace.resource} in {trace.service}, {ms(trace.duration_ms)} at <Time at={trace.at} />
+              </Fact>
+            )}
+            <Fact name="Error">{trace?.error}</Fact>
+          </dl>
+          {log && (
+            <blockquote>
+              <span class="muted"><Time at={log.at} /> {log.service} {log.level}</span> {log.message}
+            </blockquote>
+          )}
+          <p>
+            {trace && <a class="button primary" href={link(["traces", trace.trace_id], { span: trace.span_id })}>Open the trace</a>}
+            {log && <a class="button" href={link(["logs"], log.trace_id ? { trace_id: log.trace_id } : { service: log.service, ...scope })}>Open the logs</a>}
+            <a class="button" href={link(["services", service], { ...scope, from: report.baseline?.start ?? scope.from })}>Open the service</a>
+          </p>
+        </div>
+        <Charts charts={cause.charts} report={report} colour="--bad-fill" />
+      </div>
+    </Panel>
+  );
+}
+
+export function ImpactPanel({ impact: { service, before, after, charts }, report }: { impact: Impact; report: Report }): JSX.Element {
+  const compare = (text: string, unit: Unit, read: (requests: Requests) => number | null): Change => ({ text, unit, before: before && read(before), after: read(after) });
+  const changes = [
+    compare(`failed requests (${exact(after.errors)} of ${exact(after.count)})`, "ratio", ({ count, errors }) => (count > 0 ? errors / count : null)),
+    compare("mean duration", "ms", (requests) => requests.latency_ms),
+    compare("requests", "per_second", (requests) => requests.per_second),
+  ];
+  return (
+    <Panel title={`${report.verdict === "cause" ? "Impact on" : "Requests of"} ${service}`}>
+      <div class="halves">
+        <Changes changes={changes} />
+        <Charts charts={charts} report={report} colour="--hue0" />
+      </div>
+    </Panel>
+  );
+}
