@@ -16,7 +16,7 @@ from sightline_demo.context import LOCAL, RunContext
 from sightline_demo.interrupt import Interrupt
 from sightline_demo.options import Options
 from sightline_demo.ports import DEFAULTS, Ports
-from sightline_demo.supervisor import Supervisor
+from sightline_demo.supervisor import Completed, Supervisor
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -58,6 +58,8 @@ class Backend:
     pages_after_s: float | None = 40.0
     recovers_after_s: float | None = 290.0
     silent: tuple[str, ...] = ()
+    investigation: tuple[int, str, str] = (0, "Likely cause: Errors in payments\nDetails http://127.0.0.1:1/#/x", "")
+    """The exit code and the outputs of `sightline investigate`."""
     trouble: list[str] = field(default_factory=list)
     """What happens to the next reads: `slow` or `busy`."""
     failing_since: float | None = None
@@ -172,6 +174,12 @@ def stage(backend: Backend, folder: Path) -> Iterator[tuple[RunContext, io.Strin
         def log_message(self, *_: object) -> None:
             """Stay quiet."""
 
+    class Commands(Supervisor):
+        def run(self, command, *arguments, **named):
+            if "investigate" in command:
+                return Completed(*backend.investigation)
+            return super().run(command, *arguments, **named)
+
     server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02})
     thread.start()
@@ -182,7 +190,7 @@ def stage(backend: Backend, folder: Path) -> Iterator[tuple[RunContext, io.Strin
             telemetry="otel", fault=True, at_least_s=0, stay=False, free_ports=True, seed=1, rate=2.0, folder=folder
         ),
         console=Console(io.StringIO(), output),
-        supervisor=Supervisor("test", waiting),
+        supervisor=Commands("test", waiting),
         interrupt=waiting,
         ports=Ports(dict.fromkeys(DEFAULTS, server.server_port), ()),
         env={},

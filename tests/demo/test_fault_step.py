@@ -38,6 +38,21 @@ def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     assert f"trace  {TRACE}  (storefront, orders, payments)  fault: failing_payment" in text
     assert "payments   error   payments failed" in text
     assert outcome.facts["links"]["trace"].endswith(f"/#/traces/{TRACE}")
+    answer = "$ sightline investigate --monitor 7\nLikely cause: Errors in payments\n"
+    assert f"{answer}Details" in summary.as_text([outcome], {})
+    assert f"{answer}\n{summary.REOPEN}" in summary.as_text([outcome], {"reopen": ""}, staying=False)
+
+
+@pytest.mark.parametrize(
+    ("result", "found"),
+    [
+        ((0, "Likely cause: Errors in orders\n2. Errors in payments", ""), "Likely cause: Errors in orders"),
+        ((2, "", "error: no service payments"), "error: no service payments"),
+    ],
+)
+def test_another_answer_of_the_investigation_fails_the_step(result, found, tmp_path):
+    with stage(Backend(Clock(), recovers_after_s=0, investigation=result), tmp_path) as (context, _):
+        assert s5_fault.run(context).why_not == f"the investigation names payments: {found}"
 
 
 @pytest.mark.parametrize("orders_return", [True, False])

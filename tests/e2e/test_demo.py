@@ -117,6 +117,7 @@ def test_all_steps_pass_and_nothing_leaves_the_machine(length: str, tmp_path: Pa
     assert "passed: the journey that pays fails, and no other" in narrated(folder)
     assert {"storefront", "orders", "payments"} <= set(facts["chain"]["services"])
     assert {line["service"] for line in facts["chain"]["logs"]} == set(facts["chain"]["services"])
+    assert facts["investigation"][1] == "Likely cause: Errors in payments"
     assert "Datadog's recommendation" in narrated(folder)
     assert beyond == set()
     assert trapped.caught == []

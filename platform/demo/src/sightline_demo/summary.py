@@ -32,6 +32,7 @@ def as_text(outcomes: Sequence[Outcome], facts: dict[str, Any], *, staying: bool
     ]
     every = {name: value for item in outcomes for name, value in item.facts.items()}
     lines += ["", *_times(every), *_bought(facts.get("bought")), *_memory(every.get("memory"))]
+    lines += _investigation(every, staying=staying)
     lines += _links(every) if staying else [REOPEN, f"    {facts['reopen']}"]
     return "\n".join(lines)
 
@@ -74,6 +75,12 @@ def _memory(memory: dict[str, Any] | None) -> list[str]:
         total,
         "",
     ]
+
+
+def _investigation(every: dict[str, Any], *, staying: bool) -> list[str]:
+    # Links to a console that has stopped would lead nowhere.
+    text = "\n".join(line for line in every.get("investigation", ()) if staying or "/#/" not in line)
+    return [text.rstrip(), ""] if text else []
 
 
 def _links(every: dict[str, Any]) -> list[str]:

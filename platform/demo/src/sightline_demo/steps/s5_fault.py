@@ -7,7 +7,7 @@ import time
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_demo import chain, faults, shopping
+from sightline_demo import answer, chain, faults, shopping
 from sightline_demo.outcome import Check, Outcome
 from sightline_demo.steps import s3_shop, s4_journey
 from sightline_demo.watch import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors
@@ -24,7 +24,7 @@ RECOVER_WITHIN_S = 600.0
 RESOLVE_AFTER_S = 360.0
 """The alert's short window of five minutes, and one for late data and the next evaluation."""
 CHAIN_WITHIN_S = 30.0
-LIMIT_S = PAGE_WITHIN_S + OUTAGE_S + CHAIN_WITHIN_S + RECOVER_WITHIN_S
+LIMIT_S = PAGE_WITHIN_S + OUTAGE_S + CHAIN_WITHIN_S + answer.TIMEOUT_S + RECOVER_WITHIN_S
 
 
 def get_title(context: RunContext) -> str:
@@ -47,17 +47,19 @@ def run(context: RunContext) -> Outcome:
         of_journeys = s4_journey.check_outage(context) if paged else []
         if paged and not context.options.quick:
             _wait_for_minimum_outage(context, paged, began)
+        answered = answer.investigate(context, paged.monitor_id) if paged else None
     except BaseException:
         # The payments service may be the cause; an error here must not hide the original one.
         with contextlib.suppress(SightlineError):
             faults.set_payments(context, failing=False)
         raise
     faults.set_payments(context, failing=False)
-    if paged is None:
+    if paged is None or answered is None:
         missing = Check("the alert fires within 3 min", held=False, found=_describe_highest(context))
         return Outcome(5, get_title(context), (missing,))
     check_recovery = _check_requests_succeed if context.options.quick else _check_alert_recovers
     recovery, recovery_facts = check_recovery(context, paged)
+    named, investigation = answered
     checks = [
         Check("the alert fires within 3 min", paged_after <= PAGE_WITHIN_S, f"after {paged_after:.0f} s"),
         Check(
@@ -80,11 +82,12 @@ def run(context: RunContext) -> Outcome:
     return Outcome(
         5,
         get_title(context),
-        (*checks, recovery),
+        (*checks, named, recovery),
         facts={
             "paged_after_s": round(paged_after, 1),
             **recovery_facts,
             "chain": found.as_json() if found else None,
+            "investigation": investigation,
             "links": _links(context, found),
         },
     )
