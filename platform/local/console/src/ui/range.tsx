@@ -36,7 +36,7 @@ export function RangePicker({ range }: { range: Range }): JSX.Element {
       ))}
       <button type="button" aria-expanded={editing.value} onClick={() => (editing.value = !editing.value)}>Custom</button>
       <button type="button" aria-label="Later" title="Later" disabled={!fixed} onClick={() => shift(1)}>›</button>
-      {editing.value && <Custom key={JSON.stringify(range)} range={range} close={() => (editing.value = false)} />}
+      {editing.value && <Custom key={String(place.value.query)} range={range} close={() => (editing.value = false)} />}
     </div>
   );
 }
