@@ -32,7 +32,7 @@ def test_from_a_metric_monitor_through_its_traces_in_two_clicks(desk, world):
 def test_from_the_incident_to_the_cause_in_one_click(desk):
     """The alerts of several services are one incident, folded."""
     desk.visit("")
-    incident = desk.page.get_by_role("article", name="Incident: Errors in payments")
+    incident = desk.page.get_by_role("article", name="Incident: processor.test does not answer")
     incident.get_by_role("link", name="payments: payment-success").wait_for()
     incident.get_by_role("link", name="orders: checkout-availability").wait_for()
     assert incident.locator(".states > li").count() == 0

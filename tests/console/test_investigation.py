@@ -21,8 +21,8 @@ def show(desk, report):
 def test_the_cause_is_one_click_from_an_incident_a_monitor_and_an_slo(desk, world, start):
     desk.visit(start.format(world))
     desk.page.get_by_role("link", name="Investigate").first.click()
-    expect(desk.page.locator(".investigation h2").first).to_have_text("Likely cause: Errors in payments")
-    expect(desk.page.locator(".node.on-path", has_text="payments")).to_be_visible()
+    expect(desk.page.locator(".investigation h2").first).to_have_text("Likely cause: processor.test does not answer")
+    expect(desk.page.locator(".node.on-path", has_text="processor.test")).to_be_visible()
     desk.page.get_by_role("link", name="Open the trace").first.click()
     desk.row("POST /charges").wait_for()
 

@@ -29,7 +29,7 @@ FIND_CUT_OFF = """() => [...document.querySelectorAll('body *')].filter(element 
 PAGES = {
     "overview": ("", "storefront"),
     "service": ("services/payments", "POST /v1/payments"),
-    "investigation": ("investigation", "Likely cause: Errors in payments"),
+    "investigation": ("investigation", "Likely cause: processor.test does not answer"),
     "SLOs": ("slos", "payments: payment-success"),
     "SLO": ("slos/{slo}", "Both windows are above a burn rate of 14.4: alert."),
     "SLO without data": ("slos/{silent}", "No events in the last 30d."),

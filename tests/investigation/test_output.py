@@ -52,7 +52,7 @@ def test_the_text():
         "   path   shop → db",
         "   error  db",
         "   trace  http://127.0.0.1:1/#/x",
-        "   log    db db",
+        "   log    db: db db",
         "   link   http://127.0.0.1:1/#/x",
         "",
         "Affected  db",
@@ -60,7 +60,7 @@ def test_the_text():
     ]
 
 
-def test_the_largest_report_has_at_most_40_lines():
+def test_three_causes_with_many_changes_take_at_most_40_lines():
     report = build_report("db")
     cause = replace(report.causes[0], changes=report.causes[0].changes * 9, tags=report.causes[0].tags * 9)
     assert len(as_text(replace(report, causes=(cause,) * 3, impact=report.impact * 50)).splitlines()) <= 40

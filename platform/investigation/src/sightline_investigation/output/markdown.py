@@ -58,4 +58,4 @@ def _describe_cause(cause: Cause) -> Iterator[str]:
         error = f", {code(trace.error, _LONG)}" if trace.error else ""
         yield f"Trace {code(trace.trace_id)}{_link('open', trace.link)}: {span}{error}"
     if cause.log:
-        yield f"Log: {code(f'{cause.log.level} {cause.log.message}', _LONG)}"
+        yield f"Log of {code(cause.log.service)}: {code(f'{cause.log.level} {cause.log.message}', _LONG)}"

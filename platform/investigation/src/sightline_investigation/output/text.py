@@ -36,6 +36,11 @@ def _fit(text: str, figures: str, room: int) -> str:
     return f"{flat(text, max(room - len(figures) - 2, 30))}: {figures}"
 
 
+def _wrap(label: str, text: str, room: int) -> Iterator[tuple[str, str]]:
+    for index, line in enumerate(textwrap.wrap(text, room, break_on_hyphens=False)):
+        yield "" if index else label, line
+
+
 def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple[str, str]]:
     yield "Source", visible(source) + (f", env {flat(report.env, 40)}" if report.env else "")
     yield "Window", phrases.describe_times(report)
@@ -57,10 +62,11 @@ def _describe_cause(cause: Cause, room: int, *, best: bool) -> Iterator[tuple[st
         yield "path", flat(" → ".join(cause.path), 2 * room)
     if cause.trace:
         if best and cause.trace.error:
-            yield "error", flat(cause.trace.error, room)
+            yield from _wrap("error", flat(cause.trace.error, 3 * room - 20), room)
         yield "trace", visible(cause.trace.link or cause.trace.trace_id)
-    if cause.log:
-        yield "log", flat(f"{cause.log.level} {cause.log.message}", 2 * room if best else room)
+    if log := cause.log:
+        line = f"{log.service}: {log.level} {log.message}"
+        yield from _wrap("log", flat(line, 3 * room - 20 if best else room), room)
     if cause.link:
         yield "link", visible(cause.link)
 
@@ -68,8 +74,6 @@ def _describe_cause(cause: Cause, room: int, *, best: bool) -> Iterator[tuple[st
 def _describe_rest(report: Report, room: int) -> Iterator[tuple[str, str]]:
     if report.affected:
         yield "Affected", flat(", ".join(report.affected), room)
-    missing = visible("; ".join(f"{gap.signal}: {gap.reason}" for gap in report.missing))
-    for index, line in enumerate(textwrap.wrap(missing, room, break_on_hyphens=False)):
-        yield "" if index else "Missing", line
+    yield from _wrap("Missing", visible("; ".join(f"{gap.signal}: {gap.reason}" for gap in report.missing)), room)
     if report.link:
         yield "Details", visible(report.link)

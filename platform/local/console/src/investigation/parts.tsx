@@ -34,7 +34,7 @@ export function Changes({ changes }: { changes: Change[] }): JSX.Element {
 
 function Charts({ charts, report, colour }: { charts: Series[]; report: Report; colour: string }): JSX.Element {
   return (
-    <div>
+    <div class="charts">
       {charts.map(({ title, unit, start, step, values }) => (
         <Chart
           key={title}
@@ -92,16 +92,14 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
 export function ImpactPanel({ impact: { service, before, after, charts }, report }: { impact: Impact; report: Report }): JSX.Element {
   const compare = (text: string, unit: Unit, read: (requests: Requests) => number | null): Change => ({ text, unit, before: before && read(before), after: read(after) });
   const changes = [
+    compare("requests", "per_second", (requests) => requests.per_second),
     compare(`failed requests (${exact(after.errors)} of ${exact(after.count)})`, "ratio", ({ count, errors }) => (count > 0 ? errors / count : null)),
     compare("mean duration", "ms", (requests) => requests.latency_ms),
-    compare("requests", "per_second", (requests) => requests.per_second),
   ];
   return (
-    <Panel title={`${report.verdict === "cause" ? "Impact on" : "Requests of"} ${service}`}>
-      <div class="halves">
-        <Changes changes={changes} />
-        <Charts charts={charts} report={report} colour="--hue0" />
-      </div>
+    <Panel title={`${report.verdict === "cause" ? "Impact on" : "Requests of"} ${service}`} class="impact">
+      <Changes changes={changes} />
+      <Charts charts={charts} report={report} colour="--hue0" />
     </Panel>
   );
 }

@@ -22,7 +22,8 @@ const describe = (period: Period | null): string => (period ? `${moment(period.s
 
 export function InvestigationPage(): JSX.Element {
   const { query } = place.value;
-  const { monitor, slo, incident, service, env, from, to = dataEnd.value, window } = Object.fromEntries(query);
+  // An incident is always a current one, also beside old data.
+  const { monitor, slo, incident, service, env, from, to = incident ? null : dataEnd.value, window } = Object.fromEntries(query);
   const live = useLive<Report>(
     `${query} ${to}`,
     () => withQuery(`${LOCAL}/investigation`, { monitor, slo, incident, service, env, to, from: from ?? (window && Number(to ?? Date.now()) - Number(window) * 1000) }),
@@ -79,10 +80,10 @@ function Answer({ report }: { report: Report }): JSX.Element {
         </>
       )}
       {report.causes.map((cause, rank) => <CausePanel key={cause.service} cause={cause} rank={rank} report={report} />)}
-      {best && <PathMap report={report} path={best.path} />}
       <Limited items={report.impact} limit={2}>
         {(shown) => shown.map((impact) => <ImpactPanel key={impact.service} impact={impact} report={report} />)}
       </Limited>
+      {best && <PathMap report={report} path={best.path} />}
       {report.timeline.length > 0 && (
         <Panel title="Timeline">
           <Limited items={report.timeline} limit={10}>
