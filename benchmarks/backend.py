@@ -44,6 +44,11 @@ class Backend:
         """Resident memory."""
         return float(self._seen.memory_info().rss) / 1e6
 
+    @property
+    def peak_mb(self) -> int:
+        """The highest resident memory so far; Linux only."""
+        return int(Path(f"/proc/{self._process.pid}/status").read_text().partition("VmHWM:")[2].split()[0]) // 1024
+
     def settle(self) -> None:
         """Wait until nothing new becomes visible any more: what was accepted is committed then."""
         seen, steady = -1, 0

@@ -1,9 +1,9 @@
-"""What the console reads from spans: pages of traces, rates, and the causes of alerts."""
+"""What the console reads from spans: pages of traces, rates, and where a request failed."""
 
 import pytest
 
 from sightline_local import reads
-from sightline_local.reads.causes import Symptom, find_causes
+from sightline_local.reads.origins import find_origin, load_children
 from sightline_local.store.columns import SpanColumns
 
 from .kit import NOW, add_span
@@ -64,50 +64,13 @@ def test_rates_are_over_the_time_with_traffic(store):
     assert rates == pytest.approx({"new": 2, "restarted": 1, "sparse": 1 / 300, "once": 1 / 3600})
 
 
-def test_the_cause_is_the_first_error_of_the_deepest_service(store):
-    """Not an error of an hour before, nor a single one of another service; spans between need not have failed."""
-    web, view = {"error": True}, {"entry": False}
-    bank = {"service": "bank", "error": True, "tags": '{"error.type": "Refused", "error.message": "closed"}'}
-    spans = [span for age in (4000, 500, 200, 100) for span in chain(age, NOW - age, web, view, bank)]
-    write(store, spans + chain(1, NOW - 1, web, {"service": "mail", "error": True}))
-    symptom = Symptom("service:web")
-    causes = find_causes(store, {symptom: NOW - 300, Symptom("service:quiet"): NOW - 300})
-    assert list(causes) == [symptom]
-    cause = causes[symptom]
-    assert (cause["service"], cause["at"], cause["error"]) == ("bank", (NOW - 500) * 1000, "Refused: closed")
-
-
-def test_routes_of_one_service_have_their_own_causes(store):
-    spans = []
-    for trace, name in enumerate(["mail", "bank", "bank", "bank"], 1):
-        spans += chain(trace, NOW, {"error": True, "route": f"/{name}"}, {"service": name, "error": True})
-    write(store, spans)
-    causes = find_causes(store, {Symptom("service:web", route): 0 for route in ("/mail", "/bank")})
-    assert {symptom.route: cause["service"] for symptom, cause in causes.items()} == {"/mail": "mail", "/bank": "bank"}
-
-
-def test_the_cause_of_slow_requests_has_the_most_self_time(store):
-    durations = {"web": 900, "bank": 880, "db": 5}
-    write(store, chain(1, NOW, *({"service": name, "duration_ns": ms * MS} for name, ms in durations.items())))
-    (cause,) = find_causes(store, {Symptom("service:web", min_ns=300 * MS): 0}).values()
-    assert (cause["kind"], cause["service"]) == ("slow", "bank")
-
-
-@pytest.mark.parametrize(("message", "latest"), [("no route", "no route"), ("no order 5f0c9e12ab", None)])
-def test_the_latest_error_is_named_if_it_is_another_one(store, message, latest):
-    """The first error is that of the operation that fails most; another ID makes no other error."""
-    errors = [(30, "GET /", "no order 17"), (20, "GET /", "no order 18"), (10, "POST /", message)]
-    spans = [
-        {
-            "trace_lo": age,
-            "at": NOW - age,
-            "error": True,
-            "resource": resource,
-            "tags": f'{{"error.message": "{text}"}}',
-        }
-        for age, resource, text in errors
+def test_the_origin_of_a_request_is_no_handled_error_and_no_parallel_call(store):
+    spans = chain(
+        1, NOW, {"error": True, "duration_ns": 1000 * MS}, {"service": "profile"}, {"service": "cache", "error": True}
+    )
+    calls = [
+        {"span_id": 10 + n, "parent_id": 1, "service": "bank", "duration_ns": 150 * MS, "error": True} for n in range(8)
     ]
-    write(store, spans)
-    (cause,) = find_causes(store, {Symptom("service:web"): 0}).values()
-    assert (cause["resource"], cause["error"]) == ("GET /", "no order 17")
-    assert (cause["latest"] and cause["latest"]["error"]) == latest
+    write(store, spans + calls)
+    children = load_children(store, [1])
+    assert [find_origin(children[1, 0][0], children, slow=slow).service for slow in (False, True)] == ["bank", "web"]

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.model import Event, Gap, Impact, Report, Requests, Window
+from sightline_investigation.onset import find_onset
 from sightline_investigation.ranking import find_paths, rank
 from sightline_investigation.spans.charts import chart_finding, chart_requests
 from sightline_investigation.spans.comparison import compare
@@ -16,7 +17,7 @@ from sightline_investigation.spans.precedence import normalize_route
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_investigation.model import Cause, Change, Question
+    from sightline_investigation.model import Cause, Change, Chart, Question
     from sightline_investigation.spans.comparison import Comparison
 
 MIN_REQUESTS = 10
@@ -75,6 +76,8 @@ def write_report(comparison: Comparison, question: Question, changes: Sequence[C
     if others := sorted({cause.service for cause in elsewhere} - {change.service for change in changes}):
         missing.append(Gap("other services", f"{', '.join(others)} changed, outside of these requests"))
     onset = periods.onset if causes or doubts else None
+    if onset is None and question.start is None and causes and causes[0].charts:
+        onset = _find_chart_onset(causes[0].charts[0])
     events = [*(event for event in question.events if event.kind == "alert"), *comparison.deployments]
     if onset is not None:
         events.append(Event(onset, "onset", "The change begins"))
@@ -93,8 +96,15 @@ def write_report(comparison: Comparison, question: Question, changes: Sequence[C
         causes=causes,
         affected=affected,
         missing=tuple(missing),
-        timeline=tuple(sorted(events, key=lambda event: (event.at, event.text))),
+        timeline=tuple(sorted(events, key=lambda event: event.at)),
     )
+
+
+def _find_chart_onset(chart: Chart) -> int | None:
+    """Return the onset of a change that is too small to show in the totals of its service."""
+    highest = max(filter(None, chart.values), default=1)
+    index = find_onset([[None if value is None else 2 * value / highest for value in chart.values]])
+    return None if index is None else chart.start + index * chart.step
 
 
 def _illustrate(comparison: Comparison, cause: Cause) -> Cause:

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-import tempfile
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
-
-import duckdb
 
 from sightline_investigation.model import Change, Gap
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans import services
-from sightline_investigation.spans.database import MS, Database
+from sightline_investigation.spans.database import MS, Database, open_scratch
 from sightline_investigation.spans.durations import compare_durations
 from sightline_investigation.spans.errors import compare_errors, find_origins
 from sightline_investigation.spans.findings import Finding
 from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
-from sightline_investigation.spans.periods import choose_env, choose_periods
+from sightline_investigation.spans.periods import choose_env, propose_periods
 from sightline_investigation.spans.precedence import weigh
 from sightline_investigation.spans.sample import list_calls, load_sample
 from sightline_investigation.spans.steps import compare_steps
@@ -65,13 +62,17 @@ def compare(connection: Any, question: Question, *, live: bool = False) -> Itera
     source = Database(connection)
     end = _find_end(source) if question.end is None else question.end
     env, gaps = choose_env(source, question, end)
-    periods = choose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1))
-    window = periods.window
-    source = source.bind(env=env, since=periods.since * MS, start=window.start * MS, end=window.end * MS)
-    with tempfile.TemporaryDirectory() as spill:
-        config = {"memory_limit": _MEMORY, "threads": 2, "temp_directory": spill, "autoinstall_known_extensions": False}
-        with closing(duckdb.connect(config=config)) as own:
-            yield _compare(source, Database(own, source.parameters), question, periods, list(gaps), live=live)
+    candidates = list(propose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1)))
+    for periods in candidates:
+        window = periods.window
+        source = source.bind(env=env, since=periods.since * MS, start=window.start * MS, end=window.end * MS)
+        with open_scratch(_MEMORY) as own:
+            comparison = _compare(source, Database(own, source.parameters), question, periods, list(gaps), live=live)
+            # A step without a cause, such as the end of a warm-up, must not hide a recent change.
+            is_recent = window.start >= candidates[-1].window.start
+            if is_recent or _names_cause([evidence.finding for evidence in comparison.evidence]):
+                yield comparison
+                return
 
 
 def _find_end(source: Database) -> int:

@@ -2,19 +2,25 @@
 
 from __future__ import annotations
 
+import os
 import re
+import tempfile
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+import duckdb
 from arro3.core import RecordBatchReader
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterator, Mapping
 
 MS = 1_000_000
 """In nanoseconds."""
 IN_ENV = "(reference OR $env = '' OR coalesce(env, '') IN ($env, ''))"
 """SQL for the rows of an environment. Those without one may belong to any."""
+_MAX_THREADS = 4
+"""Each takes its own memory."""
 _PARAMETER = re.compile(r"\$([a-z_]+)")
 
 
@@ -49,3 +55,16 @@ class Database:
     def _select(self, sql: str, parameters: Mapping[str, Any]) -> dict[str, Any]:
         known = {**self.parameters, **parameters}
         return {name: known[name] for name in _PARAMETER.findall(sql)}
+
+
+@contextmanager
+def open_scratch(memory: str) -> Iterator[Any]:
+    """Yield a connection to an empty database, which spills to a temporary folder beyond the memory limit."""
+    config = {"memory_limit": memory, "autoinstall_known_extensions": False, "autoload_known_extensions": False}
+    threads = min(os.cpu_count() or 1, _MAX_THREADS)
+    with (
+        tempfile.TemporaryDirectory(prefix="sightline-investigate-") as spill,
+        duckdb.connect(config={**config, "threads": threads, "temp_directory": spill}) as connection,
+    ):
+        connection.execute("SET enable_progress_bar = false")
+        yield connection

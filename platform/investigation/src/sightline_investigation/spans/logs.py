@@ -22,7 +22,8 @@ _VARIABLE = r"[\w-]*\d[\w.:-]*|=[^\s,;)\]}]+|\S+@\S+"
 _WORD = r"\pL[\pL_./-]*"
 _EMPTY_FIELD = r'"([^"]{1,40})": ?(?:0|""|\[\])[,}]'
 _SEVERITY = r"""CASE WHEN level IN ('error', 'critical', 'fatal') THEN 2 WHEN level LIKE 'warn%' THEN 1
-    WHEN regexp_matches(left(message, 120), '\b(ERROR|FATAL|SEVERE|CRITICAL)\b|(level|severity)\W{1,4}(error|fatal)') THEN 2
+    WHEN regexp_matches(left(message, 120), '\b(ERROR|FATAL|SEVERE|CRITICAL)\b|(level|severity)\W{1,4}(error|fatal)')
+        THEN 2
     WHEN regexp_matches(left(message, 120), '\bWARN(ING)?\b|(level|severity)\W{1,4}warn') THEN 1 ELSE 0 END"""
 _TRACED = "trace_lo IS NOT NULL AND span_id IS NOT NULL AND service IN (SELECT service FROM totals)"
 _SELECTED = f"if({_TRACED}, trace_lo IN (SELECT trace_lo FROM chosen), {select_period('at_ns')})"
@@ -57,7 +58,7 @@ def load_logs(source: Database, sample: Database) -> set[bool]:
 
 
 def compare_untraced_logs(sample: Database, before_s: float, after_s: float) -> Iterator[Finding]:
-    """Yield the patterns that are ten times as frequent, and the regular ones that are gone from a service that logs."""
+    """Yield the patterns that are ten times as frequent, and regular ones that are gone from a service that logs."""
     rows = sample.rows(
         "SELECT service, pattern, max(severity), max(weight), count_if(NOT during), count_if(during), "
         "count(DISTINCT at_ns // 5000000000) FILTER (NOT during), count(DISTINCT at_ns // 5000000000) FILTER (during), "

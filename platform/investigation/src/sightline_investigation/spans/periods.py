@@ -32,6 +32,21 @@ _LOOK_BACK = (240 * MINUTE, 60 * MINUTE, 15 * MINUTE, 5 * MINUTE, 2 * MINUTE)
 _ALERT_DELAY = 5 * MINUTE
 _MIN_STEP, _MAX_STEPS, _POINTS = 2000, 1800, 60
 _MAX_SERVICES = 100
+_ACTIVITY = f"""
+WITH traced AS (
+    SELECT service, (start_ns - $start) // $step AS slot, count_if(entry) AS requests, count(*) AS spans,
+        count_if(entry AND error) AS errors, count(*) FILTER (entry AND status_code BETWEEN 400 AND 499) AS refused,
+        sum(if(entry, ln(greatest(duration_ns, 0) / {MS} + 5), 0)) AS logarithms,
+        sum(if(entry, greatest(duration_ns, 0) / {MS} + 5, 0)) AS total
+    FROM input_spans WHERE NOT reference AND {IN_ENV} AND start_ns >= $start AND start_ns < $end GROUP BY ALL),
+logged AS (
+    SELECT service, (at_ns - $start) // $step AS slot, count(*) AS warnings FROM input_logs
+    WHERE NOT reference AND {IN_ENV} AND at_ns >= $start AND at_ns < $end
+        AND level IN ('warn', 'warning', 'error', 'critical') GROUP BY ALL)
+SELECT service, list([slot, requests, spans, errors, refused + coalesce(warnings, 0), logarithms, total])
+FROM traced LEFT JOIN logged USING (service, slot) GROUP BY service
+ORDER BY list_contains($services, service) DESC, sum(errors) DESC, sum(requests) DESC, service LIMIT {_MAX_SERVICES}
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,10 +91,11 @@ def _require(noun: str, names: Sequence[str], known: Collection[str]) -> None:
             raise SightlineError(f"no spans of the {noun} `{name}`", help=f"did you mean `{near}`?" if near else hint)
 
 
-def choose_periods(source: Database, question: Question, end: int) -> Periods:
-    """Return the window that was asked for, else the one from the onset, else a recent one."""
+def propose_periods(source: Database, question: Question, end: int) -> Iterator[Periods]:
+    """Yield the window that was asked for; else the one from the onset, if there is one, and a recent one."""
     if question.start is not None:
-        return Periods(question.start - BASELINE, Window(question.start, end))
+        yield Periods(question.start - BASELINE, Window(question.start, end))
+        return
     alerted = max((event.at for event in question.events if event.kind == "alert" and event.at <= end), default=None)
     # An alert that has fired for days must not hide the newest one.
     anchor = end if alerted is None else max(alerted, end - 24 * BASELINE)
@@ -90,18 +106,19 @@ def choose_periods(source: Database, question: Question, end: int) -> Periods:
         end=end * MS,
     )
     if first is None:
-        return Periods(end - DEFAULT_WINDOW, Window(end - DEFAULT_WINDOW, end))
+        yield Periods(end - DEFAULT_WINDOW, Window(end - DEFAULT_WINDOW, end))
+        return
     if found := _find_onset(source, Window(first, end), anchor, question.services):
         since, onset = found
         # A given baseline is known to be healthy; the time before a step is not.
-        return Periods(onset if has_reference else max(since, onset - BASELINE), Window(onset, end), onset)
+        yield Periods(onset if has_reference else max(since, onset - BASELINE), Window(onset, end), onset)
     if has_reference:
         start = first
     elif alerted is None:
         start = max(end - DEFAULT_WINDOW, (first + end) // 2)
     else:
         start = max(anchor - _ALERT_DELAY, (first + anchor) // 2 if anchor - first > 2 * MINUTE else first)
-    return Periods(start - BASELINE, Window(start, end))
+    yield Periods(start - BASELINE, Window(start, end))
 
 
 def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[str]) -> tuple[int, int] | None:
@@ -109,18 +126,13 @@ def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[
     step = max(_MIN_STEP, math.ceil(data.seconds / _MAX_STEPS) * 1000)
     size = (data.end - data.start) // step + 1
     rows = source.rows(
-        "SELECT service, list([slot, requests, errors, logarithms, total]) FROM ("
-        "SELECT service, (start_ns - $start) // $step AS slot, count(*) AS requests, count_if(error) AS errors, "
-        f"sum(ln(duration_ns / {MS} + 5)) AS logarithms, sum(duration_ns / {MS} + 5) AS total FROM input_spans "
-        f"WHERE entry AND NOT reference AND {IN_ENV} AND start_ns >= $start AND start_ns < $end GROUP BY ALL) "
-        "GROUP BY service ORDER BY list_contains($services, service) DESC, sum(errors) DESC, sum(requests) DESC, "
-        f"service LIMIT {_MAX_SERVICES}",
+        _ACTIVITY,
         start=data.start * MS,
         end=data.end * MS,
         step=step * MS,
         services=[*services, ""],
     )
-    totals = np.zeros((len(rows), size, 4))
+    totals = np.zeros((len(rows), size, 6))
     for number, (_, slots) in enumerate(rows):
         values = np.array(slots)
         totals[number, values[:, 0].astype(int)] = values[:, 1:]
@@ -134,10 +146,12 @@ def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[
             if not split:
                 continue
             onset = since + split[0] * width
+            # A short time before the step is a poor baseline.
+            votes = split[1] * min(3 * (onset - since) / (data.end - onset), 1) ** 2
             if best and abs(onset - best[1]) <= best[2]:
-                best, best_votes = (best[0], onset, width), max(split[1], best_votes)  # the same step, more exactly
-            elif split[1] > best_votes:
-                best, best_votes = (since, onset, width), split[1]
+                best, best_votes = (best[0], onset, width), max(votes, best_votes)  # the same step, more exactly
+            elif votes > best_votes:
+                best, best_votes = (since, onset, width), votes
         if best:
             return best[:2]
     return None
@@ -145,9 +159,12 @@ def _find_onset(source: Database, data: Window, anchor: int, services: Sequence[
 
 def _list_series(points: NDArray[np.float64], width: int) -> Iterator[list[float]]:
     """Yield series that rise when a service gets worse."""
-    for requests, errors, logarithms, total in points.transpose(0, 2, 1):
+    for requests, spans, errors, problems, logarithms, total in points.transpose(0, 2, 1):
         known = np.where(requests > 0, requests, np.nan)
         yield (6 * np.sqrt(errors / known)).tolist()
+        yield (3 * np.sqrt(problems / known)).tolist()
+        yield np.log(spans / known).tolist()
+        yield np.log(known / np.maximum(spans, 1)).tolist()
         yield (logarithms / known).tolist()
         yield np.log(total / known).tolist()
         # A short burst that has ended is no outage.

@@ -21,7 +21,7 @@ from sightline_investigation.spans.database import IN_ENV, MS
 if TYPE_CHECKING:
     from sightline_investigation.spans.database import Database
 
-MAX_SPANS = 60_000
+MAX_SPANS = 40_000
 """Of the window, and of the baseline. Quiet services and failed spans add up to `_EXTRA_TRACES` each."""
 _EXTRA_TRACES, _EXTRA_PER_SERVICE = 1500, 200
 SPAN_ERROR = (

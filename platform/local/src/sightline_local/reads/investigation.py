@@ -65,7 +65,7 @@ def add_links(report: Report, services: Sequence[str]) -> Report:
 
 
 def describe_cause(store: Store, comparison: Comparison, cause: Cause) -> dict[str, Any]:
-    """Return the `cause` of an incident. `latest` is the service's newest error, if it is another one than the first."""
+    """Return the `cause` of an incident. `latest` is the service's newest error, if it differs from the first."""
     first = _describe_span(store, cause.trace) or {
         **dict.fromkeys(("trace_id", "span_id", "log")),
         "resource": "",

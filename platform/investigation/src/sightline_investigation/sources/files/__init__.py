@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tempfile
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -11,15 +10,19 @@ import duckdb
 from sightline_core.errors import SightlineError
 from sightline_investigation.sources.files.loading import load
 from sightline_investigation.spans import analysis
+from sightline_investigation.spans.database import open_scratch
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_investigation.model import Question, Report
 
-_CONFIG = {"memory_limit": "700MB", "autoinstall_known_extensions": False, "autoload_known_extensions": False}
-_MAX_THREADS = 4
-"""Each takes its own memory."""
+_MARK_ENTRIES = """
+UPDATE input_spans s SET entry = true FROM input_spans p
+WHERE NOT s.entry AND s.kind = 'internal' AND p.trace_lo = s.trace_lo AND p.span_id = s.parent_id
+    AND p.service <> s.service
+"""
+"""Without a kind, only its parent tells that a span is a request."""
 
 
 def investigate(question: Question, files: Path, baseline_files: Path | None = None) -> Report:
@@ -28,13 +31,10 @@ def investigate(question: Question, files: Path, baseline_files: Path | None = N
     Raises:
         SightlineError: a path has no OTLP JSON, or the temporary folder is full.
     """
-    with (
-        tempfile.TemporaryDirectory(prefix="sightline-investigate-") as spill,
-        duckdb.connect(config={**_CONFIG, "threads": _MAX_THREADS, "temp_directory": spill}) as connection,
-    ):
-        connection.execute("SET enable_progress_bar = false")
+    with open_scratch("500MB") as connection:
         try:
             skipped = load(connection, files, baseline_files)
+            connection.execute(_MARK_ENTRIES)
             report = analysis.investigate(connection, question)
         except (duckdb.OutOfMemoryException, duckdb.IOException) as error:
             raise SightlineError(
