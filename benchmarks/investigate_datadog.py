@@ -110,6 +110,9 @@ def load_petshop(folder: Path, data: Path) -> Iterator[Case]:
 def load_drill(folder: Path, data: Path) -> Iterator[Case]:
     """Copy a drill's telemetry without the marks of its fault. The questions name no service."""
     drill = json.loads((folder / "drill.json").read_text())["data"]
+    if not drill["started_at"]:
+        print(f"{drill['name']}: left out, because the drill did not start")
+        return
     shutil.copytree(folder / "backend", data)
     with closing(Store.open(data)) as store, closing(store.cursor()) as cursor:
         cursor.execute("DELETE FROM counts USING series s WHERE series = id AND tags::TEXT LIKE '%/admin/faults%'")

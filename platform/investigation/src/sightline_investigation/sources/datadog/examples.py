@@ -57,7 +57,8 @@ def parse_time(text: str) -> int:
 
 def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequence[str]) -> Cause:
     """Return a cause with its examples, by one search for spans and one for logs."""
-    change = cause.changes[0]
+    visible = (change for change in cause.changes if change.signal in {"errors", "no_answer", "latency"})
+    change = next(visible, cause.changes[0])
     # A service that does not answer has no spans: its callers have the error.
     scope = select_services(report.env, [cause.service, *(callers if change.signal == "no_answer" else ())])
     slow = f" @duration:>={int(change.after * 0.9e6)}"
