@@ -113,6 +113,7 @@ def test_cpu_usage_is_compared():
         (make("web", 0, 10), None, "too few requests"),
         (make("web", 100, np.nan), None, "no durations"),
         (make("web", 100, 10, errors=1, during=slice(None)), None, "already fail"),
+        (make("web", 100, 10), 3 * STEP, "too short"),
         (make("web", 100, 10), STEP, "too few complete intervals"),
         (make("web", 100, 10), SIZE * STEP, "too few complete intervals"),
     ],

@@ -173,5 +173,7 @@ def _find_gaps(metrics: Metrics, split: Split, services: Sequence[str]) -> Itera
             continue
         found.setdefault(reason, []).append(service)
     yield from (Gap(signal, f"{text} {abridge(names)}") for (signal, text), names in found.items())
+    if split.before.stop - split.before.start < _MIN_BASELINE_POINTS:
+        yield Gap("baseline", "too short to tell a small change from noise")
     if not any(series.hits[split.after][-_MIN_POINTS:].any() for series in metrics.requests.values()):
         yield Gap("trace metrics", "no service has any at the end of the window; telemetry may be interrupted")

@@ -68,7 +68,8 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     if spans == []:
         api.report(_SPANS.signal, f"none that shows the change of {cause.service} is indexed")
     traces = {span.trace_id for span in spans or () if normalize_tag(f"r:{span.resource}")[2:] == change.operation}
-    span = max(spans or (), key=lambda span: (span.trace_id in traces, bool(span.error)), default=None)
+    # The shortest of nested spans is nearest to the origin.
+    span = min(spans or (), key=lambda s: (s.trace_id not in traces, not s.error, s.duration_ms), default=None)
     search = build_search(f"{scope} status:(emergency OR critical OR error OR warn)", report.window, _CANDIDATES)
     logs = api.read(_LOGS, lambda body: list(map(_parse_log, body["data"])), body=search) or []
     counts = Counter(log.message for log in logs)
