@@ -83,7 +83,7 @@ def test_an_incident_that_has_ended_is_found_by_its_alert():
 
 
 def test_an_earlier_incident_is_not_the_baseline():
-    report = analyse(build(SLOW_BANK, during=np.r_[50:60, ONSET:SIZE]), Question(start=ONSET * STEP))
+    report = analyse(build(SLOW_BANK, during=np.r_[20:40, 60:78, ONSET:SIZE]), Question(start=ONSET * STEP))
     assert report.causes[0].changes[0].before == pytest.approx(20, rel=0.1)
 
 

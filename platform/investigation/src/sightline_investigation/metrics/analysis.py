@@ -72,7 +72,9 @@ def abridge(names: Sequence[str]) -> str:
 
 def _split(metrics: Metrics, start: int, stop: int) -> Split:
     length = max(BASELINE_MS // metrics.step, stop - start)
-    return Split(slice(max(start - length, 0), start), slice(start, stop))
+    # The change may have begun within the interval before.
+    last = start - 1 if start > _MIN_BASELINE_POINTS else start
+    return Split(slice(max(start - length, 0), last), slice(start, stop))
 
 
 def _find_splits(metrics: Metrics, question: Question) -> list[Split]:

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 MIN_REQUESTS = 5
 _DEVIATIONS = 4.0
 """A shift counts from this many standard deviations on: hundreds of series are compared."""
-_BLOCKS = 6
+_BLOCKS = 12
 _MIN_ERRORS = 3
 _MIN_INCIDENT = 10
 """Smaller bursts in the baseline are its noise."""
@@ -91,9 +91,11 @@ def _measure(amounts: Values, counts: Values, split: Split) -> tuple[float, floa
     starts = np.arange(0, len(earlier), max(min(len(counts[split.after]), len(earlier) // _BLOCKS), 1))
     sums, sizes = np.add.reduceat(amounts[split.before], starts), np.add.reduceat(earlier, starts)
     sums, sizes = sums[sizes > 0], sizes[sizes > 0]
-    deviations = abs(sums / sizes - np.median(sums / sizes))
-    # Three quarters of a normal distribution are within 1.15 standard deviations.
-    spread = float(np.sort(deviations)[(len(deviations) - 1) * 3 // 4]) / 1.15
-    usual = (deviations <= _DEVIATIONS * spread) | (sums < _MIN_INCIDENT)
-    spread = max(spread, float((sums / sizes)[usual].std()))
+    ratios = sums / sizes
+    middle = (len(ratios) - 1) // 2
+    median = np.sort(ratios)[middle]
+    # Half of a normal distribution is within 0.67 standard deviations.
+    typical = np.sort(abs(ratios - median))[middle] / 0.67
+    usual = (abs(ratios - median) <= max(_DEVIATIONS * typical, median / 3)) | (sums < _MIN_INCIDENT)
+    spread = float(max(typical, ratios[usual].std()))
     return float(sums[usual].sum() / sizes[usual].sum()), float(amounts[split.after].sum()) / count, count, spread
