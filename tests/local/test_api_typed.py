@@ -23,7 +23,7 @@ pytestmark = [
     pytest.mark.filterwarnings("ignore:.* is deprecated:DeprecationWarning"),
     pytest.mark.filterwarnings("ignore:Using unstable operation:UserWarning"),
 ]
-NO_CALL: dict[tuple[str, str], str] = {}
+NO_CALL = {("GET", "/api/v1/service_dependencies"): "documented as a beta; `sightline investigate` reads it"}
 """Emulated routes that the client has no call for, each with the reason why they are there."""
 
 
