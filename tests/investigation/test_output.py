@@ -60,6 +60,11 @@ def test_the_text():
     ]
 
 
+def test_a_long_change_keeps_its_end_and_its_figures_together():
+    text = as_text(build_report('requests of /api/v1/stock/warehouses/{id} that log "no shelf"'))
+    assert '"no shelf":\n          10 ms → 1.3 s\n' in text
+
+
 def test_three_causes_with_many_changes_take_at_most_40_lines():
     report = build_report("db")
     cause = replace(report.causes[0], changes=report.causes[0].changes * 9, tags=report.causes[0].tags * 9)

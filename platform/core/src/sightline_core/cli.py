@@ -87,7 +87,7 @@ def _missing_extra(error: Exception, argv: Sequence[str]) -> SightlineError | No
     """Return the error that names the missing extra; None if the exception has another cause."""
     if not isinstance(error, ModuleNotFoundError) or error.name is None:
         return None
-    words = [word for word in argv if not word.startswith("-")][:2]
+    words = [word for word in argv[:2] if not word.startswith("-")]
     name = words[0] if words else ""
     extra = extra_of(error.name)
     if extra is None:

@@ -38,7 +38,7 @@ def _fit(text: str, figures: str, room: int) -> str:
 
 def _wrap(label: str, text: str, room: int) -> Iterator[tuple[str, str]]:
     for index, line in enumerate(textwrap.wrap(text, room, break_on_hyphens=False)):
-        yield "" if index else label, line
+        yield "" if index else label, visible(line)
 
 
 def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple[str, str]]:
@@ -53,9 +53,10 @@ def _describe_question(report: Report, source: str, room: int) -> Iterator[tuple
 
 
 def _describe_cause(cause: Cause, room: int, *, best: bool) -> Iterator[tuple[str, str]]:
-    for index, change in enumerate(cause.changes[: 3 if best else 1]):
+    for change in cause.changes[: 3 if best else 1]:
         figures = phrases.format_change(change.before, change.after, change.unit)
-        yield "" if index else "change", _fit(change.text, figures, room)
+        # Non-breaking spaces keep the figures on one line.
+        yield from _wrap("change", _fit(change.text, figures.replace(" ", "\xa0"), 3 * room - 20), room)
     for tag in cause.tags[: 2 if best else 1]:
         yield "tag", _fit(f"{tag.key}={tag.value}", phrases.describe_shares(tag), room)
     if best and len(cause.path) > 1:
@@ -74,6 +75,6 @@ def _describe_cause(cause: Cause, room: int, *, best: bool) -> Iterator[tuple[st
 def _describe_rest(report: Report, room: int) -> Iterator[tuple[str, str]]:
     if report.affected:
         yield "Affected", flat(", ".join(report.affected), room)
-    yield from _wrap("Missing", visible("; ".join(f"{gap.signal}: {gap.reason}" for gap in report.missing)), room)
+    yield from _wrap("Missing", "; ".join(f"{gap.signal}: {gap.reason}" for gap in report.missing), room)
     if report.link:
         yield "Details", visible(report.link)
