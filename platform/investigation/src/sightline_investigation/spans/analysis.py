@@ -6,7 +6,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.model import Event, Gap, Impact, Report, Requests, Window
-from sightline_investigation.onset import find_onset
 from sightline_investigation.ranking import find_paths, rank
 from sightline_investigation.spans.charts import chart_finding, chart_requests
 from sightline_investigation.spans.comparison import compare
@@ -17,7 +16,7 @@ from sightline_investigation.spans.precedence import normalize_route
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_investigation.model import Cause, Change, Chart, Question
+    from sightline_investigation.model import Cause, Change, Question
     from sightline_investigation.spans.comparison import Comparison
 
 MIN_REQUESTS = 10
@@ -76,8 +75,6 @@ def write_report(comparison: Comparison, question: Question, changes: Sequence[C
     if others := sorted({cause.service for cause in elsewhere} - {change.service for change in changes}):
         missing.append(Gap("other services", f"{', '.join(others)} changed, outside of these requests"))
     onset = periods.onset if causes or doubts else None
-    if onset is None and question.start is None and causes and causes[0].charts:
-        onset = _find_chart_onset(causes[0].charts[0])
     events = [*(event for event in question.events if event.kind == "alert"), *comparison.deployments]
     if onset is not None:
         events.append(Event(onset, "onset", "The change begins"))
@@ -100,13 +97,6 @@ def write_report(comparison: Comparison, question: Question, changes: Sequence[C
     )
 
 
-def _find_chart_onset(chart: Chart) -> int | None:
-    """Return the onset of a change that is too small to show in the totals of its service."""
-    highest = max(filter(None, chart.values), default=1)
-    index = find_onset([[None if value is None else 2 * value / highest for value in chart.values]])
-    return None if index is None else chart.start + index * chart.step
-
-
 def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
     own = {found.change.text: found for found in comparison.evidence if found.change.service == cause.service}
     listed = [own[change.text] for change in cause.changes]
@@ -117,8 +107,11 @@ def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
         for evidence in own.values()
         if shown and evidence.change.signal == shown.change.signal and evidence.change.score >= shown.change.score / 3
     ]
+    involved = {cause.service, *(service for evidence in alike for service, _ in evidence.routes)}
+    paths = find_paths((call for call in comparison.calls if involved.issuperset(call)), cause.path[:1])
     return replace(
         cause,
+        path=paths.get(cause.service, cause.path),
         title=listed[0].finding.title or cause.title,
         trace=span or find_request(comparison.sample, cause.service),
         log=find_log(comparison.sample, cause.service, list(own.values()), span),

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_investigation.model import Change, Gap
+from sightline_investigation.model import Change, Gap, Window
+from sightline_investigation.onset import find_onset
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans import services
+from sightline_investigation.spans.charts import chart_finding
 from sightline_investigation.spans.database import MS, Database, open_scratch
 from sightline_investigation.spans.durations import compare_durations
 from sightline_investigation.spans.errors import compare_errors, find_origins
 from sightline_investigation.spans.findings import Finding
 from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
-from sightline_investigation.spans.periods import choose_env, propose_periods
+from sightline_investigation.spans.periods import Periods, choose_env, propose_periods
 from sightline_investigation.spans.precedence import weigh
 from sightline_investigation.spans.sample import list_calls, load_sample
 from sightline_investigation.spans.steps import compare_steps
@@ -24,7 +26,6 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from sightline_investigation.model import Event, Question
-    from sightline_investigation.spans.periods import Periods
     from sightline_investigation.spans.precedence import Evidence
     from sightline_investigation.spans.sample import Totals
 
@@ -49,6 +50,11 @@ class Comparison:
     deployments: Sequence[Event]
     missing: Sequence[Gap]
 
+    @property
+    def has_cause(self) -> bool:
+        """Whether a change is strong enough to be named."""
+        return _names_cause([evidence.finding for evidence in self.evidence])
+
 
 @contextmanager
 def compare(connection: Any, question: Question, *, live: bool = False) -> Iterator[Comparison]:
@@ -62,17 +68,36 @@ def compare(connection: Any, question: Question, *, live: bool = False) -> Itera
     source = Database(connection)
     end = _find_end(source) if question.end is None else question.end
     env, gaps = choose_env(source, question, end)
-    candidates = list(propose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1)))
-    for periods in candidates:
-        window = periods.window
-        source = source.bind(env=env, since=periods.since * MS, start=window.start * MS, end=window.end * MS)
-        with open_scratch(_MEMORY) as own:
-            comparison = _compare(source, Database(own, source.parameters), question, periods, list(gaps), live=live)
-            # A step without a cause, such as the end of a warm-up, must not hide a recent change.
-            is_recent = window.start >= candidates[-1].window.start
-            if is_recent or _names_cause([evidence.finding for evidence in comparison.evidence]):
-                yield comparison
-                return
+    with ExitStack() as stack:
+
+        def run(periods: Periods) -> Comparison:
+            stack.close()
+            window = periods.window
+            bound = source.bind(env=env, since=periods.since * MS, start=window.start * MS, end=window.end * MS)
+            sample = Database(stack.enter_context(open_scratch(_MEMORY)), bound.parameters)
+            return _compare(bound, sample, question, periods, list(gaps), live=live)
+
+        first, *others = propose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1))
+        comparison = run(first)
+        # A step without a cause, such as the end of a warm-up, must not hide another change.
+        if others and not comparison.has_cause and others[0].window.start > first.window.start:
+            comparison = run(others[0])
+        guessed = comparison.periods
+        if question.start is None and guessed.onset is None and (onset := _find_small_onset(comparison)):
+            comparison = run(Periods(guessed.since, Window(onset, guessed.window.end), onset))
+            if not comparison.has_cause:
+                comparison = run(guessed)
+        yield comparison
+
+
+def _find_small_onset(comparison: Comparison) -> int | None:
+    """Return the onset of the strongest change, which was too small to show in the totals of its service."""
+    chart = next(chart_finding(comparison, comparison.evidence[0].finding), None) if comparison.has_cause else None
+    if chart is None:
+        return None
+    highest = max(filter(None, chart.values), default=1)
+    index = find_onset([[None if value is None else 2 * value / highest for value in chart.values]])
+    return None if index is None else chart.start + index * chart.step
 
 
 def _find_end(source: Database) -> int:

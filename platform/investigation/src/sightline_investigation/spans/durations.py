@@ -163,13 +163,12 @@ def _describe(
 
 def _assign(compared: Sequence[_Series], found: dict[int, Finding]) -> Iterator[Finding]:
     """Give a slow connection to the end that has more of them, and slow queries to a store that is slow for several."""
-    connections, slow, users = defaultdict(set), defaultdict(set), defaultdict(set)
+    connections, users = defaultdict(set), defaultdict(set)
     rises = {key: finding.change.after - (finding.change.before or 0) for key, finding in found.items()}
     for series in compared:
         if series.part in {"network", "external"}:
             for end in (series.service, series.other):
                 connections[end].add(series.key)
-                slow[end] |= {series.key} & found.keys()
         elif series.part == "store" and series.key in found and found[series.key].change.score >= MIN_SCORE:
             users[series.service].add(series.other)
     shared = {store: services for store, services in users.items() if len(services) > 1}
@@ -181,7 +180,8 @@ def _assign(compared: Sequence[_Series], found: dict[int, Finding]) -> Iterator[
             change = replace(change, suffers_from=tuple(store for store in shared if series.service in shared[store]))
         elif series.part in {"network", "external"}:
             at_caller, at_callee = (
-                sum(rises[key] >= rises[series.key] / 4 for key in slow[end]) for end in (series.other, series.service)
+                sum(rises.get(key, 0) >= rises[series.key] / 4 for key in connections[end])
+                for end in (series.other, series.service)
             )
             if at_caller > at_callee and 2 * at_caller > len(connections[series.other]):
                 change = replace(change, service=series.other, signal="network")

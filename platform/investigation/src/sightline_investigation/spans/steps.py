@@ -82,12 +82,12 @@ FROM subjects s LEFT JOIN (FROM steps WHERE kind = $kind AND name = $name) USING
 WHERE s.population = $population AND s.service = $service AND s.operation = $operation
 """
 _KINDS: dict[str, tuple[Signal, str]] = {
-    "span": ("calls", "requests of {operation} that run {name}"),
-    "call": ("calls", "requests of {operation} that call {name}"),
-    "status": ("errors", "requests of {operation} with status {name}"),
-    "log": ("logs", 'requests of {operation} that log "{name}"'),
-    "error": ("logs", 'requests of {operation} that log "{name}"'),
-    "empty": ("logs", 'requests of {operation} that log "{name}" as zero or empty'),
+    "span": ("calls", "requests that run {name} in {operation}"),
+    "call": ("calls", "requests that call {name} in {operation}"),
+    "status": ("errors", "requests with status {name} in {operation}"),
+    "log": ("logs", 'requests that log "{name}" in {operation}'),
+    "error": ("logs", 'requests that log "{name}" in {operation}'),
+    "empty": ("logs", 'requests that log "{name}" as zero or empty in {operation}'),
     "consumer": ("no_answer", "messages that {name} processed after {operation}"),
     "answer": ("no_answer", "calls from {service} that reached {name}"),
 }

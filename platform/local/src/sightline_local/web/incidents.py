@@ -8,9 +8,12 @@ from collections import defaultdict
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Literal
 
+import duckdb
+
 from sightline_investigation.model import Event, Question
 from sightline_investigation.ranking import rank
 from sightline_investigation.spans.analysis import select_changes, write_report
+from sightline_local.api.answers import Refusal
 from sightline_local.api.dora import DEPLOYMENT
 from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
 
@@ -128,9 +131,12 @@ class Investigator:
         An alert without a cause belongs to the incident of its own service. Without a service, too, its SLO or monitor
         is an incident of its own.
         """
-        return (
-            list(self._reuse(frozenset(alert.key for alert in alerts), lambda: self._group(alerts))) if alerts else []
-        )
+        if not alerts:
+            return []
+        try:
+            return list(self._reuse(frozenset(alert.key for alert in alerts), lambda: self._group(alerts)))
+        except Refusal:
+            return self._group(alerts, max_environments=0)  # the alerts must be shown all the same
 
     def investigate(self, question: Question) -> Report:
         """Return the answer, with links."""
@@ -148,7 +154,12 @@ class Investigator:
             start = self._clock()
             self._answers = {known: kept for known, kept in self._answers.items() if kept[0] > start}
             if key not in self._answers:
-                found = compute()
+                try:
+                    found = compute()
+                except (duckdb.OutOfMemoryException, duckdb.IOException, OSError) as error:
+                    raise Refusal(
+                        503, "The analysis needs more memory or disk space; choose a shorter range"
+                    ) from error
                 self._answers[key] = (self._clock() + _REST * (self._clock() - start), found)
             return self._answers[key][1]
 
@@ -167,7 +178,7 @@ class Investigator:
         ]
         return replace(question, end=min(question.end or now, now), events=(*question.events, *events))
 
-    def _group(self, alerts: Sequence[Alert]) -> list[Incident]:
+    def _group(self, alerts: Sequence[Alert], max_environments: int = MAX_ENVIRONMENTS) -> list[Incident]:
         envs = {alert.symptom.env for alert in alerts} - {""}
         default = envs.pop() if len(envs) == 1 else ""
         by_env = defaultdict(list)
@@ -175,7 +186,7 @@ class Investigator:
             by_env[alert.symptom.env or default].append(alert)
         incidents = []
         for number, (env, own) in enumerate(sorted(by_env.items(), key=lambda pair: (-len(pair[1]), pair[0]))):
-            traced = [alert for alert in own if alert.symptom.has_requests and number < MAX_ENVIRONMENTS]
+            traced = [alert for alert in own if alert.symptom.has_requests and number < max_environments]
             found = {incident.id: incident for incident in self._explain(traced, env)} if traced else {}
             names = {alert.key: name for name, incident in found.items() for alert in incident.alerts}
             groups = defaultdict(list)
