@@ -82,5 +82,6 @@ def _build_cause(changes: Sequence[Change], calls: Collection[tuple[str, str]], 
     score = best.score + _FURTHER_SIGNAL * (sum(change.score for change in by_signal.values()) - best.score)
     shown = tuple(dict.fromkeys([*by_signal.values(), *changes]))[:MAX_CHANGES]
     edges = sorted({caller for caller, _ in calls} - {callee for _, callee in calls})
-    path = find_paths(calls, services or edges).get(best.service, (best.service,))
+    paths = find_paths(calls, edges) | find_paths(calls, (name for name in services if name != best.service))
+    path = paths.get(best.service, (best.service,))
     return Cause(best.service, _TITLES[best.signal].format(best.service), round(score, 2), shown, path)

@@ -67,7 +67,7 @@ def write_report(comparison: Comparison, question: Question, changes: Sequence[C
     periods, baseline = comparison.periods, comparison.coverage.get(False)
     impact = [
         Impact(service, _count(comparison, service, during=False) if baseline else None, _count(comparison, service))
-        for service in question.services or _list_edges(comparison, causes)
+        for service in _list_subjects(comparison, question, causes)
     ]
     doubts = [] if causes else list(_list_doubts(impact))[:_MAX_IMPACTS]
     missing = [*doubts, *comparison.missing]
@@ -120,10 +120,10 @@ def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
     )
 
 
-def _list_edges(comparison: Comparison, causes: Sequence[Cause]) -> list[str]:
-    """Return the services at which traces begin, the busiest first; with causes, those that lead to one."""
-    if causes:
-        return list(dict.fromkeys(cause.path[0] for cause in causes))
+def _list_subjects(comparison: Comparison, question: Question, causes: Sequence[Cause]) -> list[str]:
+    """Return the services that lead to a cause and those in question; else where traces begin, the busiest first."""
+    if causes or question.services:
+        return list(dict.fromkeys([*question.services[:1], *(cause.path[0] for cause in causes), *question.services]))
     rows = comparison.sample.rows(
         "SELECT service FROM requests GROUP BY ALL HAVING avg((parent IS NULL)::INT) > 0.5 "
         "ORDER BY round(sum(weight)) DESC, service"

@@ -45,7 +45,11 @@ def measure_coverage(source: Database, table: str, column: str) -> dict[bool, Co
         f"FROM (SELECT DISTINCT {select_window(column)} AS during, {column} // 1000000000 AS second FROM {table} "
         f"WHERE {select_period(column)}))) GROUP BY ALL"
     )
-    return {during: Coverage(*rest) for during, *rest in rows}
+    start = source.parameters["start"] // MS
+    return {
+        during: Coverage(first, start if not during and start < last <= start + 1000 else last, seconds)
+        for during, first, last, seconds in rows
+    }
 
 
 def compare_traffic(

@@ -57,7 +57,7 @@ WITH events AS (
     WHERE status_code >= 300 AND NOT error
     UNION ALL SELECT if(severity = 2 OR $quiet, 'any', 'logged'), request, if(severity = 2, 'error', 'log'),
         pattern, at_ns FROM logs
-    UNION ALL SELECT 'logged', request, 'empty', unnest(empty_fields), at_ns FROM logs
+    UNION ALL SELECT 'logged', request, 'empty', unnest(empty_fields), at_ns FROM logs WHERE severity = 0
     UNION ALL SELECT 'message', parent, 'consumer', service, start_ns FROM requests WHERE queued
     UNION ALL SELECT 'call', id, 'answer', peer, start_ns FROM spans WHERE called IS NOT NULL)
 SELECT population, service, operation, kind, name, id, during, reference, count(*) AS times, min(at_ns) AS at_ns

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
@@ -78,6 +79,9 @@ def _read_subject(
         with suppress(NotEvaluatedError):
             evidence |= arithmetic.find_trace_filter(read_slo(slo), 0, 0)
         return Symptom.read(evidence), [alert for alert in firing if alert.row["slo_id"] == slo["id"]]
+    named = re.fullmatch(r"service:([^@]+)(?:@(.*))?", query.get("incident", ""))
+    if named and (query.get("from") or query.get("to")):
+        return Symptom.read({"service": named[1], "env": named[2] or ""}), []
     if service := query.get("service"):
         return Symptom.read({"service": service}), [alert for alert in firing if alert.symptom.service == service]
     return None, list(firing)

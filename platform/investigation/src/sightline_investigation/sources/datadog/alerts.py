@@ -7,15 +7,13 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Literal
 
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
-from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.composite import monitors_of
-from sightline_datadog.ownership import read_mark
 from sightline_datadog.query import alerts, read_monitor_query, tree
 from sightline_investigation.metrics.analysis import abridge
 from sightline_investigation.model import Event
 from sightline_investigation.sources.datadog.api import Endpoint
 from sightline_investigation.sources.datadog.filters import find_values, list_queries
+from sightline_investigation.subjects import find_slo
 from sightline_slo.suggesting.discovery import is_production
 
 if TYPE_CHECKING:
@@ -107,20 +105,14 @@ class _Objects:
         return [body for body in found.values() if any(_list_firing_groups(body))]
 
     def describe_slo(self, wanted: str) -> list[_Subject]:
-        names: dict[str, dict[str, Body]] = {}
-        for slo_id, slo in self._list_slos().items():
-            mark = read_mark(Kind.SLO, slo)
-            for name in (slo_id, str(slo.get("name")), *([mark.key] if mark else ())):
-                names.setdefault(name, {})[slo_id] = slo
-        if wanted not in names:
-            if not self.api.complete:
-                return []
-            fix = suggestion(wanted, names, "use its key, ID or name")
-            raise SightlineError(f"unknown SLO `{wanted}`", where="--slo", help=fix)
-        (slo_id, slo), *others = names[wanted].items()
-        if others:
-            fix = f"use an ID: {abridge(list(names[wanted]))}"
-            raise SightlineError(f"several SLOs are named `{wanted}`", where="--slo", help=fix)
+        slos = self._list_slos()
+        try:
+            slo = find_slo(slos.values(), wanted)
+        except SightlineError:
+            if self.api.complete:
+                raise
+            return []
+        slo_id = str(slo["id"])
         # Sightline's alerts on an SLO may be metric monitors, which have its tags.
         tags = {tag for tag in slo.get("tags") or () if tag.startswith(("slo:", "service:", "env:"))}
         named = any(tag.startswith("slo:") for tag in tags)

@@ -1,9 +1,10 @@
-"""Counts how often the Datadog source of `sightline investigate` names the right service, and a cause without a fault.
+"""Counts how often `sightline investigate` names the right service, and a cause without a fault.
 
-    python benchmarks/investigate_datadog.py [--petshop FOLDER] [--drills FOLDER] [--verbose]
+    python benchmarks/investigate.py [--petshop FOLDER] [--drills FOLDER] [--verbose]
 
-The local backend serves the data, and Datadog's client reads it. `--petshop` has `truth.json` and a folder of Parquet
-files for each incident. `--drills` was written by `sightline drill run --shop --save`, and is not changed.
+The local backend serves the data to Datadog's client, and analyses the spans of drills itself. `--petshop` has
+`truth.json` and a folder of Parquet files for each incident. `--drills` was written by `sightline drill run --shop
+--save`, and is not changed.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from collections import defaultdict
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, replace
 from datetime import datetime
+from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -25,7 +27,7 @@ from backend import Backend
 
 from sightline_datadog.naming import normalize_service
 from sightline_investigation.model import Question
-from sightline_investigation.sources.datadog import investigate
+from sightline_investigation.sources import datadog, local
 from sightline_local.store import Store
 from sightline_local.store.operations import build_operation_tags
 
@@ -41,6 +43,14 @@ POINTS = """
 SELECT unix_timestamp, list((microservice, requests, availability, latency)) FROM (
     PIVOT (SELECT * EXCLUDE statistic FROM points WHERE statistic IN ('Average', 'Sum')) ON metric USING max(value)
 ) WHERE requests > 0 GROUP BY 1 ORDER BY 1
+"""
+UNMARK = """
+DELETE FROM counts USING series WHERE counts.series = id AND tags::TEXT LIKE '%/admin/faults%';
+DELETE FROM logs WHERE message LIKE 'fault %' OR attributes LIKE '%/admin/faults%';
+DELETE FROM spans WHERE trace_lo IN (SELECT trace_lo FROM spans WHERE resource LIKE '%/admin/faults%');
+UPDATE spans SET fault = NULL, tags = json_merge_patch(tags, '{"sightline.fault": null}') WHERE fault IS NOT NULL;
+UPDATE logs SET attributes = json_merge_patch(attributes, '{"faults": null, "fault": null}')
+WHERE attributes LIKE '%"fault%'
 """
 SPAN = "INSERT INTO spans (trace_lo, span_id, parent_id, service, start_ns, env, entry) SELECT "
 
@@ -115,7 +125,9 @@ def load_drill(folder: Path, data: Path) -> Iterator[Case]:
         return
     shutil.copytree(folder / "backend", data)
     with closing(Store.open(data)) as store, closing(store.cursor()) as cursor:
-        cursor.execute("DELETE FROM counts USING series s WHERE series = id AND tags::TEXT LIKE '%/admin/faults%'")
+        cursor.execute(UNMARK)
+        # What a service catches up on after the repair is not known while it is down.
+        cursor.execute("DELETE FROM spans WHERE start_ns >= ?", [parse_time(drill["stopped_at"]) * 10**6])
         ((first,),) = cursor.execute("SELECT min(start_ns) // 1000000 FROM spans").fetchall()
     start = parse_time(drill["started_at"])
     if drill["service"]:
@@ -136,13 +148,18 @@ def serve(data: Path) -> Iterator[dict[str, str]]:
         backend.stop()
 
 
-def judge(case: Case, environ: dict[str, str], *, verbose: bool) -> Iterator[tuple[str, bool]]:
+def judge(case: Case, source: str, environ: dict[str, str], *, verbose: bool) -> Iterator[tuple[str, bool]]:
     """Ask with and without the start; yield what is counted, and whether it is so."""
     for mode, question in (("start given", case.question), ("onset searched", replace(case.question, start=None))):
-        report = investigate(question, monitor=None, slo=None, environ=environ, now_ms=question.end + 60_000)
+        if source == "spans":
+            report = local.investigate(question, monitor=None, slo="", address=environ["DD_HOST"])
+        else:
+            report = datadog.investigate(
+                question, monitor=None, slo=None, environ=environ, now_ms=question.end + 60_000
+            )
         named = [cause.service for cause in report.causes]
         if verbose or (named[:1] != [case.service] if case.service else report.verdict != "unchanged"):
-            print(f"{case.name}, {mode}: expected {case.service or 'nothing'}; {report.verdict}")
+            print(f"{case.name}, {source}, {mode}: expected {case.service or 'nothing'}; {report.verdict}")
             for cause in report.causes:
                 change = cause.changes[0]
                 print(
@@ -170,9 +187,9 @@ def main() -> None:
         with tempfile.TemporaryDirectory() as temporary:
             cases = list(load(folder, data := Path(temporary, "data")))
             with serve(data) as environ:
-                for case in cases:
-                    for measure, met in judge(case, environ, verbose=options.verbose):
-                        results[f"{system}, {measure}"].append(met)
+                for case, source in product(cases, ("Datadog", "spans") if system == "shop" else ("Datadog",)):
+                    for measure, met in judge(case, source, environ, verbose=options.verbose):
+                        results[f"{system}, {source}, {measure}"].append(met)
     for measure, found in sorted(results.items()):
         print(f"{measure}: {sum(found)} of {len(found)}")
 
