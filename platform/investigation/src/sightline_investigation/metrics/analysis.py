@@ -10,7 +10,7 @@ import numpy as np
 from sightline_investigation.metrics import details
 from sightline_investigation.metrics.degradation import find_degradations, find_inner_changes
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Split, divide
-from sightline_investigation.metrics.shifts import MIN_REQUESTS
+from sightline_investigation.metrics.shifts import MIN_REQUESTS, compare_errors, compare_latency
 from sightline_investigation.metrics.volume import Volumes
 from sightline_investigation.model import Event, Gap, Report, Window
 from sightline_investigation.onset import find_onset
@@ -30,6 +30,7 @@ _RECENT_MS = (900_000, 120_000)
 _MIN_POINTS = 2
 _MIN_BASELINE_POINTS = 6
 _MAX_NAMED = 3
+_DOUBTFUL = 0.5
 _OTHER_SYMPTOM = 0.3
 _HIGH_ERROR_RATIO = 0.05
 
@@ -126,8 +127,9 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
     called = {callee for _, callee in metrics.calls}
     edge = sorted(scope, key=lambda name: (name in called, name not in affected, -metrics.requests[name].hits.sum()))
     blind = list(_find_gaps(metrics, split, question.services or edge[:1]))
+    doubts = [] if causes else list(_list_doubts(metrics, split, asked or edge[:1]))
     report = Report(
-        "cause" if causes else "unknown" if blind else "unchanged",
+        "cause" if causes else "unknown" if blind or doubts else "unchanged",
         question.env,
         Window(metrics.time_at(split.after.start), min(metrics.time_at(split.after.stop), end)),
         Window(metrics.time_at(split.before.start), metrics.time_at(split.before.stop)),
@@ -141,7 +143,7 @@ def _compare(metrics: Metrics, question: Question, split: Split, end: int) -> Re
             for cause in causes
         ),
         affected=affected,
-        missing=tuple(_find_gaps(metrics, split, list(dict.fromkeys([*question.services, *scope])))),
+        missing=(*doubts, *_find_gaps(metrics, split, list(dict.fromkeys([*question.services, *scope])))),
     )
     return add_events(report, [*question.events, *(event for _, event in versions)])
 
@@ -158,6 +160,14 @@ def _list_usages(metrics: Metrics, split: Split, scope: Sequence[str]) -> Iterat
         before, after = (values[part][np.isfinite(values[part])].tolist() for part in split)
         if service in scope and after:
             yield Usage(service, instance, metric, before, after)
+
+
+def _list_doubts(metrics: Metrics, split: Split, services: Sequence[str]) -> Iterator[Gap]:
+    """Yield the rises that are too uncertain for a cause, and too large for "nothing changed"."""
+    for service in services:
+        for signal, compare in (("errors", compare_errors), ("latency", compare_latency)):
+            if compare(metrics.requests[service], split).strength >= _DOUBTFUL:
+                yield Gap(signal, f"a rise in {service} is too small to tell from noise")
 
 
 def _find_gaps(metrics: Metrics, split: Split, services: Sequence[str]) -> Iterator[Gap]:

@@ -172,4 +172,5 @@ def _list_series(points: NDArray[np.float64], width: int) -> Iterator[list[float
             level = np.log(requests + requests.mean() / 4)
             level[-1 - math.ceil(EXPORT_DELAY / width) :] = np.nan
             yield (-level).tolist()
-            yield (level / 2).tolist()
+            # Traffic that begins after a pause is no surge.
+            yield np.where(requests > 0, level / 2, np.nan).tolist()
