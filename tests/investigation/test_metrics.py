@@ -89,7 +89,7 @@ def test_an_earlier_incident_is_not_the_baseline():
 
 def test_more_requests_for_a_slow_resource_are_no_delay():
     export = make("web", 10, 3000, rate=2.5, key="resource_name", value="export")
-    assert ask_about_parts(make("web", 500, 10, key="resource_name", value="home"), export).verdict == "unchanged"
+    assert ask_about_parts(make("web", 500, 10, key="resource_name", value="home"), export).causes == ()
 
 
 @pytest.mark.parametrize(("fault", "tags"), [({}, []), ({"errors": 0.5}, ["2"]), ({"ms": 500}, ["2"])])
@@ -122,3 +122,11 @@ def test_what_cannot_be_compared_is_unknown(series, start, reason):
     report = analyse(Metrics(0, STEP, SIZE, (series,)), Question(("web",), start=start))
     assert report.verdict == "unknown"
     assert reason in report.missing[0].reason
+
+
+def test_status_4xx_is_a_change_though_it_is_no_error():
+    status = {"key": "http.status_code"}
+    report = ask_about_parts(
+        make("web", 300, 20, rate=0.8, value="200", **status), make("web", 2, 20, rate=30, value="404", **status)
+    )
+    assert (report.causes[0].changes[0].text, report.onset) == ("requests with status 4xx", ONSET * STEP)

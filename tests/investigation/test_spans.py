@@ -88,6 +88,16 @@ CASES = {
         web(bank(logs=[("info", "found", ("rows", 0))]), **GAVE_UP),
         "Empty results in bank",
     ),
+    "invalid call": (
+        HEALTHY,
+        web(bank(status_code=422), status_code=422),
+        "bank rejects the requests of web as invalid",
+    ),
+    "other outcome": (
+        web(bank(logs=[("info", "done", ("status", "paid"))])),
+        web(bank(logs=[("info", "done", ("status", "declined"))]), status_code=402),
+        "bank reports status: declined more often",
+    ),
     "refusals": (HEALTHY, web(bank(status_code=429), **GAVE_UP), "bank answers with status 429"),
     "stopped consumer": (web(send(MAIL)), web(send()), "mail does not process its messages"),
     "late consumer": (web(send(MAIL)), web(send(MAIL | {"wait": 4000})), "Messages wait for mail"),
@@ -177,6 +187,11 @@ def test_other_environments_and_unrelated_services_are_named_but_not_blamed():
 def test_an_earlier_incident_does_not_hide_the_current_one():
     telemetry = Telemetry(HEALTHY, web(bank(), ms=300)).add(FAILING, range(ONSET - 600, ONSET - 300, 2))
     assert titles(telemetry.add(HEALTHY, range(ONSET - 1200, ONSET - 600, 2)).ask()) == ["Slow requests in web"]
+
+
+def test_an_older_alert_does_not_hide_a_change():
+    report = Telemetry(HEALTHY, FAILING).ask(events=(Event((ONSET - 290) * 1000, "alert", "Disk is full"),))
+    assert (titles(report), report.onset / 1000) == (["Errors in bank"], pytest.approx(ONSET, abs=10))
 
 
 def test_a_surge_that_slows_requests_is_a_cause():

@@ -36,7 +36,7 @@ _SOURCES = {"files": "files in", "local": "local backend at", "datadog": "Datado
 @click.option("--from", "start", metavar="TIME", help="Start of the problem. Default: found in the data.")
 @click.option("--to", "end", metavar="TIME", help="End. Default: now, or the end of the files.")
 @click.option("--files", type=_FILES, metavar="DIR", help="Read OTLP JSON lines, also compressed.")
-@click.option("--baseline-files", type=_FILES, metavar="DIR", help="Compare with these, not with the time before.")
+@click.option("--baseline-files", type=_FILES, metavar="DIR", help="Add these healthy files to the baseline.")
 @click.option("--source", type=click.Choice(["local", "datadog"]),
               help="Default: datadog if DD_SITE or DD_HOST is set, else local.")  # fmt: skip
 @click.option("--format", "form", type=click.Choice(["text", "markdown", "json"]),

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_investigation.metrics import details
-from sightline_investigation.metrics.degradation import find_degradations, find_inner_changes
+from sightline_investigation.metrics.degradation import count_refusals, find_degradations, find_inner_changes
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Split, divide
 from sightline_investigation.metrics.shifts import MIN_REQUESTS, compare_errors, compare_latency
 from sightline_investigation.metrics.volume import Volumes
@@ -99,6 +99,8 @@ def _find_splits(metrics: Metrics, question: Question) -> list[Split]:
 
 def _list_levels(metrics: Metrics, service: str) -> Iterator[list[float]]:
     whole = [metrics.requests[service]] if service in metrics.requests else []
+    for series in whole:
+        yield np.log(divide(count_refusals(metrics, service).errors, series.hits) + 0.01).tolist()
     for series in whole + metrics.select(service, ["consumer"]) + metrics.select(service, ENTRIES, RESOURCE):
         # The constants keep changes of tiny values from counting.
         yield np.log(series.hits + 3).tolist()

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Literal
 
 import numpy as np
 
-from sightline_investigation.metrics.series import ENTRIES, RESOURCE
+from sightline_investigation.metrics.series import ENTRIES, RESOURCE, STATUS
 from sightline_investigation.metrics.shifts import compare_errors, compare_latency
 from sightline_investigation.model import Change
 from sightline_investigation.ranking import find_paths
@@ -17,13 +17,14 @@ from sightline_investigation.ranking import find_paths
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping
 
-    from sightline_investigation.metrics.series import Metrics, Split
+    from sightline_investigation.metrics.series import Metrics, Series, Split
     from sightline_investigation.metrics.shifts import Shift
     from sightline_investigation.model import Question
 
 Symptom = Literal["errors", "latency"]
 SUPPORTING = 0.5
 """The score of a change that is no cause by itself."""
+REFUSED = "requests with status 4xx"
 _COMPARISONS = {"errors": compare_errors, "latency": compare_latency}
 _VISIBLE = 0.25
 """The strength from which a rise can be passed on to a caller, in whose other requests it is diluted."""
@@ -61,7 +62,24 @@ def find_degradations(
     return [
         *(add_culprits(change, waits.get(change.service, ())) for change in failing),
         *(add_culprits(change, retries.get(change.service, ())) for change in slow),
+        *_find_refusals(metrics, split, scope, asked, question),
     ]
+
+
+def count_refusals(metrics: Metrics, service: str) -> Series:
+    """Return the requests of a service, with those of status 4xx as errors: Datadog does not count them."""
+    refused = (series.hits for series in metrics.select(service, ENTRIES, STATUS) if series.value.startswith("4"))
+    return replace(metrics.requests[service], errors=sum(refused, np.zeros(metrics.size)), role="server")
+
+
+def _find_refusals(
+    metrics: Metrics, split: Split, scope: Collection[str], asked: Collection[str], question: Question
+) -> Iterator[Change]:
+    """Yield the rises of status 4xx, with low scores: clients cause them, too."""
+    refusals = replace(metrics, series=tuple(count_refusals(metrics, service) for service in scope))
+    rises = _find_rises(refusals, split, scope, "errors", replace(question, symptom=""))
+    for change in _attribute(refusals, "errors", rises, asked):
+        yield replace(change, text=REFUSED, score=1 + (change.score - 1) / 8)
 
 
 def find_inner_changes(metrics: Metrics, split: Split, service: str) -> Iterator[Change]:

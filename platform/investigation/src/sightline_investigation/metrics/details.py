@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import numpy as np
 
-from sightline_investigation.metrics.degradation import SUPPORTING
+from sightline_investigation.metrics.degradation import REFUSED, SUPPORTING, count_refusals
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, add_series, divide
 from sightline_investigation.metrics.shifts import compare_latency
 from sightline_investigation.model import Change, Chart, Event, Impact, Requests, TagValue
@@ -37,6 +38,8 @@ def measure_impact(metrics: Metrics, split: Split, service: str) -> Impact:
 
 def draw_change(metrics: Metrics, split: Split, change: Change) -> Chart:
     """Return the chart that shows a change best."""
+    if change.text == REFUSED:
+        return replace(_draw(metrics, split, count_refusals(metrics, change.service))["errors"], title=REFUSED)
     series = _group(metrics, change.service, RESOURCE).get(change.operation, metrics.requests[change.service])
     charts = _draw(metrics, split, series)
     return charts.get(change.signal, charts["latency" if change.signal in {"cpu", "memory"} else "traffic"])
@@ -59,7 +62,9 @@ def find_versions(metrics: Metrics, split: Split, service: str) -> Iterator[tupl
 def find_tags(metrics: Metrics, split: Split, change: Change) -> Iterator[TagValue]:
     """Yield the tag values that have much more of the failed or slow requests than of the others."""
     usual_ms = compare_latency(metrics.requests[change.service], split).before
-    for key in ("version", "host", RESOURCE) if change.signal in {"errors", "latency"} else ():
+    for key in (
+        ("version", "host", RESOURCE) if change.signal in {"errors", "latency"} and change.text != REFUSED else ()
+    ):
         groups = _group(metrics, change.service, key)
         hits = np.array([series.hits[split.after].sum() for series in groups.values()])
         if change.signal == "errors":

@@ -20,6 +20,7 @@ Role = Literal["server", "consumer", "client", "producer", "other"]
 """`client` calls other services; queries to databases are `other`."""
 ENTRIES: tuple[Role, ...] = ("server", "consumer")
 RESOURCE = "resource_name"
+STATUS = "http.status_code"
 _REGULAR_POINTS = 4
 
 

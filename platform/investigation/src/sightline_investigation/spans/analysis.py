@@ -14,10 +14,11 @@ from sightline_investigation.spans.findings import score_rates, score_shares
 from sightline_investigation.spans.precedence import normalize_route
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
     from sightline_investigation.model import Cause, Change, Question
     from sightline_investigation.spans.comparison import Comparison
+    from sightline_investigation.spans.precedence import Evidence
 
 MIN_REQUESTS = 10
 """With fewer in the window or the baseline, "nothing changed" would be a guess."""
@@ -108,16 +109,31 @@ def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
         if shown and evidence.change.signal == shown.change.signal and evidence.change.score >= shown.change.score / 3
     ]
     involved = {cause.service, *(service for evidence in alike for service, _ in evidence.routes)}
-    paths = find_paths((call for call in comparison.calls if involved.issuperset(call)), cause.path[:1])
+    calls = [call for call in comparison.calls if involved.issuperset(call)]
+    paths = find_paths(calls, sorted({caller for caller, _ in calls} - {callee for _, callee in calls}))
     return replace(
         cause,
         path=paths.get(cause.service, cause.path),
-        title=listed[0].finding.title or cause.title,
+        title=_choose_title(cause, own.values()),
         trace=span or find_request(comparison.sample, cause.service),
         log=find_log(comparison.sample, cause.service, list(own.values()), span),
         tags=find_tags(comparison.source, comparison.sample, alike),
         charts=tuple(chart for evidence in listed[:2] for chart in chart_finding(comparison, evidence.finding)),
     )
+
+
+def _choose_title(cause: Cause, listed: Iterable[Evidence]) -> str:
+    """Return the title of the strongest change; for calls and logs, that of a similar one which says more."""
+    best = cause.changes[0]
+    for evidence in listed:
+        similar = best.signal in {"calls", "logs"} and evidence.change.score >= 0.8 * best.score
+        if (
+            evidence.finding.title
+            and not evidence.change.suffers_from
+            and (similar or evidence.change.text == best.text)
+        ):
+            return evidence.finding.title
+    return cause.title
 
 
 def _list_subjects(comparison: Comparison, question: Question, causes: Sequence[Cause]) -> list[str]:

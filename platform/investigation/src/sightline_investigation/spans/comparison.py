@@ -77,11 +77,10 @@ def compare(connection: Any, question: Question, *, live: bool = False) -> Itera
             sample = Database(stack.enter_context(open_scratch(_MEMORY)), bound.parameters)
             return _compare(bound, sample, question, periods, list(gaps), live=live)
 
-        first, *others = propose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1))
-        comparison = run(first)
         # A step without a cause, such as the end of a warm-up, must not hide another change.
-        if others and not comparison.has_cause and others[0].window.start > first.window.start:
-            comparison = run(others[0])
+        for periods in propose_periods(source.bind(env=env), question, max(end, (question.start or 0) + 1)):
+            if (comparison := run(periods)).has_cause:
+                break
         guessed = comparison.periods
         if question.start is None and guessed.onset is None and (onset := _find_small_onset(comparison)):
             comparison = run(Periods(guessed.since, Window(onset, guessed.window.end), onset))

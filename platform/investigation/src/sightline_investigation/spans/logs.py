@@ -21,6 +21,7 @@ _MIN_RATIO = 10
 _VARIABLE = r"[\w-]*\d[\w.:-]*|=[^\s,;)\]}]+|\S+@\S+"
 _WORD = r"\pL[\pL_./-]*"
 _EMPTY_FIELD = r'"([^"]{1,40})": ?(?:0|""|\[\])[,}]'
+_OUTCOME = r'"[\w.]{0,20}(?:status|outcome|result|reason|state)": ?"[a-zA-Z_]{2,30}"'
 _SEVERITY = r"""CASE WHEN level IN ('error', 'critical', 'fatal') THEN 2 WHEN level LIKE 'warn%' THEN 1
     WHEN regexp_matches(left(message, 120), '\b(ERROR|FATAL|SEVERE|CRITICAL)\b|(level|severity)\W{1,4}(error|fatal)')
         THEN 2
@@ -30,7 +31,8 @@ _SELECTED = f"if({_TRACED}, trace_lo IN (SELECT trace_lo FROM chosen), {select_p
 _COPY = f"""
 SELECT at_ns, service, level, left(message, 400) AS message, trace_lo, trace_hi, span_id, reference,
     {_TRACED} AS traced, {select_window("at_ns")} AS during, if({_TRACED}, 1, $untraced) AS weight,
-    regexp_extract_all(attributes, '{_EMPTY_FIELD}', 1) AS empty_fields
+    regexp_extract_all(attributes, '{_EMPTY_FIELD}', 1) AS empty_fields,
+    regexp_extract_all(attributes, '{_OUTCOME}') AS outcomes
 FROM input_logs WHERE {_SELECTED}
     AND if({_TRACED}, hash(trace_lo) % $traced, hash(at_ns, message) % $untraced) = 0
 """

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from dataclasses import dataclass
+from itertools import groupby
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -92,7 +93,7 @@ def _require(noun: str, names: Sequence[str], known: Collection[str]) -> None:
 
 
 def propose_periods(source: Database, question: Question, end: int) -> Iterator[Periods]:
-    """Yield the window that was asked for; else the one from the onset, if there is one, and a recent one."""
+    """Yield the window that was asked for; else those from an onset, and a recent one."""
     if question.start is not None:
         yield Periods(question.start - BASELINE, Window(question.start, end))
         return
@@ -108,15 +109,15 @@ def propose_periods(source: Database, question: Question, end: int) -> Iterator[
     if first is None:
         yield Periods(end - DEFAULT_WINDOW, Window(end - DEFAULT_WINDOW, end))
         return
-    if found := _find_onset(source, Window(first, end), anchor, question.services):
-        since, onset = found
+    # The alert may be about something else, and older than the change.
+    found = (_find_onset(source, Window(first, end), at, question.services) for at in dict.fromkeys((anchor, end)))
+    for (since, onset), _ in groupby(filter(None, found)):
         # A given baseline is known to be healthy; the time before a step is not.
         yield Periods(onset if has_reference else max(since, onset - BASELINE), Window(onset, end), onset)
-    if has_reference:
-        start = first
-    elif alerted is None:
-        start = max(end - DEFAULT_WINDOW, (first + end) // 2)
-    else:
+    start = first if has_reference else max(end - DEFAULT_WINDOW, (first + end) // 2)
+    if alerted is not None:
+        if anchor < start:
+            yield Periods(start - BASELINE, Window(start, end))
         start = max(anchor - _ALERT_DELAY, (first + anchor) // 2 if anchor - first > 2 * MINUTE else first)
     yield Periods(start - BASELINE, Window(start, end))
 

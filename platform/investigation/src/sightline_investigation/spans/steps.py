@@ -24,7 +24,7 @@ _MAX_SCORE = 6.0
 _RARE, _REGULAR = 0.02, 0.5
 _NEW_ERROR, _FAMILIAR_ERROR, _OPTIONAL_STEP = 2, 0.25, 0.4
 """The weight of evidence. Errors that a system has anyway come in bursts, and so do kinds of requests."""
-_HARMFUL = frozenset({"error", "status", "empty"})
+_HARMFUL = frozenset({"error", "status", "empty", "outcome", "invalid"})
 _BUILD = f"""
 CREATE TABLE familiar AS
 -- An error from just before the window may be the beginning of the incident.
@@ -58,6 +58,12 @@ WITH events AS (
     UNION ALL SELECT if(severity = 2 OR $quiet, 'any', 'logged'), request, if(severity = 2, 'error', 'log'),
         pattern, at_ns FROM logs
     UNION ALL SELECT 'logged', request, 'empty', unnest(empty_fields), at_ns FROM logs WHERE severity = 0
+    UNION ALL SELECT 'logged', request, 'outcome', replace(unnest(outcomes), '"', ''), at_ns FROM logs
+    WHERE severity = 0
+    -- These statuses say that the request was wrong, unless they are only passed on.
+    UNION ALL SELECT 'request', caller, 'invalid', service, start_ns FROM requests r
+    WHERE status_code IN (400, 405, 413, 415, 422)
+        AND NOT EXISTS (FROM requests callee WHERE callee.caller = r.id AND callee.status_code >= 400)
     UNION ALL SELECT 'message', parent, 'consumer', service, start_ns FROM requests WHERE queued
     UNION ALL SELECT 'call', id, 'answer', peer, start_ns FROM spans WHERE called IS NOT NULL)
 SELECT population, service, operation, kind, name, id, during, reference, count(*) AS times, min(at_ns) AS at_ns
@@ -88,12 +94,16 @@ _KINDS: dict[str, tuple[Signal, str]] = {
     "log": ("logs", 'requests that log "{name}" in {operation}'),
     "error": ("logs", 'requests that log "{name}" in {operation}'),
     "empty": ("logs", 'requests that log "{name}" as zero or empty in {operation}'),
+    "outcome": ("logs", "requests that log {name} in {operation}"),
+    "invalid": ("errors", "requests with a call that {name} rejects as invalid in {operation}"),
     "consumer": ("no_answer", "messages that {name} processed after {operation}"),
     "answer": ("no_answer", "calls from {service} that reached {name}"),
 }
 _TITLES = {
     "consumer": "{name} does not process its messages",
     "error": "{service} logs errors",
+    "outcome": "{service} reports {name} more often",
+    "invalid": "{name} rejects the requests of {service} as invalid",
     "empty": "Empty results in {service}",
     "status": "{service} answers with status {name}",
 }

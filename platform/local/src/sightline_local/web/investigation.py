@@ -59,6 +59,8 @@ def answer_request(
         question = ask_about([alert for alert in alerts if alert.symptom.env in {env, ""}], env)
         if subject and subject.service and not question.events:
             question = replace(question, services=(subject.service,), route=subject.route)
+        elif subject is None and (start or end):
+            question = replace(question, services=(), route="", symptom="")
         report = investigator.investigate(replace(question, start=start, end=end))
     except SightlineError as error:
         raise Refusal(404, f"{error.message}; {error.help}") from error

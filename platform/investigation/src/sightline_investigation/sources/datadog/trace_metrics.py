@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from sightline_datadog.naming import normalize_service
-from sightline_investigation.metrics.series import ENTRIES, RESOURCE, GaugeSeries, Series, add_series
+from sightline_investigation.metrics.series import ENTRIES, RESOURCE, STATUS, GaugeSeries, Series, add_series
 from sightline_investigation.sources.datadog.api import Endpoint
 from sightline_investigation.sources.datadog.operations import COMMON
 from sightline_investigation.usage import GAUGES
@@ -79,11 +79,11 @@ class Reader:
         return replace(self.grid, series=tuple(self._read([(self.roles, ENTRIES, "")])), calls=calls or frozenset())
 
     def add_details(self, metrics: Metrics, services: Sequence[str], suspects: Sequence[str]) -> Metrics:
-        """Add the resources, versions and calls of services, and the hosts of suspects. Remove their health checks."""
+        """Add the resources, versions, statuses and calls of services, and hosts of suspects. Remove health checks."""
         inner: tuple[Role, ...] = ("client", "producer", "other")
         wanted = [(services, ENTRIES, RESOURCE), (services, inner, ""), (services, ENTRIES, "version")]
         details, probed, resources = [], set(), defaultdict(list)
-        for series in self._read([*wanted, (suspects, ENTRIES, "host")]):
+        for series in self._read([*wanted, (services, ["server"], STATUS), (suspects, ENTRIES, "host")]):
             if series.key == RESOURCE and is_health_check(series.value):
                 probed.add((series.service, series.operation))
                 continue
