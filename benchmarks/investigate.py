@@ -49,6 +49,8 @@ DELETE FROM counts USING series WHERE counts.series = id AND tags::TEXT LIKE '%/
 DELETE FROM logs WHERE message LIKE 'fault %' OR attributes LIKE '%/admin/faults%';
 DELETE FROM spans WHERE trace_lo IN (SELECT trace_lo FROM spans WHERE resource LIKE '%/admin/faults%');
 UPDATE spans SET fault = NULL, tags = json_merge_patch(tags, '{"sightline.fault": null}') WHERE fault IS NOT NULL;
+UPDATE spans SET resource = regexp_replace(resource, ', .SELECT sightline_sleep[^)]*..', '')
+WHERE resource LIKE '%sightline_sleep%';
 UPDATE logs SET attributes = json_merge_patch(attributes, '{"faults": null, "fault": null}')
 WHERE attributes LIKE '%"fault%'
 """

@@ -62,6 +62,8 @@ def test_rates_are_over_the_time_with_traffic(store):
     write(store, [{"service": service, "at": NOW - age} for service in ages for age in ages[service]])
     rates = {row["service"]: row["rate_per_s"] for row in reads.find_overview(store, NOW * 1000, 3600)["services"]}
     assert rates == pytest.approx({"new": 2, "restarted": 1, "sparse": 1 / 300, "once": 1 / 3600})
+    later = reads.find_overview(store, (NOW + 99) * 1000, 3600)["services"]
+    assert {row["service"]: row["silent_s"] for row in later} == {"new": 100, "restarted": 100, "sparse": 0, "once": 0}
 
 
 def test_the_origin_of_a_request_is_no_handled_error_and_no_parallel_call(store):

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.model import Change, Gap, Window
-from sightline_investigation.onset import find_onset
+from sightline_investigation.onset import find_split
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.spans import services
 from sightline_investigation.spans.charts import chart_finding
@@ -82,21 +82,26 @@ def compare(connection: Any, question: Question, *, live: bool = False) -> Itera
             if (comparison := run(periods)).has_cause:
                 break
         guessed = comparison.periods
-        if question.start is None and guessed.onset is None and (onset := _find_small_onset(comparison)):
+        if question.start is None and (onset := _correct_onset(comparison)):
             comparison = run(Periods(guessed.since, Window(onset, guessed.window.end), onset))
             if not comparison.has_cause:
                 comparison = run(guessed)
         yield comparison
 
 
-def _find_small_onset(comparison: Comparison) -> int | None:
-    """Return the onset of the strongest change, which was too small to show in the totals of its service."""
+def _correct_onset(comparison: Comparison) -> int | None:
+    """Return the onset of the strongest change, if the totals of the services gave none or another one."""
     chart = next(chart_finding(comparison, comparison.evidence[0].finding), None) if comparison.has_cause else None
     if chart is None:
         return None
     highest = max(filter(None, chart.values), default=1)
-    index = find_onset([[None if value is None else 2 * value / highest for value in chart.values]])
-    return None if index is None else chart.start + index * chart.step
+    change = comparison.evidence[0].change
+    scale = (2 if change.after > (change.before or 0) else -2) / highest
+    split = find_split([[None if value is None else value * scale for value in chart.values]], rises_only=True)
+    if split is None:
+        return None
+    onset, known = chart.start + split[0] * chart.step, comparison.periods.onset
+    return onset if known is None or abs(onset - known) > 2 * chart.step else None
 
 
 def _find_end(source: Database) -> int:

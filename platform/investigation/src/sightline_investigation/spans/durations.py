@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 _QUANTILES = {0.5: "median", 0.75: "p75", 0.9: "p90", 0.95: "p95", 0.98: "p98", 0.995: "p99.5"}
 _MIN_SLOW = 3
 _LASTING = 0.8
+_PAUSES = 0.7
+"""The weight of evidence inside a service, where garbage collection and throttling delay several requests."""
 _NOISE_MS = 5
 _SHARE_OF_TRACE = 0.1
 """Time that is small beside its whole trace matters less."""
@@ -56,7 +58,7 @@ FROM times t JOIN traces USING (trace) JOIN spans USING (id) GROUP BY ALL HAVING
 """
 _OBSERVATIONS = "SELECT id, NULL AS at_ns, ms AS value, ms >= $slow_ms AS bad FROM times WHERE key = $key"
 _PARTS: dict[str, tuple[Signal, str]] = {
-    "self": ("self_time", "self time of {operation}"),
+    "self": ("self_time", "time inside {service} in {operation}"),
     "store": ("latency", "duration of calls from {other}"),
     "external": ("latency", "duration of calls from {other}"),
     "network": ("network", "time between {other} and {service}"),
@@ -144,6 +146,7 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         # Chance explains a few slower requests, but hardly that all are much slower from some time on.
         lasting = slow[slow.argmax() :].mean() >= _LASTING or slow[-_MIN_SLOW - 1 :].all()
         weight = max(size / 1.2, 1) if lasting else max(size / 3, 0.7)
+        weight *= _PAUSES if series.part == "self" else 1
         evidence = score_shares(earlier, len(before), count, len(after)) * weight
         score = min(size**1.5, evidence, _MAX_SCORE)
         if score > best_score * (1.25 if best_score >= MIN_SCORE else 1):

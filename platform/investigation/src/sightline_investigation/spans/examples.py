@@ -46,7 +46,7 @@ def find_request(sample: Database, service: str) -> ExampleSpan | None:
 
 def _select_span(sample: Database, condition: str, **parameters: str) -> ExampleSpan | None:
     rows = sample.rows(
-        f"SELECT {_TRACE_ID}, printf('%016x', span_id), service, resource, start_ns // {MS}, duration_ns / {MS}, "
+        f"SELECT {_TRACE_ID}, printf('%016x', span_id), service, label, start_ns // {MS}, duration_ns / {MS}, "
         f"message FROM spans WHERE {condition} LIMIT 1",
         **parameters,
     )

@@ -3,6 +3,7 @@
 The table `spans` has, besides the columns of the input:
 
 - `id`, `parent`: row numbers, in order of time; `trace`: one key for its trace;
+- `resource` without IDs and numbers; `label` with them;
 - `during`: true in the window, false in the baseline, NULL for the context around them;
 - `request`, `operation`: the ID and the resource of the span with which its service was entered;
 - `peer`, `called`: the service or address that it calls, and the operation that answered;
@@ -73,7 +74,8 @@ FROM input_spans s JOIN rates r ON r.service = s.service AND r.during = {select_
 WHERE {select_period("start_ns")} AND {_DRAW} < if(error, error_rate, rate) GROUP BY ALL
 """
 _COPY = f"""
-SELECT trace_lo, trace_hi, span_id, parent_id, service, left(resource, 120) AS resource, kind, start_ns, duration_ns,
+SELECT trace_lo, trace_hi, span_id, parent_id, service, kind, start_ns, duration_ns,
+    if(length(resource) > 120, left(resource, 50) || ' … ' || right(resource, 67), resource) AS resource,
     error, entry, status_code, version, reference, weight,
     CASE WHEN {select_period("start_ns")} THEN {select_window("start_ns")} END AS during,
     CASE WHEN kind IN ('client', 'producer') THEN {peers.PEER} END AS target,
@@ -87,6 +89,7 @@ WITH names AS (
     FROM (SELECT DISTINCT resource FROM raw)),
 once AS (SELECT min(rowid) AS kept FROM raw GROUP BY reference, trace_lo, span_id)
 SELECT raw.* EXCLUDE (target) REPLACE (coalesce(name, '') AS resource), hash(trace_lo, reference) AS trace,
+    raw.resource AS label,
     target.address, target.service AS peer_service, coalesce(target.database, target.queue) AS system,
     row_number() OVER (ORDER BY start_ns, trace_lo, span_id, reference)::INTEGER AS id
 FROM raw SEMI JOIN once ON kept = raw.rowid LEFT JOIN names USING (resource);

@@ -10,6 +10,7 @@ export interface Service {
   requests: number;
   rate_per_s: number;
   active_s: number;
+  silent_s: number;
   errors: number;
   error_ratio: number;
   p50_ms: number;

@@ -73,7 +73,7 @@ export function CausePanel({ cause, rank, report }: { cause: RankedCause; rank: 
             <Fact name="Error">{trace?.error}</Fact>
           </dl>
           {log && (
-            <blockquote>
+            <blockquote class={log?.level === "info" && !trace?.error ? "plain" : ""}>
               <span class="muted"><Time at={log.at} /> {log.service} {log.level}</span> {log.message}
             </blockquote>
           )}

@@ -16,10 +16,9 @@ import { SloTable } from "./slos.tsx";
 export function OverviewPage(): JSX.Element {
   const range = rangeOf(place.value.query, 900);
   const path = withQuery(`${LOCAL}/overview`, windowQuery(range));
-  const live = useLive<Overview & { incidents: Incident[] }>(path, async (signal) => {
-    const [overview, incidents] = await Promise.all([ask<Overview>(path, signal), ask<{ incidents: Incident[] }>(`${LOCAL}/incidents`, signal)]);
-    return { ...overview, ...incidents };
-  });
+  const live = useLive<Overview>(path, (signal) => ask<Overview>(path, signal));
+  // Finding causes takes longer than the rest.
+  const firing = useLive<{ incidents: Incident[] }>("incidents", (signal) => ask(`${LOCAL}/incidents`, signal));
   return (
     <>
       <Heading title="Overview">
@@ -28,9 +27,13 @@ export function OverviewPage(): JSX.Element {
       <Loaded live={live}>
         {(data) => (
           <>
-            <Limited items={data.incidents} limit={4}>
-              {(shown) => shown.map((incident) => <IncidentCard key={incident.id} incident={incident} />)}
-            </Limited>
+            <Loaded live={firing}>
+              {({ incidents }) => (
+                <Limited items={incidents} limit={4}>
+                  {(shown) => shown.map((incident) => <IncidentCard key={incident.id} incident={incident} />)}
+                </Limited>
+              )}
+            </Loaded>
             <Monitors states={data.monitors} />
             <Panel title="Services" aside={<a href={link(["map"], rangeQuery(range))}>Service map</a>}>
               <Limited items={data.services} limit={50}>
@@ -115,7 +118,7 @@ function Services({ services, range }: { services: Service[]; range: Range }): J
                 <Spark values={each.spark} service={each.service} />
               </td>
               <td class="num" title={`${plural(each.requests, "request")} in ${ms(each.active_s * 1000)} with traffic`}>
-                {rate(each.rate_per_s)}
+                {each.silent_s ? <Badge state="WARN" text={`none for ${ms(each.silent_s * 1000)}`} /> : rate(each.rate_per_s)}
               </td>
               <td class="num">
                 {each.errors > 0 ? (

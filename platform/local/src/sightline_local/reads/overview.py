@@ -17,12 +17,13 @@ _PAUSE_GAPS = 10
 def find_overview(store: Store, now_ms: int, window_s: int) -> dict[str, Any]:
     """Return `now`, `window_s` and `services`, most requests first; `spark` has the requests of 30 equal intervals.
 
-    `rate_per_s` is over `active_s`, the seconds of the window in which the service had traffic.
+    `rate_per_s` is over `active_s`, the seconds of the window in which the service had traffic. `silent_s` is the
+    length of a pause that lasts to the window's end, else 0.
     """
     start_ns, end_ns = (now_ms - window_s * 1000) * 1_000_000, now_ms * 1_000_000
     rows = store.rows(
         "SELECT service, list_sort(list_distinct(list(source))), count(*), count_if(error), "
-        "quantile_cont(duration_ns, [0.5, 0.95, 0.99]) FROM spans "
+        "quantile_cont(duration_ns, [0.5, 0.95, 0.99]), max(start_ns) FROM spans "
         "WHERE start_ns >= ? AND start_ns < ? AND entry GROUP BY service ORDER BY count(*) DESC, service",
         (start_ns, end_ns),
     )
@@ -36,9 +37,10 @@ def find_overview(store: Store, now_ms: int, window_s: int) -> dict[str, Any]:
         parts[service][part] = count
     active = _measure_active_time(store, start_ns, end_ns)
     services = []
-    for service, sources, requests, errors, (p50, p95, p99) in rows:
+    for service, sources, requests, errors, (p50, p95, p99), last_ns in rows:
         # A single request says nothing about a shorter time than the window.
         active_s = min(max(active.get(service) or 0, _SHORTEST_S), window_s) if requests > 1 else window_s
+        silent_s = (end_ns - last_ns) // 10**9
         services.append(
             {
                 "service": service,
@@ -46,6 +48,7 @@ def find_overview(store: Store, now_ms: int, window_s: int) -> dict[str, Any]:
                 "requests": requests,
                 "rate_per_s": requests / active_s,
                 "active_s": active_s,
+                "silent_s": silent_s if silent_s > max(_PAUSE_S, _PAUSE_GAPS * active_s / requests) else 0,
                 "errors": errors,
                 "error_ratio": errors / requests,
                 "p50_ms": p50 / 1e6,

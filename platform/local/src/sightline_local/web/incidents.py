@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 MAX_ENVIRONMENTS = 5
 """The alerts of further ones stay with their own services, until they are investigated one by one."""
 _MAX_EVENTS = 20
+_ONSET_ERROR_MS = 60_000
 _REST = 5
 """An answer is reused for this many times as long as it took, so that open pages leave time for the intake."""
 
@@ -126,7 +127,7 @@ class Investigator:
         self._answers: dict[Hashable, tuple[float, Any]] = {}
 
     def find_incidents(self, alerts: Sequence[Alert]) -> list[Incident]:
-        """Return the incidents, those with the most alerts first.
+        """Return the incidents, first those with a cause and the most alerts.
 
         An alert without a cause belongs to the incident of its own service. Without a service, too, its SLO or monitor
         is an incident of its own.
@@ -198,14 +199,19 @@ class Investigator:
                 found.setdefault(name, Incident(name, env, service, ()))
             suffix = f"@{env}" if len(by_env) > 1 else ""
             incidents += [replace(found[name], id=name + suffix, alerts=groups[name]) for name in groups]
-        return sorted(incidents, key=lambda incident: (incident.describe()["state"] != "ALERT", -len(incident.alerts)))
+        return sorted(
+            incidents,
+            key=lambda incident: (incident.describe()["state"] != "ALERT", not incident.cause, -len(incident.alerts)),
+        )
 
     def _explain(self, alerts: Sequence[Alert], env: str) -> Iterator[Incident]:
         """Yield an incident for each service that is the best cause of an alert."""
-        by_symptom = defaultdict(list)
-        for alert in alerts:
-            by_symptom[alert.symptom].append(alert)
         with compare_stored(self._backend.store, self._complete(ask_about(alerts, env))) as comparison:
+            by_symptom = defaultdict(list)
+            for alert in alerts:
+                # What alerted before a change began has another cause.
+                if alert.row["since"] >= (comparison.periods.onset or 0) - _ONSET_ERROR_MS:
+                    by_symptom[alert.symptom].append(alert)
             groups: dict[str, tuple[list[Change], list[Alert]]] = {}
             for own in by_symptom.values() if comparison.evidence else ():
                 changes = select_changes(comparison, ask_about(own, env))
