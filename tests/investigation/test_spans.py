@@ -189,14 +189,23 @@ def test_an_earlier_incident_does_not_hide_the_current_one():
     assert titles(telemetry.add(HEALTHY, range(ONSET - 1200, ONSET - 600, 2)).ask()) == ["Slow requests in web"]
 
 
+@pytest.mark.parametrize("delay", [0, 7, 25])
+def test_a_short_burst_of_slow_requests_after_sparse_traffic(delay):
+    telemetry = Telemetry().add(web(SEARCH, bank()), range(END - 3000, END - 400, 20))
+    telemetry.add(web(SEARCH, bank(ms=300)), range(END - 60, END - 30))
+    end = (END + delay) * 1000
+    report = telemetry.ask("web", end=end, symptom="latency", events=(Event(end - 1000, "alert", "Slow"),))
+    assert titles(report)[0] == "Slow requests in bank"
+
+
 def test_an_older_alert_does_not_hide_a_change():
     report = Telemetry(HEALTHY, FAILING).ask(events=(Event((ONSET - 290) * 1000, "alert", "Disk is full"),))
     assert (titles(report), report.onset / 1000) == (["Errors in bank"], pytest.approx(ONSET, abs=10))
 
 
-def test_a_surge_that_slows_requests_is_a_cause():
-    telemetry = Telemetry(HEALTHY).add(web(bank(ms=60)), [ONSET + number / 5 for number in range(600)])
-    assert titles(telemetry.ask())[0] == "More traffic at web"
+def test_a_surge_comes_after_the_service_that_it_slows():
+    telemetry = Telemetry(HEALTHY).add(web(bank(ms=300)), [ONSET + number / 5 for number in range(600)])
+    assert titles(telemetry.ask()) == ["Slow requests in bank", "More traffic at web"]
 
 
 def test_gauges_and_logs_are_enough_without_spans():

@@ -22,7 +22,6 @@ _MIN_ERROR_RATIO = 0.002
 _MIN_SLOWDOWN = 0.5
 _MIN_DELAY_MS = 10.0
 _MIN_FACTOR = 3.0
-_MIN_HEALTHY = 0.6
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +46,7 @@ class Shift:
 
 def compare_errors(series: Series, split: Split, tolerance: float = 1) -> Shift:
     """Return the rise of the share of failed requests; `tolerance` scales the smallest one that matters."""
-    before, after, count, spread = _measure(series.errors, series.hits, split, 5 * _MIN_ERROR_RATIO)
+    before, after, count, spread = _measure(series.errors, series.hits, split)
     known = float(series.hits[split.before].sum())
     if not count or known < MIN_REQUESTS:
         return Shift()
@@ -60,7 +59,7 @@ def compare_errors(series: Series, split: Split, tolerance: float = 1) -> Shift:
 
 def compare_latency(series: Series, split: Split, tolerance: float = 1) -> Shift:
     """Return the rise of the mean duration; `tolerance` scales the smallest one that matters."""
-    before, after, count, spread = _measure(series.time_ms, series.hits, split, _MIN_DELAY_MS)
+    before, after, count, spread = _measure(series.time_ms, series.hits, split)
     known = float(series.hits[split.before].sum())
     if min(count, known) < MIN_REQUESTS:
         return Shift()
@@ -80,13 +79,10 @@ def compare_counts(hits: Values, per: Values, split: Split) -> Shift:
     return Shift(before, after, count, min(abs(after - before) / (_DEVIATIONS * noise), factor))
 
 
-def _measure(
-    amounts: Values, counts: Values, split: Split, small: float = math.inf
-) -> tuple[float, float, float, float]:
+def _measure(amounts: Values, counts: Values, split: Split) -> tuple[float, float, float, float]:
     """Return the ratio before and after, the count after, and the deviation of parts of the baseline; or zeros.
 
-    Parts far from the median are left out, since the baseline may hold an earlier incident. If incidents fill
-    half of it, the best quarter shows what is healthy, give or take a ratio that is `small`.
+    Parts far from the median are left out, since the baseline may hold an earlier incident.
     """
     counts, amounts = np.where(np.isfinite(amounts), counts, 0), np.nan_to_num(amounts)
     count, earlier = float(counts[split.after].sum()), counts[split.before]
@@ -96,9 +92,6 @@ def _measure(
     sums, sizes = np.add.reduceat(amounts[split.before], starts), np.add.reduceat(earlier, starts)
     sums, sizes = sums[sizes > 0], sizes[sizes > 0]
     ratios = sums / sizes
-    healthy = (ratios <= 2 * np.quantile(ratios, 0.25) + small) | (sums < _MIN_INCIDENT)
-    if healthy.mean() <= _MIN_HEALTHY:
-        sums, sizes, ratios = sums[healthy], sizes[healthy], ratios[healthy]
     middle = (len(ratios) - 1) // 2
     median = np.sort(ratios)[middle]
     # Half of a normal distribution is within 0.67 standard deviations.

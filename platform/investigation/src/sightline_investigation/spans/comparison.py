@@ -14,7 +14,7 @@ from sightline_investigation.spans.charts import chart_finding
 from sightline_investigation.spans.database import MS, Database, open_scratch
 from sightline_investigation.spans.durations import compare_durations
 from sightline_investigation.spans.errors import compare_errors, find_origins
-from sightline_investigation.spans.findings import Finding
+from sightline_investigation.spans.findings import MAX_SCORE, Finding
 from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
 from sightline_investigation.spans.periods import Periods, choose_env, propose_periods
 from sightline_investigation.spans.precedence import weigh
@@ -126,11 +126,15 @@ def _compare(
         gaps.append(Gap("window", f"the data covers {window_s:.0f} of its {window.seconds:.0f} seconds"))
     find_origins(sample, question.services)
     findings, slowdown = compare_durations(sample, name_slowest=question.symptom == "latency")
-    slower = slowdown >= COMMON_SLOWDOWN or _names_cause(findings)
+    # A surge comes first if it slows most services, and else after the one that cannot take it.
+    slowest = max((finding.change.score for finding in findings), default=0)
+    surge_score = MAX_SCORE if slowdown >= COMMON_SLOWDOWN else 0.7 * slowest
     findings += [*compare_errors(sample), *compare_steps(sample), *map(Finding, compare_usage(usages))]
     if baseline := coverage.get(False):
         findings += compare_untraced_logs(sample, baseline.seconds, window_s)
-        findings += services.compare_traffic(sample, totals, baseline.seconds, window_s, window.start, slower=slower)
+        findings += services.compare_traffic(
+            sample, totals, baseline.seconds, window_s, window.start, surge_score=surge_score
+        )
     if question.symptom == "errors" and not _names_cause(findings):
         standing = [found for found in compare_errors(sample, changed_only=False) if found.change.after >= 0.05]
         findings = [found for found in findings if found.change.signal not in {"errors", "no_answer"}] + standing

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 _QUANTILES = {0.5: "median", 0.75: "p75", 0.9: "p90", 0.95: "p95", 0.98: "p98", 0.995: "p99.5"}
 _MIN_SLOW = 3
 _LASTING = 0.8
+_MAX_PAUSE_RATIO = 30
 _PAUSES = 0.7
 """The weight of evidence inside a service, where garbage collection and throttling delay several requests."""
 _NOISE_MS = 5
@@ -146,7 +147,7 @@ def _compare(series: _Series, common: Sequence[float]) -> Finding | None:
         # Chance explains a few slower requests, but hardly that all are much slower from some time on.
         lasting = slow[slow.argmax() :].mean() >= _LASTING or slow[-_MIN_SLOW - 1 :].all()
         weight = max(size / 1.2, 1) if lasting else max(size / 3, 0.7)
-        weight *= _PAUSES if series.part == "self" else 1
+        weight *= _PAUSES if series.part == "self" and ratio < _MAX_PAUSE_RATIO else 1
         evidence = score_shares(earlier, len(before), count, len(after)) * weight
         score = min(size**1.5, evidence, _MAX_SCORE)
         if score > best_score * (1.25 if best_score >= MIN_SCORE else 1):

@@ -59,9 +59,9 @@ def compare_traffic(
     after_s: float,
     start: int,
     *,
-    slower: bool,
+    surge_score: float,
 ) -> Iterator[Finding]:
-    """Yield the services at which traces begin that fell silent or have a surge, which is a cause if `slower`."""
+    """Yield the services at which traces begin that fell silent or have a surge, of at most `surge_score`."""
     rows = sample.rows(
         "SELECT service, count(DISTINCT start_ns // 10000000000) FILTER (NOT during), "
         f"max(start_ns) FILTER (NOT during AND NOT reference) // {MS} FROM requests "
@@ -78,7 +78,7 @@ def compare_traffic(
         if now <= _SILENT * usual and steady:
             score, title = min(score, 5), f"{service} is silent: it is down, or no requests reach it"
         elif now >= _SURGE * usual:
-            score, title = min(score, 3 * math.log2(now / usual) if slower else 0.9), f"More traffic at {service}"
+            score, title = min(score, 3 * math.log2(now / usual), surge_score), f"More traffic at {service}"
         else:
             continue
         yield Finding(Change(service, "traffic", "requests", usual, now, "per_second", score), title=title)

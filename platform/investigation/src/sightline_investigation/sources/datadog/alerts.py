@@ -107,7 +107,7 @@ class _Objects:
     def describe_slo(self, wanted: str) -> list[_Subject]:
         slos = self._list_slos()
         try:
-            slo = find_slo(slos.values(), wanted)
+            slo = dict(find_slo(slos.values(), wanted))
         except SightlineError:
             if self.api.complete:
                 raise
