@@ -198,6 +198,12 @@ def test_a_short_burst_of_slow_requests_after_sparse_traffic(delay):
     assert titles(report)[0] == "Slow requests in bank"
 
 
+def test_the_path_is_that_of_most_bad_requests():
+    probe = node("probe", "run", 1, FAILING, error="failed")
+    report = Telemetry(HEALTHY, lambda number: FAILING if number % 20 else probe).ask(start=ONSET * 1000)
+    assert (report.causes[0].path, report.impact[0].service) == (("web", "bank"), "web")
+
+
 def test_an_older_alert_does_not_hide_a_change():
     report = Telemetry(HEALTHY, FAILING).ask(events=(Event((ONSET - 290) * 1000, "alert", "Disk is full"),))
     assert (titles(report), report.onset / 1000) == (["Errors in bank"], pytest.approx(ONSET, abs=10))

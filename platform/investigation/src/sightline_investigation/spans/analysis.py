@@ -108,7 +108,7 @@ def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
         for evidence in own.values()
         if shown and evidence.change.signal == shown.change.signal and evidence.change.score >= shown.change.score / 3
     ]
-    involved = {cause.service, *(service for evidence in alike for service, _ in evidence.routes)}
+    involved = {cause.service, *(service for evidence in alike for service in evidence.services)}
     calls = [call for call in comparison.calls if involved.issuperset(call)]
     paths = find_paths(calls, sorted({caller for caller, _ in calls} - {callee for _, callee in calls}))
     return replace(

@@ -27,7 +27,7 @@ _WAITING = frozenset({"self_time", "latency", "network", "no_answer", "cpu"})
 class Evidence:
     """A finding with its bad spans in the window, in order of time, and when each of their traces went wrong.
 
-    `routes` has the service and the route of each request in those traces.
+    `routes` has the service and the route of each request in those traces, `services` those in most of them.
     """
 
     finding: Finding
@@ -35,6 +35,7 @@ class Evidence:
     spans: Sequence[int]
     traces: Mapping[int, int | None]
     routes: frozenset[tuple[str, str]]
+    services: frozenset[str]
 
 
 def weigh(sample: Database, findings: Iterable[Finding], calls: Collection[tuple[str, str]]) -> list[Evidence]:
@@ -80,12 +81,13 @@ def _read_evidence(sample: Database, finding: Finding) -> Evidence:
         )
     traces = {trace: at for _, trace, at in reversed(rows)}
     requests = sample.rows(
-        "SELECT DISTINCT service, operation FROM requests "
-        """WHERE trace IN (SELECT unnest(from_json($traces, '["UBIGINT"]')))""",
+        "SELECT service, list(DISTINCT operation), count(DISTINCT trace) FROM requests "
+        """WHERE trace IN (SELECT unnest(from_json($traces, '["UBIGINT"]'))) GROUP BY service""",
         traces=json.dumps(list(traces)),
     )
-    routes = frozenset((service, normalize_route(operation)) for service, operation in requests)
-    return Evidence(finding, finding.change, [row[0] for row in rows], traces, routes)
+    routes = frozenset((service, normalize_route(name)) for service, names, _ in requests for name in names)
+    services = frozenset(service for service, _, count in requests if 2 * count >= len(traces))
+    return Evidence(finding, finding.change, [row[0] for row in rows], traces, routes, services)
 
 
 def normalize_route(text: str) -> str:
