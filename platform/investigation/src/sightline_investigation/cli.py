@@ -67,7 +67,10 @@ def main(
     now_ms = time.time_ns() // 10**6
     start_ms, end_ms = _read_time("--from", start, now_ms), _read_time("--to", end, now_ms)
     for wrong, message in (
-        (sum(each is not None for each in (monitor, slo, service)) > 1, "use one of --monitor, --slo and --service"),
+        (
+            sum(option is not None for option in (monitor, slo, service)) > 1,
+            "use one of --monitor, --slo and --service",
+        ),
         ("" in {slo, service}, "the name after --slo or --service is empty"),
         (files and (monitor or slo or source), "--files cannot be used with --monitor, --slo or --source"),
         (baseline_files and not files, "--baseline-files needs --files"),

@@ -58,6 +58,11 @@ def rank(
     return named, tuple(sorted(changed - {cause.service for cause in causes}))
 
 
+def list_roots(calls: Collection[tuple[str, str]]) -> list[str]:
+    """Return the callers that no service calls."""
+    return sorted({caller for caller, _ in calls} - {callee for _, callee in calls})
+
+
 def find_paths(calls: Iterable[tuple[str, str]], starts: Iterable[str]) -> dict[str, tuple[str, ...]]:
     """Return the shortest path of calls to each service that one of `starts` reaches."""
     callees = defaultdict(list)
@@ -81,7 +86,8 @@ def _build_cause(changes: Sequence[Change], calls: Collection[tuple[str, str]], 
         by_signal.setdefault(change.signal, change)
     score = best.score + _FURTHER_SIGNAL * (sum(change.score for change in by_signal.values()) - best.score)
     shown = tuple(dict.fromkeys([*by_signal.values(), *changes]))[:MAX_CHANGES]
-    edges = sorted({caller for caller, _ in calls} - {callee for _, callee in calls})
-    paths = find_paths(calls, edges) | find_paths(calls, (name for name in services if name != best.service))
+    paths = find_paths(calls, list_roots(calls)) | find_paths(
+        calls, (name for name in services if name != best.service)
+    )
     path = paths.get(best.service, (best.service,))
     return Cause(best.service, _TITLES[best.signal].format(best.service), round(score, 2), shown, path)

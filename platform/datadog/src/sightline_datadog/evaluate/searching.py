@@ -61,7 +61,9 @@ def attribute_of(name: str, event: Mapping[str, Any]) -> Any:
 def list_texts(value: Any) -> list[str]:
     """Return an attribute's value, or the elements of an array, as searches spell them."""
     values = value if isinstance(value, list) else [value]
-    return [str(each).lower() if isinstance(each, bool) else str(each) for each in values if each is not None]
+    return [
+        str(element).lower() if isinstance(element, bool) else str(element) for element in values if element is not None
+    ]
 
 
 def _holds(wanted: Pattern | Bounds, event: Mapping[str, Any]) -> bool:

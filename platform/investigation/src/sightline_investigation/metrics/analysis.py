@@ -93,8 +93,10 @@ def _find_splits(metrics: Metrics, question: Question) -> list[Split]:
                 bounds += [(step + later, metrics.size), (step, step + later)]
     # What began after the alerts, or ended long before them, is another incident.
     earliest = (min(alerts, default=metrics.time_at(metrics.size)) - _RECENT_MS[0] - metrics.start) // metrics.step
-    bounds = [each for each in bounds if each[0] >= min(_MIN_BASELINE_POINTS, metrics.size // 4)]
-    return [_split(metrics, *each) for each in dict.fromkeys(bounds) if each[0] <= latest and each[1] >= earliest]
+    bounds = [(start, stop) for start, stop in bounds if start >= min(_MIN_BASELINE_POINTS, metrics.size // 4)]
+    return [
+        _split(metrics, start, stop) for start, stop in dict.fromkeys(bounds) if start <= latest and stop >= earliest
+    ]
 
 
 def _list_levels(metrics: Metrics, service: str) -> Iterator[list[float]]:

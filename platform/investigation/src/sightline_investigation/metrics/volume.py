@@ -114,7 +114,9 @@ class Volumes:
                 yield add_culprits(change, self.metrics.find_upstream([service]))
 
     def _still_sends(self, service: str, degraded: Collection[str]) -> bool:
-        sent = [self._compare_rate(each.hits - each.errors) for each in self.metrics.select(service, ["producer"])]
+        sent = [
+            self._compare_rate(series.hits - series.errors) for series in self.metrics.select(service, ["producer"])
+        ]
         return all(shift.strength < 1 or shift.excess > 0 for shift in sent) if sent else service not in degraded
 
     def _explain_rise(self, service: str, degraded: Collection[str]) -> Iterator[Change]:

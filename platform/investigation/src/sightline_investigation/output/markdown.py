@@ -24,7 +24,7 @@ def format_markdown(report: Report, source: str) -> str:
     events = sorted(report.timeline, key=lambda event: event.at)
     sections = {
         "Timeline (UTC)": [_describe_event(event, report.window.start) for event in events],
-        "Impact": [f"{code(each.service)}: {phrases.describe_impact(each)}" for each in report.impact],
+        "Impact": [f"{code(impact.service)}: {phrases.describe_impact(impact)}" for impact in report.impact],
         **{f"{rank}. {code(cause.title)}": list(_describe_cause(cause)) for rank, cause in enumerate(report.causes, 1)},
         "Also affected": [code(service) for service in report.affected],
         "Missing": [code(f"{gap.signal}: {gap.reason}", _LONG) for gap in report.missing],

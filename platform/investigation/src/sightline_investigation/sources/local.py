@@ -43,14 +43,16 @@ def investigate(question: Question, *, monitor: int | None, slo: str, address: s
             "the response is not a report",
             where=url,
             why=f"HTTP {response.status}: {error}",
-            help="check that this is the local backend, and that it has the version of this command",
+            help="check that the URL is a local backend with the same Sightline version",
         ) from error
 
     def resolve(link: str) -> str:
         return link and f"{address}/{link}"
 
     causes = (
-        replace(each, link=resolve(each.link), trace=each.trace and replace(each.trace, link=resolve(each.trace.link)))
-        for each in report.causes
+        replace(
+            cause, link=resolve(cause.link), trace=cause.trace and replace(cause.trace, link=resolve(cause.trace.link))
+        )
+        for cause in report.causes
     )
     return replace(report, link=resolve(report.link), causes=tuple(causes))

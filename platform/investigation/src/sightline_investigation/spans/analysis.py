@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.model import Event, Gap, Impact, Report, Requests, Window
-from sightline_investigation.ranking import find_paths, rank
+from sightline_investigation.ranking import find_paths, list_roots, rank
 from sightline_investigation.spans.charts import chart_finding, chart_requests
 from sightline_investigation.spans.comparison import compare
 from sightline_investigation.spans.examples import find_log, find_request, find_span, find_tags
@@ -110,7 +110,7 @@ def _illustrate(comparison: Comparison, cause: Cause) -> Cause:
     ]
     involved = {cause.service, *(service for evidence in alike for service in evidence.services)}
     calls = [call for call in comparison.calls if involved.issuperset(call)]
-    paths = find_paths(calls, sorted({caller for caller, _ in calls} - {callee for _, callee in calls}))
+    paths = find_paths(calls, list_roots(calls))
     return replace(
         cause,
         path=paths.get(cause.service, cause.path),

@@ -32,10 +32,4 @@ PEER = f"""list_transform([json_transform(tags, '{_STRUCTURE}')], lambda found: 
     service := {_read_first("service")},
     database := coalesce({_read_first("database")}, {_SQLITE}),
     queue := {_read_first("queue")}))[1]"""
-"""A struct of the four values below, each of which may be NULL."""
-
-ADDRESS = f"({PEER}).address"
-"""`host:port`, without HTTP's default ports. A call without a child belongs to the service that answered there."""
-PEER_SERVICE = f"({PEER}).service"
-DATABASE = f"({PEER}).database"
-QUEUE = f"({PEER}).queue"
+"""A struct whose values may be NULL. `address` is `host:port`, without HTTP's default ports."""

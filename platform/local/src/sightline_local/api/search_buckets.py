@@ -65,7 +65,7 @@ def _select_groups(table: Table, where: str, groups: tuple[GroupBy, ...]) -> str
         if group.missing is not None:
             values = f"coalesce(nullif({values}, []), [{quote(str(group.missing))}])"
         rows = f"SELECT *, unnest({values}) AS g{level} FROM ({rows})"  # noqa: S608 - texts are quoted
-        keys = [f"g{each}" for each in range(level + 1)]
+        keys = [f"g{depth}" for depth in range(level + 1)]
         order = f"g{level} {sort.order or 'asc'}"
         if sort.aggregation:
             order = f"{_aggregate(table, sort.aggregation, sort.metric)} {sort.order or 'desc'}, g{level}"

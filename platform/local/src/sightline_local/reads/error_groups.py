@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.reads.calls import IN_RANGE
-from sightline_local.reads.where import SPAN_ERROR, hex_id
+from sightline_local.reads.where import hex_id
 
 if TYPE_CHECKING:
     from sightline_local.store import Store

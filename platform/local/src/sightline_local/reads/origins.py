@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.reads.logs import COLUMNS, log_row
-from sightline_local.reads.where import SPAN_ERROR, hex_id
+from sightline_local.reads.where import hex_id
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

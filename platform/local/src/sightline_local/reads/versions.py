@@ -43,11 +43,11 @@ def find_versions(
     """
     start_ns, end_ns, env = bounds
     moments = store.rows(_NEW_VERSIONS, (*bounds, name)) + [
-        (each["finished_at"], each.get("version", ""), "dora")
-        for each in (deployment["attributes"] for deployment in deployments)
-        if start_ns <= each["finished_at"] < end_ns
-        and normalize_service(each["service"]) == name
-        and (env is None or normalize_tag(each.get("env", env)) == normalize_tag(env))
+        (fields["finished_at"], fields.get("version", ""), "dora")
+        for fields in (deployment["attributes"] for deployment in deployments)
+        if start_ns <= fields["finished_at"] < end_ns
+        and normalize_service(fields["service"]) == name
+        and (env is None or normalize_tag(fields.get("env", env)) == normalize_tag(env))
     ]
     return {
         "versions": [row for (row,) in store.rows(_VERSIONS, (*bounds, name))],

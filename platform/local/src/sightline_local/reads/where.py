@@ -6,10 +6,6 @@ from typing import Any
 
 ROUTE_TAG = r"lower(regexp_replace(route, '<(?:[^:<>]*:)?([^<>]*)>', ':\1', 'g'))"
 """SQL for the route of a span as metrics are tagged with it: `/orders/<int:id>` is `/orders/:id`."""
-SPAN_ERROR = (
-    "left(concat_ws(': ', tags ->> '/error.type', coalesce(tags ->> '/error.message', tags ->> '/error.msg')), 500)"
-)
-"""SQL for the type and the beginning of the message of a span's error; empty if it has neither."""
 
 
 class Where:

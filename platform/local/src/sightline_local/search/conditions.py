@@ -59,7 +59,9 @@ def read_search(text: str) -> tree.Filter:
             alternatives = read_term(term)
         except TermError as error:
             raise SearchError(str(error), *term.at) from None
-        has_wildcard = any(isinstance(each, Pattern) and each.literal is None for each in alternatives)
+        has_wildcard = any(
+            isinstance(alternative, Pattern) and alternative.literal is None for alternative in alternatives
+        )
         if has_wildcard and sum(text.count(sign, *term.at) for sign in "*?") > MAX_WILDCARDS:
             raise SearchError(f"more than {MAX_WILDCARDS} wildcards in a term", *term.at)
     return where
@@ -124,14 +126,14 @@ class _Compiler:
         if isinstance(first, Pattern) and not any(first.parts):
             return "true"
         if first.key == FULL_TEXT or self.words_anywhere:
-            return " OR ".join(_test(column, each) for column in table.texts for each in wanted)
+            return " OR ".join(_test(column, alternative) for column in table.texts for alternative in wanted)
         return " OR ".join(self._compile_key(key, wanted) for key in FREE_TEXT_KEYS)
 
     def _compile_key(self, key: str, wanted: tuple[Pattern | Bounds, ...]) -> str:
         table = self.table
         if key in table.columns:
-            return " OR ".join(_test(table.columns[key], each) for each in wanted)
-        tests = " OR ".join(_test("v", each) for each in wanted)
+            return " OR ".join(_test(table.columns[key], alternative) for alternative in wanted)
+        tests = " OR ".join(_test("v", alternative) for alternative in wanted)
         found = f"len(list_filter({table.values(key)}, lambda v: {tests})) > 0"
         match wanted:
             case [Pattern(literal=str(text), ignores_case=False)] if key[1:] not in table.columns:

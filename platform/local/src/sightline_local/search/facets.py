@@ -62,17 +62,21 @@ def _count_attributes(table: Table, sample: Iterable[str]) -> list[tuple[str, Co
     for text in sample:
         for name, value in read_attributes(text).items():
             if not name.startswith("_") and name not in _HIDDEN and not isinstance(value, float):
-                texts = {each for each in list_texts(value) if len(each) <= _MAX_VALUE_LENGTH and each.isprintable()}
-                counted[f"@{name}"].update(each for each in texts if each and not each.startswith("{"))
+                texts = {
+                    element
+                    for element in list_texts(value)
+                    if len(element) <= _MAX_VALUE_LENGTH and element.isprintable()
+                }
+                counted[f"@{name}"].update(element for element in texts if element and not element.startswith("{"))
     useful = [
         (key, values)
         for key, values in counted.items()
         if key not in table.facets and 0 < len(values) <= max(_MAX_VALUES, values.total() / 10)
     ]
-    return sorted(useful, key=lambda each: (len(each[1]) == 1, -each[1].total(), each[0]))[:_MAX_ATTRIBUTES]
+    return sorted(useful, key=lambda pair: (len(pair[1]) == 1, -pair[1].total(), pair[0]))[:_MAX_ATTRIBUTES]
 
 
 def _describe(key: str, values: Counter[str], scale: float) -> dict[str, Any]:
-    first = sorted(values.items(), key=lambda each: (-each[1], each[0]))[:_MAX_VALUES]
+    first = sorted(values.items(), key=lambda pair: (-pair[1], pair[0]))[:_MAX_VALUES]
     counts = [[value, round(count * scale)] for value, count in first]
     return {"key": key, "values": counts, "more": len(values) > len(first), "estimated": scale > 1}

@@ -28,7 +28,7 @@ def find_partial_data(
         return {}
     counts = {key: found[0].count for key, found in measured.items() if found and not isinstance(found, str)}
     queries = {slo["id"]: _list_queries(slo) for slo in slos if slo["id"] in counts}
-    extents = source.find_extents((query for each in queries.values() for query in each), now)
+    extents = source.find_extents((query for of_slo in queries.values() for query in of_slo), now)
     partial = {}
     for key, count in counts.items():
         if not queries[key]:  # a monitor SLO counts the seconds in which states are known

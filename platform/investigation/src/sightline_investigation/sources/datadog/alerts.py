@@ -53,12 +53,16 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
     if monitor is not None:
         body = objects.read_monitor(str(monitor))
         if body == {}:
-            raise SightlineError(f"unknown monitor {monitor}", where="--monitor", help="use the number in its address")
+            raise SightlineError(
+                f"unknown monitor {monitor}", where="--monitor", help="use the ID in the monitor's URL"
+            )
         subjects = objects.describe_monitor(body) if body else []
     elif slo:
         subjects = objects.describe_slo(slo)
     else:
-        subjects = [each for body in objects.list_firing() for each in objects.describe_monitor(body) if each.alert]
+        subjects = [
+            subject for body in objects.list_firing() for subject in objects.describe_monitor(body) if subject.alert
+        ]
     envs = sorted({env for subject in subjects for env in subject.envs})
     latest = {env: _time(subject) for subject in sorted(subjects, key=_time) for env in subject.envs}
     env = question.env or max(envs, key=lambda name: (is_production(name), latest[name]), default="")
@@ -75,7 +79,7 @@ def resolve_alerts(api: Api, question: Question, monitor: int | None, slo: str |
     return replace(
         question,
         env=env,
-        services=question.services or tuple(dict.fromkeys(name for each in recent for name in each.services)),
+        services=question.services or tuple(dict.fromkeys(name for subject in recent for name in subject.services)),
         symptom=question.symptom or (symptoms.pop() if len(symptoms) == 1 else ""),
         events=(*question.events, *(subject.alert for subject in recent if subject.alert)),
     )
@@ -123,7 +127,7 @@ class _Objects:
             or body["id"] in (slo.get("monitor_ids") or ())
             or (named and tags <= set(body.get("tags") or ()))
         ]
-        return [_describe(self._expand(slo)), *(each for body in firing for each in self.describe_monitor(body))]
+        return [_describe(self._expand(slo)), *(subject for body in firing for subject in self.describe_monitor(body))]
 
     def describe_monitor(self, body: Body) -> list[_Subject]:
         parts, found = self._expand(body), []
@@ -143,7 +147,7 @@ class _Objects:
             parts = [self._list_slos().get(query.slo_id)]
         return [
             body,
-            *(each for part in parts if part and depth < _MAX_DEPTH for each in self._expand(part, depth + 1)),
+            *(nested for part in parts if part and depth < _MAX_DEPTH for nested in self._expand(part, depth + 1)),
         ]
 
     def _list_slos(self) -> dict[str, Body]:
@@ -153,7 +157,7 @@ class _Objects:
 
     def _list(self, endpoint: Endpoint, paging: Callable[[int], dict[str, object]]) -> dict[str, Body]:
         def parse(body: Any) -> dict[str, Body]:
-            return {str(each["id"]): each for each in (body if isinstance(body, list) else body["data"])}
+            return {str(entry["id"]): entry for entry in (body if isinstance(body, list) else body["data"])}
 
         found: dict[str, Body] = {}
         for number in range(_MAX_PAGES):

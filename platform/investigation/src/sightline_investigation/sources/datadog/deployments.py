@@ -38,18 +38,18 @@ def read_deployments(api: Api, env: str, services: Sequence[str], window: Window
 
 def _parse_deployments(body: Any) -> list[tuple[str, Event]]:
     found = []
-    for each in (item["attributes"] for item in body["data"]):
-        text = f"Deployment of {each['service']} {each.get('version') or ''}".rstrip()
-        event = Event(parse_time(each["started_at"]), "deployment", text, normalize_service(each["service"]))
-        found.append((normalize_tag_value(each.get("env") or ""), event))
+    for fields in (item["attributes"] for item in body["data"]):
+        text = f"Deployment of {fields['service']} {fields.get('version') or ''}".rstrip()
+        event = Event(parse_time(fields["started_at"]), "deployment", text, normalize_service(fields["service"]))
+        found.append((normalize_tag_value(fields.get("env") or ""), event))
     return found
 
 
 def _parse_events(body: Any) -> list[tuple[str, Event]]:
     found = []
-    for each in (item["attributes"] for item in body["data"]):
-        tags = dict(tag.split(":", 1) for tag in each.get("tags") or () if ":" in tag)
-        text = str((each.get("attributes") or {}).get("title") or "Change")
-        event = Event(parse_time(each["timestamp"]), "deployment", text, tags.get("service", ""))
+    for fields in (item["attributes"] for item in body["data"]):
+        tags = dict(tag.split(":", 1) for tag in fields.get("tags") or () if ":" in tag)
+        text = str((fields.get("attributes") or {}).get("title") or "Change")
+        event = Event(parse_time(fields["timestamp"]), "deployment", text, tags.get("service", ""))
         found.append((tags.get("env", ""), event))
     return found

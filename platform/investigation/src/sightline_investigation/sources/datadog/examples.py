@@ -64,7 +64,7 @@ def add_examples(api: Api, app: str, report: Report, cause: Cause, callers: Sequ
     slow = f" @duration:>={int(change.after * 0.9e6)}"
     query = scope + {"errors": " status:error", "no_answer": " status:error", "latency": slow}.get(change.signal, "")
     search = {"type": "search_request", "attributes": build_search(query, report.window, _CANDIDATES)}
-    spans = api.read(_SPANS, lambda body: [_parse_span(each, app) for each in body["data"]], body={"data": search})
+    spans = api.read(_SPANS, lambda body: [_parse_span(span, app) for span in body["data"]], body={"data": search})
     if spans == []:
         api.report(_SPANS.signal, f"none that shows the change of {cause.service} is indexed")
     traces = {span.trace_id for span in spans or () if normalize_tag(f"r:{span.resource}")[2:] == change.operation}

@@ -43,7 +43,7 @@ def _parse_filters(text: str) -> list[tree.Filter]:
         return [tree.Term(tag.strip("\"'")) for call in query.calls if call.name == "over" for tag in call.arguments]
     expression = query.expression if isinstance(query, tree.MetricAlert) else parse_metric_query(text)[0]
     if expression is not None:
-        return [each.where for each in tree.queries(expression)]
+        return [metric.where for metric in tree.queries(expression)]
     with suppress(QuerySyntaxError):
         return [parse_search(Scanner(text))]
     return []

@@ -99,7 +99,7 @@ class _Loader:
 
     def _load_message(self, message: bytes, path: Path, line: int) -> None:
         try:
-            for table, row in (each for group in decode(message) for each in convert(group)):
+            for table, row in (record for group in decode(message) for record in convert(group)):
                 if row is None:
                     self._skip("record", path, line, "invalid ID or time")
                     continue

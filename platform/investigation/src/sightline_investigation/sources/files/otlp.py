@@ -25,7 +25,7 @@ class AnyValue(_Message, frozen=True):
     def read(self) -> Any:
         """Return the value as JSON has it."""
         if self.array_value is not None:
-            return [each.read() for each in self.array_value.get("values", ())]
+            return [element.read() for element in self.array_value.get("values", ())]
         if self.kvlist_value is not None:
             return {pair.key: pair.value.read() for pair in self.kvlist_value.get("values", ())}
         return next((value for value in msgspec.structs.astuple(self) if value is not None), None)
