@@ -35,7 +35,7 @@ def test_addresses(store):
         ({"http.url": "/pay", "server.address": "", "out.host": "bank", "out.port": 81.0}, "bank:81"),
         ({"server.port": 81}, None),
     ]:
-        assert store.rows(f"SELECT {peers.ADDRESS} FROM (SELECT ? AS tags)", [json.dumps(tags)]) == [(address,)]  # noqa: S608 - a constant
+        assert store.rows(f"SELECT ({peers.PEER}).address FROM (SELECT ? AS tags)", [json.dumps(tags)]) == [(address,)]  # noqa: S608 - a constant
 
 
 @pytest.mark.parametrize(("tags", "age", "calls"), [(OTEL, 60, 2), (DDTRACE, 20_000, 1)])
