@@ -21,7 +21,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
     from pathlib import Path
 
-Answer = tuple[int, dict[str, str], bytes]
+Answer = tuple[int, dict[str, str], bytes] | bytes
+"""The status, the headers and the body; or all that is sent."""
 
 
 @contextmanager
@@ -60,16 +61,21 @@ def serve_http(
     class Handler(BaseHTTPRequestHandler):
         def answer(self) -> None:
             body = self.rfile.read(int(self.headers.get("content-length", 0)))
-            site.seen.append((self.command, self.path, {k.lower(): v for k, v in self.headers.items()}, body))
-            route = routes.get(self.path.partition("?")[0], (404, {}, b""))
-            status, headers, content = route() if callable(route) else route
+            path = self.requestline.split()[1]  # `self.path` has lost a second slash at its start
+            site.seen.append((self.command, path, {k.lower(): v for k, v in self.headers.items()}, body))
+            route = routes.get(self.path.partition("?")[0], routes.get("*", (404, {}, b"")))
+            answer = route() if callable(route) else route
+            if isinstance(answer, bytes):
+                self.wfile.write(answer)
+                return
+            status, headers, content = answer
             self.send_response(status)
             for name, value in {"Content-Length": str(len(content)), **headers}.items():
                 self.send_header(name, value)
             self.end_headers()
             self.wfile.write(b"" if self.command == "HEAD" else content)
 
-        do_GET = do_POST = do_HEAD = answer  # noqa: N815 - the names of the base class
+        do_GET = do_POST = do_HEAD = do_PUT = do_PATCH = do_DELETE = do_OPTIONS = answer  # noqa: N815 - the names of the base class
 
         def log_message(self, *_: Any) -> None:
             pass

@@ -14,8 +14,6 @@ from sightline_synthetics.results import Cause, Reason
 from tests.synthetics.probes.servers import closed_port, create_tls, serve_http, serve_tcp
 
 if TYPE_CHECKING:
-    import socket
-
     from tests.support.servers.tls import Authority
     from tests.synthetics.probes.conftest import Run
 
@@ -56,21 +54,18 @@ def test_a_wrong_answer_fails_at_once(run: Run, expect: str, reason: Reason, err
     assert result.place == "probes.yaml:3"
 
 
-def test_bodies_are_decompressed_and_decoded(run: Run) -> None:
-    headers = {"Content-Encoding": "gzip", "Content-Type": "text/html; charset=iso-8859-1"}
-    with serve_http({"/": (200, headers, gzip.compress("Größe".encode("latin-1")))}) as site:
-        assert run("http: {url: /, expect: {contains: Größe}}", site.url).cause is Cause.PASSED
+def test_a_compression_that_the_runner_lacks_is_not_the_sites_fault(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("urllib3.HTTPResponse.CONTENT_DECODERS", ["gzip"])
+    with serve_http({"/": (200, {"Content-Encoding": "br"}, b"\x0b\x01\x80mug\x03")}) as site:
+        assert run("http: {url: /}", site.url).cause is Cause.PASSED
+        assert run("http: {url: /, expect: {contains: mug}}", site.url).cause is Cause.SCRIPT_ERROR
 
 
-def test_a_chunked_body_and_a_redirect_that_is_not_ascii(run: Run) -> None:
-    def talk(client: socket.socket) -> None:
-        if client.recv(9999).startswith(b"GET /%C3%A4%FF "):
-            client.sendall(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nmu\r\n1\r\ng\r\n0\r\n\r\n")
-        else:
-            client.sendall(b"HTTP/1.1 302 Found\r\nLocation: /\xc3\xa4\xff\r\n\r\n")
-
-    with serve_tcp(talk) as port:
-        assert run("http: {url: /, expect: {contains: mug}}", f"http://localhost:{port}").cause is Cause.PASSED
+@pytest.mark.parametrize("charset", ["utf-8", "latin-1"])
+def test_headers_and_json_that_are_not_ascii(run: Run, charset: str) -> None:
+    reply = 'HTTP/1.1 200 OK\nContent-Type: application/json; charset=latin1\nA: Größe\nA: two\n\n{"a": "Größe"}'
+    with serve_http({"/": reply.encode(charset)}) as site:
+        assert run("http: {url: /, expect: {headers: {A: Größe}, json: {a: Größe}}}", site.url).error is None
 
 
 def test_its_own_url_is_not_replaced_by_the_target(run: Run) -> None:

@@ -6,9 +6,9 @@ import json
 import signal
 import subprocess
 import sys
-from email.message import Message
 from typing import TYPE_CHECKING
 
+from sightline_synthetics.probes.charsets import decode_body
 from sightline_synthetics.probes.failures import blame_probe, blame_runner, blame_target
 from sightline_synthetics.probes.json_paths import MISSING, find_value
 from sightline_synthetics.results import Reason
@@ -36,28 +36,31 @@ def check_headers(probe: HttpProbe, headers: Mapping[str, str], quote: Callable[
         found = headers.get(name.lower())
         if found is None:
             raise blame_target(Reason.CONTENT, f"the response has no header {name}")
-        if wanted not in found:
+        if wanted not in found and wanted.encode() not in found.encode("latin-1"):
             raise blame_target(Reason.CONTENT, f"the header {name} lacks `{wanted}`: {quote(found)}")
 
 
 def check_body(probe: HttpProbe, response: Response, quote: Callable[[str], str]) -> None:
     """Raise a `ProbeError` unless the body is as expected. `quote` makes a part of it safe to show."""
-    text = _decode(response)
+    text = decode_body(response.data, response.headers.get("content-type", ""))
     for wanted in probe.body_contains:
         if wanted not in text:
             raise blame_target(Reason.CONTENT, f"the body lacks `{wanted}`: {quote(text) or 'it is empty'}")
     if probe.json_values:
-        _check_json(probe, response, quote)
+        _check_json(probe, response.data, text, quote)
     if probe.body_matches and not _search(probe.body_matches, text):
         message = f"the body does not match `{probe.body_matches}`: {quote(text) or 'it is empty'}"
         raise blame_target(Reason.CONTENT, message)
 
 
-def _check_json(probe: HttpProbe, response: Response, quote: Callable[[str], str]) -> None:
+def _check_json(probe: HttpProbe, data: bytes, text: str, quote: Callable[[str], str]) -> None:
     try:
-        document = response.json()
-    except ValueError:
-        raise blame_target(Reason.CONTENT, f"the body is not JSON: {quote(response.text) or 'it is empty'}") from None
+        try:
+            document = json.loads(data)  # JSON is Unicode, also where a server's default says otherwise
+        except UnicodeError:
+            document = json.loads(text)
+    except (ValueError, RecursionError):
+        raise blame_target(Reason.CONTENT, f"the body is not JSON: {quote(text) or 'it is empty'}") from None
     for path, wanted in probe.json_values.items():
         found = find_value(document, path)
         # In Python, True equals 1.
@@ -69,15 +72,6 @@ def _check_json(probe: HttpProbe, response: Response, quote: Callable[[str], str
             shown = "missing" if found is MISSING else quote(json.dumps(found, ensure_ascii=False))
         expected = json.dumps(wanted, ensure_ascii=False)
         raise blame_target(Reason.CONTENT, f"`{path or '$'}` in the JSON is {shown}; expected {expected}")
-
-
-def _decode(response: Response) -> str:
-    message = Message()
-    message["content-type"] = response.headers.get("content-type", "")
-    try:
-        return response.data.decode(message.get_content_charset("utf-8"), "replace")
-    except (LookupError, ValueError):
-        return response.text
 
 
 def _search(pattern: str, text: str) -> bool:

@@ -15,6 +15,8 @@ if TYPE_CHECKING:
 SECRET = re.compile(r"\$\{secret:([A-Za-z_][A-Za-z0-9_]*)\}")
 """A reference to a secret in a URL, a header, a body or what is sent by TCP: `${secret:API_TOKEN}`."""
 
+REDIRECTS = frozenset({301, 302, 303, 307, 308})
+
 JsonScalar = str | int | float | bool | None
 
 
@@ -74,6 +76,11 @@ class HttpProbe(Probe):
     def address(self) -> str:
         """Its URL, unless that is a path."""
         return "" if self.url.startswith("/") else self.url
+
+    @property
+    def checks_body(self) -> bool:
+        """Whether it expects something of the body."""
+        return bool(self.body_contains or self.body_matches or self.json_values)
 
     def find_url(self, target: str) -> str:
         """Return the URL of the request."""

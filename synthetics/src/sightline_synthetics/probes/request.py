@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import base64
 import json
+import string
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 from urllib.parse import quote, quote_plus, unquote, urljoin, urlsplit
 
-from sightline_core.http_client import is_http_url
+from sightline_core.http_client import find_origin, is_http_url
 from sightline_synthetics.probes.connecting import split_address
 from sightline_synthetics.probes.failures import blame_probe, blame_target
 from sightline_synthetics.probes.model import SECRET, fill_secrets
@@ -20,8 +21,7 @@ if TYPE_CHECKING:
     from sightline_synthetics.probes.attempt import Attempt
     from sightline_synthetics.probes.model import HttpProbe
 
-_METHOD_KEPT = frozenset({307, 308})
-_KEPT_IN_URLS = "%/:?@!$&'()*+,;=[]"
+_KEPT_IN_URLS = "%/:?@!$&'()*+,;=[]#"
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,8 +38,16 @@ class Request:
     def path(self) -> str:
         """The path and the query, as they are sent."""
         parts = urlsplit(self.url)
-        path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
-        return quote(path, _KEPT_IN_URLS, errors="surrogateescape")
+        return parts.path + (f"?{parts.query}" if parts.query else "")
+
+
+def encode_url(url: str, kept: str = _KEPT_IN_URLS) -> str:
+    """Return a URL as it is asked: in ASCII, and without credentials, `.`, `..` and fragment."""
+    parts = urlsplit(url)
+    # `urljoin` resolves the dots; the first one keeps a path that starts with `//` from being read as a host.
+    path = urljoin("http://host", "/." + parts.path).removeprefix("http://host")
+    rest = quote(path + (f"?{parts.query}" if parts.query else ""), kept, errors="surrogateescape")
+    return find_origin(url) + rest
 
 
 def build_request(probe: HttpProbe, target: str, attempt: Attempt) -> Request:
@@ -60,10 +68,11 @@ def build_request(probe: HttpProbe, target: str, attempt: Attempt) -> Request:
         credentials = base64.b64encode(f"{unquote(parts.username)}:{password}".encode()).decode()
         attempt.secrets += [credentials, password] if password else [credentials]
         headers.setdefault("authorization", f"Basic {credentials}")
+    url = encode_url(url)
     if probe.body is None:
         return Request(probe.method, url, headers, None)
-    kind = headers.setdefault("content-type", _guess_type(probe.body)).lower()
-    body = fill_secrets(probe.body, lambda name: _escape(read(name), kind))
+    kind = headers.setdefault("content-type", guess_type(probe.body)).lower()
+    body = fill_secrets(probe.body, lambda name: escape_secret(read(name), kind))
     return Request(probe.method, url, headers, body.encode(errors="surrogateescape"))
 
 
@@ -75,13 +84,14 @@ def follow_redirect(first: Request, request: Request, status: int, location: str
     """
     try:
         # A header is read as Latin-1, so this keeps its bytes.
-        url = urljoin(request.url, quote(location.strip(), _KEPT_IN_URLS + "#", encoding="latin-1"))
+        named = urljoin(request.url, location.encode("latin-1").decode(errors="surrogateescape"))
+        url = encode_url(named, string.punctuation)
     except ValueError:
         url = ""
     if not is_http_url(url):
         raise blame_target(Reason.STATUS, f"HTTP {status} redirects to an invalid URL")
     own = _is_same_origin(first.url, url)
-    if status not in _METHOD_KEPT and request.method != "HEAD":
+    if (status == 303 and request.method != "HEAD") or (status in {301, 302} and request.method == "POST"):
         request = replace(request, method="GET", body=None)
     if request.body and not own:
         message = f"HTTP {status} redirects to {urlsplit(url).hostname}, another origin, which does not get the body"
@@ -89,7 +99,7 @@ def follow_redirect(first: Request, request: Request, status: int, location: str
     headers = {
         name: value
         for name, value in first.headers.items()
-        if own and (request.body is not None or not name.startswith("content-"))
+        if own and (request.body == first.body or not name.startswith("content-"))
     }
     return replace(request, url=url, headers=headers, own=own)
 
@@ -100,7 +110,8 @@ def _is_same_origin(first: str, second: str) -> bool:
     return old == new or (old, new) == (("http", old[1], 80), ("https", old[1], 443))
 
 
-def _guess_type(body: str) -> str:
+def guess_type(body: str) -> str:
+    """Return the `Content-Type` of a body for which the probe names none."""
     try:
         json.loads(SECRET.sub("0", body))
     except (ValueError, RecursionError):
@@ -108,7 +119,8 @@ def _guess_type(body: str) -> str:
     return "application/json"
 
 
-def _escape(secret: str, content_type: str) -> str:
+def escape_secret(secret: str, content_type: str) -> str:
+    """Return a secret as it is written in a body of this type."""
     if "json" in content_type:
         return json.dumps(secret)[1:-1]
     return quote_plus(secret, errors="surrogateescape") if "x-www-form-urlencoded" in content_type else secret
