@@ -5,13 +5,13 @@ It knows nothing of the compiler: it gets the document, and finds each element b
 
 from __future__ import annotations
 
-import json
 import re
 import time
-import uuid
 from typing import TYPE_CHECKING, Any
 
 from playwright.sync_api import Error
+
+from .api_runner import fill, read_variables, run_test
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -37,25 +37,27 @@ CHECKS: dict[str, Callable[[str, str], object]] = {
 
 def replay(test: Mapping[str, Any], browser: Browser, *, impatient_at: str = "", **secrets: str) -> None:
     """Raise AssertionError with the name of the step that fails. The step `impatient_at` waits only shortly."""
-    made = test["config"].get("variables", test["config"].get("configVariables", ()))
-    variables = secrets | {each["name"]: str(uuid.uuid4()) for each in made if each.get("pattern") == "{{ uuid }}"}
-    width, height = VIEWPORTS[test["options"].get("device_ids", ["chrome.tablet"])[0].removeprefix("chrome.")]
-    with browser.new_context(viewport={"width": width, "height": height}) as context:
+    of_request = read_variables(test["config"].get("configVariables"), secrets)
+    if test["type"] == "api":
+        run_test(test, of_request)
+        return
+    variables = read_variables(test["config"]["variables"], secrets)
+    request = fill(test["config"]["request"], variables | of_request)
+    width, height = VIEWPORTS[test["options"]["device_ids"][0].removeprefix("chrome.")]
+    login = request.get("basicAuth")
+    with browser.new_context(
+        viewport={"width": width, "height": height},
+        extra_http_headers=request.get("headers"),
+        http_credentials=login and {"username": login["username"], "password": login["password"]},
+    ) as context:
         page = context.new_page()
-        if test["type"] == "api":
-            for step in test["config"].get("steps") or [test["config"]]:
-                _send(page, _fill(step, variables), variables)
-            return
-        page.goto(_fill(test["config"]["request"]["url"], variables))
+        page.on("download", lambda download: variables.update(downloaded=download.suggested_filename))
+        page.goto(request["url"])
         for step in test["steps"]:
             deadline = time.monotonic() + (0.5 if step["name"] == impatient_at else 20)
-            while not _try(page, step["type"], _fill(step["params"], variables), variables):
+            while not _try(page, step["type"], fill(step["params"], variables), variables):
                 assert time.monotonic() < deadline, step["name"]
                 page.wait_for_timeout(50)
-
-
-def _fill(value: Any, variables: Mapping[str, str]) -> Any:
-    return json.loads(re.sub(r"\{\{ (\w+) \}\}", lambda found: variables[found[1]], json.dumps(value)))
 
 
 def _try(page: Page, kind: str, params: dict[str, Any], variables: dict[str, str]) -> bool:
@@ -85,6 +87,9 @@ def _run_script(page: Page, code: str, element: ElementHandle | None, variables:
 def _check(page: Page, kind: str, params: dict[str, Any], element: Any, variables: Mapping[str, str]) -> bool:
     if kind == "assertElementPresent":
         return True
+    if kind == "assertFileDownload":
+        name = params["file"]["nameCheck"]
+        return "downloaded" in variables and bool(CHECKS[name["type"]](variables["downloaded"], name["value"]))
     if kind == "assertFromJavascript":
         return bool(_run_script(page, params["code"], element, variables))
     found = {
@@ -119,30 +124,6 @@ def _act(page: Page, kind: str, params: dict[str, Any], element: Any, variables:
             "drop": lambda: (element.hover(), page.mouse.up()),
             "scroll": lambda: page.mouse.wheel(params["x"], params["y"]),
             "wait": lambda: page.wait_for_timeout(value * 1000),
-            "runApiTest": lambda: _send(page, params["request"]["config"], variables),
+            "runApiTest": lambda: run_test(params["request"], variables),
         }[kind]()
     return True
-
-
-def _send(page: Page, step: dict[str, Any], variables: dict[str, str]) -> None:
-    request = step["request"]
-    body = request["body"].encode() if "body" in request else None
-    response = page.request.fetch(request["url"], method=request["method"], headers=request.get("headers"), data=body)
-    for each in step["assertions"]:
-        operator, target = each["operator"], each["target"]
-        found = str(response.status) if each["type"] == "statusCode" else response.text()
-        if each["type"] == "header":
-            found = response.headers[each["property"]]
-        if operator == "validatesJSONPath":
-            operator, target, found = target["operator"], target["targetValue"], _follow(found, target["jsonPath"])
-        check = {"is": "equals", "isNot": "notEquals", "matches": "matchRegex", "contains": "contains"}
-        assert each["type"] == "responseTime" or CHECKS[check[operator]](found, str(target)), (each, found)
-    for each in step.get("extractedValues", ()):
-        variables[each["name"]] = _follow(response.text(), each["parser"]["value"])
-
-
-def _follow(body: str, path: str) -> str:
-    value = json.loads(body)
-    for key in re.findall(r"\w+", path):
-        value = value[int(key)] if isinstance(value, list) else value[key]
-    return value if isinstance(value, str) else json.dumps(value)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from .api_runner import make_id
 from .kit import read_tests, sightline
 from .replay import replay
 from .tricky_site import PASSWORD, Site, serve_site
@@ -178,6 +179,7 @@ class Compilation:
 
 
 def run_compile(folder: Path, site: Site, *words: str) -> Any:
+    words += ("--global-variable", f"SITE_WORD={make_id('SITE_WORD')}")
     return sightline(folder, "journeys", "compile", "--dir", ".", "--target", site.url, *words, site_word=PASSWORD)
 
 
@@ -228,7 +230,7 @@ def test_a_compiled_assertion_can_fail(compiled: Compilation, chromium: Any, old
     compiled.site.changes = {old: new}
     try:
         with pytest.raises(AssertionError, match=step):
-            replay(test | {"steps": only}, chromium, impatient_at=step)
+            replay(test | {"steps": only}, chromium, impatient_at=step, SITE_WORD=PASSWORD)
     finally:
         compiled.site.changes = {}
 

@@ -11,6 +11,7 @@ from click.testing import CliRunner
 from sightline_core.errors import SightlineError
 from sightline_datadog.checks import check
 from sightline_datadog.directory import read
+from sightline_datadog.documents import Document, Kind
 from sightline_synthetics.commands.compile import compile_tests
 
 from .kit import read_tests
@@ -34,7 +35,7 @@ probes:
       expect:
         status: [200, 201]
         contains: open
-        json: {"items[0].paid": true}
+        json: {"items[0].state": paid}
         headers: {Content-Type: json}
   - name: certificate
     tls: {min_days: 21}
@@ -68,7 +69,13 @@ def test_each_type_of_probe(run: Any, tmp_path: Path) -> None:
             {
                 "method": "POST",
                 "url": "https://shop.example:8443/orders",
-                "headers": {"Authorization": "Bearer {{ API_TOKEN }}"},
+                "headers": {
+                    "accept": "*/*",
+                    "authorization": "Bearer {{ API_TOKEN }}",
+                    "content-type": "application/json",
+                },
+                "bodyType": "application/json",
+                "persistCookies": True,
                 "body": "{}",
                 "timeout": 5,
             },
@@ -80,7 +87,7 @@ def test_each_type_of_probe(run: Any, tmp_path: Path) -> None:
     assert [each["target"] for each in tests["api"]["config"]["assertions"]] == [
         "^(200|201)$",
         "open",
-        {"jsonPath": "$.items[0].paid", "operator": "is", "targetValue": "true"},
+        {"jsonPath": "$.items[0].state", "operator": "is", "targetValue": "paid"},
         "json",
         5000,
     ]
@@ -91,8 +98,24 @@ def test_each_type_of_probe(run: Any, tmp_path: Path) -> None:
     assert json.loads(done.stdout)["data"]["steps"] == {"exact": 3, "approximated": 1, "unsupported": 1}
 
 
+@pytest.mark.parametrize(("count", "codes"), [(10, []), (11, ["DDC040"])])
+def test_the_limit_of_steps(run: Any, tmp_path: Path, count: int, codes: list[str]) -> None:
+    run("api")
+    test = read_tests(tmp_path / "out")["api"]
+    test |= {"subtype": "multi", "config": {"steps": [{"name": "ask", "subtype": "http", **test["config"]}] * count}}
+    assert [finding.code for finding in check([Document(Kind.SYNTHETICS, "api", test)])] == codes
+
+
+@pytest.mark.parametrize(
+    "step", [None, 1, [], {}, {"request": 1}, {"assertions": 1}, {"subtype": "new", "request": "a"}]
+)
+def test_a_malformed_step_is_a_finding(step: object) -> None:
+    for kind in ("api", "browser", "mobile"):
+        assert check([Document(Kind.SYNTHETICS, "a", {"type": kind, "subtype": "multi", "config": {"steps": [step]}})])
+
+
 def test_strict_writes_only_what_is_exact(run: Any, tmp_path: Path) -> None:
-    done = run("--strict")
+    done = run("--strict", "--global-variable", f"API_TOKEN={ID}")
     assert (done.return_value, list(read_tests(tmp_path / "out"))) == (1, ["api", "database", "name"])
     assert "certificate: not compiled: not every step is exact (--strict)" in done.stdout
 

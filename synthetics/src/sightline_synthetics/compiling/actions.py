@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import ast
 import math
 import re
 from typing import TYPE_CHECKING
 
 from sightline_datadog.checks.browser_steps import LONGEST_WAIT_S, MODIFIERS
-from sightline_synthetics.compiling.model import UnsupportedError
+from sightline_synthetics.compiling.model import Json, UnsupportedError
 from sightline_synthetics.compiling.values import VARIABLE
 
 if TYPE_CHECKING:
@@ -128,6 +129,20 @@ def _wait_for_load(call: Call, draft: Draft) -> None:
         draft.notes.append("Datadog waits until the page has loaded, not until the network is idle")
 
 
+def _download(call: Call, draft: Draft) -> None:
+    _note_options(call, draft)
+    draft.add("assertFileDownload", file={"nameCheck": {"type": "notIsEmpty", "value": ""}})
+
+
+def compile_file_name(condition: ast.expr, file: Json, draft: Draft) -> bool:
+    """If a condition states the name of a download, let the parameter `file` check it; return whether it does."""
+    match condition:
+        case ast.Compare(ast.Attribute(_, "suggested_filename"), [ast.Eq()], [ast.Constant(str(name))]):
+            file["nameCheck"] = {"type": "equals", "value": draft.text(name)}
+            return True
+    return False
+
+
 def _leave_to_datadog(why: str) -> Callable[[Call, Draft], None]:
     return lambda _call, draft: draft.notes.append(why)
 
@@ -139,6 +154,7 @@ def _note_options(call: Call, draft: Draft, *compiled: str) -> None:
 
 ACTIONS: dict[str, Callable[[Call, Draft], None]] = {
     "Page.goto": _open,
+    "Page.expect_download": _download,
     "Page.reload": _reload,
     "Page.wait_for_timeout": _sleep,
     "Page.wait_for_load_state": _wait_for_load,

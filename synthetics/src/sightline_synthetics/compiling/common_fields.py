@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import ipaddress
+import json
 from dataclasses import replace
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from sightline_datadog.naming import normalize_tag
 from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
-from sightline_synthetics.compiling.model import approximated
+from sightline_synthetics.compiling.model import approximated, unsupported
 
 if TYPE_CHECKING:
     from sightline_synthetics.checks import Check
@@ -20,7 +21,7 @@ LONGEST_FAILURE_S = 7200
 """The largest `min_failure_duration`."""
 
 
-def complete(check: Check, compiled: Compiled, destination: Destination, *, address: str) -> Compiled:
+def complete(check: Check, compiled: Compiled, destination: Destination, *, address: str, retry: bool) -> Compiled:
     """Add the common fields to a test that asks `address`. It is paused if it lacks something that it needs."""
     if compiled.body is None:
         return compiled
@@ -31,16 +32,22 @@ def complete(check: Check, compiled: Compiled, destination: Destination, *, addr
     settings += _check_reach(check, destination, address)
     options = {
         "tick_every": every_s,
-        "retry": {"count": 1, "interval": 300},
+        "retry": {"count": int(retry), "interval": 300},
         # Two failed runs, from two places where there are several, as in the monitors of journeys.
         "min_failure_duration": min(every_s, LONGEST_FAILURE_S),
         "min_location_failed": min(2, len(destination.locations)),
     }
     config = dict(compiled.body["config"])
-    known = [name for name in compiled.secrets if name in destination.variable_ids]
-    variables = [{"type": "global", "name": name, "id": destination.variable_ids[name]} for name in known]
-    if variables:
-        config["configVariables"] = [*config.get("configVariables", ()), *variables]
+    for name in compiled.secrets:
+        if name not in destination.variable_ids:
+            why = f"Datadog may not fill in a variable without its ID; add --global-variable {name}=ID"
+            settings.append(unsupported("variable", why, needed=True))
+            continue
+        # The steps of a browser test have a list of their own.
+        for key, part in (("configVariables", "config"), ("variables", "steps")):
+            if name in json.dumps(compiled.body.get(part)):
+                variable = {"type": "global", "name": name, "id": destination.variable_ids[name]}
+                config[key] = [*config.get(key, ()), variable]
     owners = [normalize_tag(f"owner:{check.owner.removeprefix('@')}")] if check.owner else []
     body: Json = {
         **compiled.body,
@@ -48,7 +55,7 @@ def complete(check: Check, compiled: Compiled, destination: Destination, *, addr
         "message": _write_message(check),
         "tags": sorted({f"journey:{check.name}", *check.tags, *owners}),
         "locations": sorted(destination.locations),
-        "status": "paused" if any(item.needed for item in compiled.items) else "live",
+        "status": "paused" if any(item.needed for item in (*compiled.items, *settings)) else "live",
         "config": config,
         "options": options | compiled.body.get("options", {}),
     }

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 from sightline_datadog.checks import check as check_documents
 from sightline_datadog.documents import Document, Kind
 from sightline_synthetics.compiling.journey_tests import compile_journey
-from sightline_synthetics.compiling.model import Compiled, Fidelity
+from sightline_synthetics.compiling.model import Compiled, Fidelity, unsupported
 from sightline_synthetics.compiling.probe_tests import compile_probe
 from sightline_synthetics.journeys.model import Journey
 from sightline_synthetics.probes.model import Probe
@@ -35,17 +35,18 @@ def compile_check(check: Check, runner: Runner, destination: Destination, *, str
         run, observed = runner.journeys.run_observed(check, target, observer=OBSERVER)
         if run.verdict is not Verdict.PASSED:
             return Compiled(name=check.name, error=f"its run ended as `{run.cause}`", failed_run=run)
-        compiled = compile_journey(check, target, cast("dict[str, Any]", observed), destination)
+        compiled = compile_journey(check, cast("dict[str, Any]", observed), destination)
     else:
         raise TypeError(f"unknown kind of check: {check.kind}")
+    findings = check_documents([make_document(compiled)]) if compiled.body else []
+    if errors := [finding.message for finding in findings if finding.is_error]:
+        return replace(compiled, body=None, error=f"Datadog would refuse the test: {'; '.join(errors)}")
+    warnings = [unsupported(finding.code, f"{finding.message}; {finding.help}") for finding in findings]
+    compiled = replace(compiled, settings=(*compiled.settings, *warnings))
     if strict and any(step.fidelity is not Fidelity.EXACT for step in compiled.steps):
         return replace(compiled, body=None, error=compiled.error or "not every step is exact (--strict)")
     if strict and any(item.fidelity is Fidelity.UNSUPPORTED for item in compiled.settings):
         return replace(compiled, body=None, error=compiled.error or "a setting is unsupported (--strict)")
-    if compiled.body is not None:
-        errors = [finding.message for finding in check_documents([make_document(compiled)]) if finding.is_error]
-        if errors:
-            return replace(compiled, body=None, error=f"Datadog would refuse the test: {'; '.join(errors)}")
     return compiled
 
 

@@ -7,7 +7,7 @@ import functools
 import inspect
 import json
 import sys
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
@@ -22,7 +22,7 @@ from sightline_synthetics.compiling.translation import translate
 from sightline_synthetics.compiling.values import Values
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
     from types import FrameType
 
     from sightline_synthetics.compiling.locating import Element
@@ -56,10 +56,8 @@ class Observer:
         self._python = PythonTrace(self._record_unseen, self._record_assert)
         self._patches = ExitStack()
         self._busy = False
-        self._width = 0
 
     def __enter__(self) -> Self:
-        self._width = (self._visit.page.viewport_size or {}).get("width", 0)
         for kind in (*(getattr(sync_api, name) for name in _CLASSES), type(self._visit.page.clock)):
             owner = kind.__name__
             for name, method in list(vars(kind).items()):
@@ -78,9 +76,12 @@ class Observer:
         self._patches.close()
 
     def data(self) -> dict[str, Any]:
-        """Return the `Translation` as JSON."""
+        """Return the `Translation` as JSON, and the options of the browser's context."""
         values = Values(self._visit.target, self._visit.secrets, list(self._python.sources.values()))
-        return asdict(translate(self._events, values, width=self._width))
+        options = self._visit.context._impl_obj._options  # noqa: SLF001 - no public way back
+        # Only these values, because the others may be secret.
+        public = {name: value if name == "viewport" else bool(value) for name, value in options.items()}
+        return {**asdict(translate(self._events, values, options)), "context": public}
 
     def _patch(self, holder: object, name: str, value: object) -> None:
         before = vars(holder).get(name, _ABSENT)
@@ -152,20 +153,27 @@ class Observer:
         elif locator is not None and owner == "LocatorAssertions":
             element = locate(locator)
         page = locator.page if locator is not None else subject if owner == "Page" else self._visit.page
-        self._events.append(
-            Call(
-                owner=owner,
-                method=name,
-                arguments=arguments,
-                result=result,
-                element=element,
-                destination=destination,
-                budget_s=self._budgets.get(where["step"]),
-                in_other_tab=page != self._visit.page,
-                **where,
-            )
+        call = Call(
+            owner=owner,
+            method=name,
+            arguments=arguments,
+            result=result,
+            element=element,
+            destination=destination,
+            budget_s=self._budgets.get(where["step"]),
+            in_other_tab=page != self._visit.page,
+            **where,
         )
+        if name == "expect_download":
+            return self._record_after_block(call)
+        self._events.append(call)
         return result
+
+    @contextmanager
+    def _record_after_block(self, call: Call) -> Iterator[object]:
+        with call.result as value:
+            yield value
+        self._events.append(call)
 
     def _request(self, name: str, run: Callable[[], APIResponse], args: Any, kwargs: Any, *, where: Any) -> APIResponse:
         response = run()
@@ -184,7 +192,7 @@ class Observer:
                 arguments=arguments,
                 status=response.status,
                 json=body,
-                sets_cookie="set-cookie" in response.headers,
+                has_cookies=bool(self._visit.context.cookies()),
                 **where,
             )
         )

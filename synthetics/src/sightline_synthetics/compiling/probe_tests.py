@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-import json
+import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+from sightline_synthetics.compiling import requests
 from sightline_synthetics.compiling.common_fields import complete
 from sightline_synthetics.compiling.model import Compiled, Item, StepReport, UnsupportedError, approximated, unsupported
-from sightline_synthetics.compiling.requests import SUCCESS, write_assertion, write_json_assertion
+from sightline_synthetics.compiling.requests import write_assertion, write_json_equality, write_request
 from sightline_synthetics.compiling.values import check_plain, name_variable, refer_to
-from sightline_synthetics.probes.model import SECRET, DnsProbe, HttpProbe, TcpProbe, TlsProbe, join_address
+from sightline_synthetics.probes.model import REDIRECTS, SECRET, DnsProbe, HttpProbe, TcpProbe, TlsProbe, join_address
+from sightline_synthetics.probes.request import encode_url, escape_secret, guess_type
+from sightline_synthetics.probes.values import is_ip_address
 
 if TYPE_CHECKING:
     from sightline_synthetics.compiling.model import Destination, Json
@@ -28,6 +31,7 @@ class _Test:
     assertions: list[Json] = field(default_factory=list)
     options: Json = field(default_factory=dict)
     items: list[Item] = field(default_factory=list)
+    settings: list[Item] = field(default_factory=list)
     secrets: set[str] = field(default_factory=set)
 
     def fill(self, text: str) -> str:
@@ -59,10 +63,13 @@ def compile_probe(probe: Probe, target: str, destination: Destination) -> Compil
         name=probe.name,
         body={"type": "api", "subtype": test.subtype, "config": config, "options": test.options},
         steps=(StepReport(probe.kind, (request, *test.items)),),
+        settings=tuple(test.settings),
         secrets=tuple(sorted(test.secrets)),
     )
     host = test.request.get("dnsServer", "") if test.subtype == "dns" else test.request.get("host", "")
-    return complete(probe, compiled, destination, address=test.request.get("url") or f"//{join_address(host, 0)}")
+    address = test.request.get("url") or f"//{join_address(host, 0)}"
+    # Datadog would also repeat a wrong answer, and so hide one bad server of two.
+    return complete(probe, compiled, destination, address=address, retry=False)
 
 
 def _describe(probe: Probe, target: str) -> _Test:
@@ -75,6 +82,7 @@ def _describe(probe: Probe, target: str) -> _Test:
     if isinstance(probe, TlsProbe):
         test = _Test("ssl", {"host": probe.host or parts.hostname, "port": probe.port if probe.host else port})
         test.request |= {"servername": probe.server_name} if probe.server_name else {}
+        test.options["disableAiaIntermediateFetching"] = True  # or an incomplete chain would pass
         test.assertions.append(write_assertion("certificate", "isInMoreThan", probe.min_days))
         test.items.append(approximated("min_days", "Datadog counts the days of the server's own certificate only"))
         return test
@@ -88,19 +96,35 @@ def _describe(probe: Probe, target: str) -> _Test:
 
 
 def _describe_http(probe: HttpProbe, target: str) -> _Test:
-    test = _Test("http", options={"follow_redirects": probe.follow_redirects})
-    url = probe.find_url(target)
-    if urlsplit(url).password is not None:
-        raise UnsupportedError("the URL has a password; send it in a header, as `${secret:NAME}`")
-    test.request = {"method": probe.method, "url": test.fill(url)}
-    if probe.headers:
-        test.request["headers"] = {name: test.fill(value) for name, value in probe.headers.items()}
-    if probe.body is not None:
-        test.request["body"] = test.fill(probe.body)
+    follows = probe.follow_redirects and REDIRECTS.isdisjoint(probe.statuses)
+    test = _Test("http", options={"follow_redirects": follows, "httpVersion": "http1"})
+    url, body, notes = probe.find_url(target), probe.body, list[str]()
+    if urlsplit(url).username is not None:
+        raise UnsupportedError("the URL has credentials; send them in a header, as `${secret:NAME}`")
+    url = re.sub(r"%7B%7B%20(\w+)%20%7D%7D", r"{{ \1 }}", encode_url(test.fill(url)))
+    headers = {name.lower(): test.fill(value) for name, value in probe.headers.items()}
+    kind = headers.get("content-type", guess_type(body or ""))
+    test.request = write_request(probe.method, url, headers, None if body is None else (test.fill(body), kind), notes)
+    if "{{" in url or (SECRET.search(body or "") and escape_secret('"', kind.lower()) != '"'):
+        notes.append(requests.UNESCAPED)
+    if probe.follow_redirects and not follows:
+        notes.append("the probe follows redirects of another status, but the test none; set `follow_redirects: false`")
+    if not all(text and text.isascii() for text in (*probe.body_contains, *probe.header_values.values())):
+        notes.append("Datadog does not document how it looks for a text that is empty or not ASCII")
+    if follows and (headers or body):
+        test.settings.append(approximated("redirects", "Datadog may send the headers and the body to another origin"))
+    if not probe.checks_body and probe.method != "HEAD":
+        test.settings.append(approximated("body", "Datadog drops a body that is not checked, so a broken one passes"))
+    _add_expectations(probe, test, notes)
+    test.items += [approximated("http", why) for why in notes]
+    return test
+
+
+def _add_expectations(probe: HttpProbe, test: _Test, notes: list[str]) -> None:
     if len(probe.statuses) == 1:
         test.assertions.append(write_assertion("statusCode", "is", probe.statuses[0]))
     else:
-        pattern = f"^({'|'.join(map(str, probe.statuses))})$" if probe.statuses else SUCCESS
+        pattern = f"^({'|'.join(map(str, probe.statuses))})$" if probe.statuses else requests.SUCCESS
         test.assertions.append(write_assertion("statusCode", "matches", pattern))
     for text in (*probe.body_contains, probe.body_matches, *probe.header_values.values()):
         check_plain(text)
@@ -109,20 +133,20 @@ def _describe_http(probe: HttpProbe, target: str) -> _Test:
         test.assertions.append(write_assertion("body", "matches", probe.body_matches))
         test.items.append(approximated("body_matches", "Datadog reads the regular expression as one of JavaScript"))
     for path, value in probe.json_values.items():
-        text = value if isinstance(value, str) else json.dumps(value)
-        check_plain(text)
-        test.assertions.append(write_json_assertion(f"${path}" if path.startswith("[") else f"$.{path}", "is", text))
+        check_plain(f"{path} {value}")
+        test.assertions.append(write_json_equality(f"${path}" if path[:1] in {"", "["} else f"$.{path}", value, notes))
     for name, text in probe.header_values.items():
         test.assertions.append(write_assertion("header", "contains", text, property=name.lower()))
-    return test
 
 
 def _describe_dns(probe: DnsProbe, host: str) -> _Test:
-    if probe.record_type not in RECORD_TYPES:
-        raise UnsupportedError(f"Datadog checks only the records {', '.join(RECORD_TYPES)}")
+    if probe.record_type not in RECORD_TYPES or is_ip_address(host):
+        raise UnsupportedError(f"Datadog checks only the records {', '.join(RECORD_TYPES)} of a name")
     test = _Test("dns", {"host": host})
     if probe.resolver:
         test.request |= {"dnsServer": probe.resolver, "dnsServerPort": probe.resolver_port}
+    else:
+        test.items.append(approximated("resolver", "Datadog asks 8.8.8.8, not the system's resolver; set `resolver`"))
     expected = [("is", value) for value in probe.values] or [("matches", ".+")]
     test.assertions += [write_assertion("recordSome", *each, property=probe.record_type) for each in expected]
     if probe.values and probe.record_type != "A":

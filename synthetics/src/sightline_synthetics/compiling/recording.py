@@ -54,7 +54,7 @@ class Request(Event):
     arguments: Mapping[str, Any] = field(default_factory=dict)
     status: int = 200
     json: Any = None
-    sets_cookie: bool = False
+    has_cookies: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.checks.browser_steps import LONGEST_WAIT_S
 from sightline_synthetics.compiling import requests
-from sightline_synthetics.compiling.actions import ACTIONS
+from sightline_synthetics.compiling.actions import ACTIONS, compile_file_name
 from sightline_synthetics.compiling.assertions import compile_assertion, is_assertion
 from sightline_synthetics.compiling.draft import Draft
 from sightline_synthetics.compiling.model import Fidelity, Item, StepReport, UnsupportedError
@@ -43,7 +43,7 @@ class Translation:
         uses_page: the steps are those of a browser test; otherwise of a multistep API test.
         secrets: the global variables that they refer to.
         uuids: the variables that need a new UUID in each run.
-        width: that of the journey's viewport, in pixels.
+        access: the headers and the credentials of the browser, as fields of a request.
         has_step_budgets: a step of the journey has a budget of its own.
     """
 
@@ -52,7 +52,7 @@ class Translation:
     uses_page: bool
     secrets: list[str]
     uuids: list[str]
-    width: int = 0
+    access: Json
     has_step_budgets: bool = False
 
 
@@ -68,23 +68,23 @@ class _Entry:
     compiled: list[str] = field(default_factory=list)
 
 
-def translate(events: Sequence[Event], values: Values, *, width: int = 0) -> Translation:
-    """Return the steps and the report of a run."""
+def translate(events: Sequence[Event], values: Values, context: Json) -> Translation:
+    """Return the steps and the report of a run; `context` has the options of its browser."""
     calls = [event for event in events if isinstance(event, Call)]
     uses_page = any(call.method != "wait_for_timeout" for call in calls)
-    translator = _Translator(values, uses_page=uses_page)
+    translator = _Translator(values, context, uses_page=uses_page)
     for event in events:
         translator.add(event)
-    steps = translator.list_steps()
-    used = set(VARIABLE.findall(text := json.dumps(steps)))
+    steps, access = translator.list_steps(), requests.compile_access(context, values)
+    used = set(VARIABLE.findall(text := json.dumps([steps, access])))
     secrets = sorted(name for name in values.secrets if name in used or f"vars.{name}" in text)
     has_step_budgets = any(call.budget_s for call in calls)
-    return Translation(steps, translator.write_report(), uses_page, secrets, values.uuids, width, has_step_budgets)
+    return Translation(steps, translator.write_report(), uses_page, secrets, values.uuids, access, has_step_budgets)
 
 
 class _Translator:
-    def __init__(self, values: Values, *, uses_page: bool) -> None:
-        self._values = values
+    def __init__(self, values: Values, context: Json, *, uses_page: bool) -> None:
+        self._values, self._context = values, context
         self._uses_page = uses_page
         self._entries: list[_Entry] = []
         self._requests: list[_Entry] = []
@@ -140,18 +140,21 @@ class _Translator:
         self._requests.append(entry)
         step: Json = {"subtype": "http", "assertions": []}
         try:
-            step["request"] = requests.compile_request(request, entry.draft)
+            step["request"] = requests.compile_request(request, entry.draft, self._context)
         finally:
             can_extract = "request" in step and not self._uses_page
             for path, text in reversed(list(requests.list_leaves(request.json))):  # of equal values, the first counts
                 self._values.remember(text, functools.partial(_extract_from_json, step, path) if can_extract else None)
         if self._has_cookies:
             entry.draft.notes.append("Datadog may send this request without the cookies that the journey has")
-        self._has_cookies |= request.sets_cookie
+        self._has_cookies |= request.has_cookies
         entry.draft.steps.append(step)
 
     def _add_assert(self, statement: Assert, entry: _Entry) -> None:
         entry.what = "assert"
+        downloads = [step for other in self._entries for step in other.draft.steps if "file" in step.get("params", ())]
+        if len(downloads) == 1 and compile_file_name(statement.condition, downloads[0]["params"]["file"], entry.draft):
+            return
         for number, assertion in requests.compile_assert(statement, entry.draft):
             steps = self._requests[number].draft.steps
             if not steps:

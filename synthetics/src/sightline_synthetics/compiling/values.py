@@ -68,6 +68,11 @@ class Values:
         if value.strip():
             self._reads.append(_Read(value.strip(), extract))
 
+    def require(self, secret: str) -> str:
+        """Return the reference to a global variable, for a value that must not be written."""
+        self.secrets.add(name_variable(secret))
+        return refer_to(name_variable(secret))
+
     def is_constant(self, text: str) -> bool:
         """Whether the journey's source has exactly this text."""
         return text in self._constants

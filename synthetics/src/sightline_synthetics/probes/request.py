@@ -96,11 +96,8 @@ def follow_redirect(first: Request, request: Request, status: int, location: str
     if request.body and not own:
         message = f"HTTP {status} redirects to {urlsplit(url).hostname}, another origin, which does not get the body"
         raise blame_target(Reason.STATUS, message)
-    headers = {
-        name: value
-        for name, value in first.headers.items()
-        if own and (request.body == first.body or not name.startswith("content-"))
-    }
+    same = (request.method, request.body) == (first.method, first.body)
+    headers = {key: value for key, value in first.headers.items() if own and (same or not key.startswith("content-"))}
     return replace(request, url=url, headers=headers, own=own)
 
 

@@ -6,6 +6,7 @@ import datetime as dt
 import re
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.diagnostics import Severity
 from sightline_core.durations import Form, parse_seconds
 from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 
 
 EVERY_S = (30, 604_800)
+_LIMITS = {"steps": (10, "steps"), "assertions": (20, "assertions"), "body": (50_000, "bytes of body")}
 
 
 @rule(
@@ -49,6 +51,28 @@ def check_synthetics_body(document: Document, _among: Among) -> Iterator[Fault]:
         yield Fault("missing field `options.tick_every`", "add `options.tick_every` in seconds", path)
     elif isinstance(every, int | float) and not EVERY_S[0] <= every <= EVERY_S[1]:
         yield Fault(f"invalid interval {every:g} s", f"use a value from {EVERY_S[0]} to {EVERY_S[1]}", path)
+
+
+@rule(
+    "DDC040",
+    "API test over Datadog's limits",
+    "Datadog documents at most 10 steps for a multistep test, and 20 assertions and a body of 50 kB for a request.",
+    fix="Split the test. Datadog's support can raise the limit of steps.",
+)
+def check_synthetics_limits(document: Document, _among: Among) -> Iterator[Fault]:
+    """Only warn, because an organisation may have other limits."""
+    if document.kind is Kind.SYNTHETICS and document.body.get("type") == "api":
+        yield from _find_excess(document.body.get("config"), ("config",))
+
+
+def _find_excess(value: Any, path: tuple[str | int, ...]) -> Iterator[Fault]:
+    most, what = _LIMITS.get(str(path[-1]), (0, ""))
+    items = value.encode(errors="replace") if isinstance(value, str) else value
+    if most and isinstance(items, bytes | list) and len(items) > most:
+        message = f"{len(items)} {what}, but Datadog's limit is {most}"
+        yield Fault(message, "split the test, or ask Datadog's support", path, severity=Severity.WARNING)
+    for key, inner in value.items() if isinstance(value, dict) else enumerate(value if isinstance(value, list) else ()):
+        yield from _find_excess(inner, (*path, key))
 
 
 _WORDS = re.compile(r"[^\s(),]+")
