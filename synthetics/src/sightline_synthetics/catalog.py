@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
+import os
+import uuid
+from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
-from sightline_core.diagnostics import Diagnostic, Severity, ordered, page
+from sightline_core.diagnostics import ordered
 from sightline_core.errors import SightlineError
+from sightline_core.installation import require_extra
 from sightline_core.project.discovery import find_folder
 from sightline_core.shop import shop_path
 from sightline_core.suggest import suggestion
 from sightline_synthetics.checks import Catalog, Check
-from sightline_synthetics.codes import UNUSABLE
-from sightline_synthetics.journeys.discovery import JourneyFiles
+from sightline_synthetics.journeys.discovery import JourneyFiles, report_unusable
+from sightline_synthetics.journeys.messages import Collect, Collected
+from sightline_synthetics.journeys.model import Suite
+from sightline_synthetics.journeys.workers import START_SILENCE_S, Setup, WorkerLostError, WorkerProcess
 from sightline_synthetics.probes.loading import load_probes
+from sightline_synthetics.suites.layout import read_layout
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -33,8 +40,10 @@ def find_directory(environ: Mapping[str, str], given: Path | None = None) -> Pat
     return here if here.is_dir() else shop_path("synthetics/journeys")
 
 
-def load_catalog(directory: Path) -> Catalog:
+def load_catalog(directory: Path, target: str = "") -> Catalog:
     """Return the checks of a directory. What is wrong in a file is a finding, and concerns only that file.
+
+    `target` is the base URL with which pytest collects tests; default: SIGHTLINE_TARGET.
 
     Raises:
         SightlineError: the directory is missing.
@@ -44,19 +53,37 @@ def load_catalog(directory: Path) -> Catalog:
             "directory of journeys not found", where=str(directory), help=f"use --dir, or set {VARIABLE}"
         )
     files = JourneyFiles(directory)
+    layout = read_layout(files.directory)
     with files.importing():
-        journeys, findings = files.find_journeys()
+        journeys, findings = files.find_journeys(layout.declaring)
     loaded = load_probes(directory)
     findings += loaded.findings
-    found: list[Check] = [*journeys, *loaded.probes]
+    tests = _collect(files.directory, target, [*journeys, *loaded.probes]) if layout.has_suite else Collected()
+    findings += [finding for finding in tests.findings if finding not in findings]
+    found: list[Check] = [*journeys, *tests.journeys, *loaded.probes]
     checks: dict[str, Check] = {}
     for check in found:
         first = checks.setdefault(check.name, check)
         if first is not check:
             message = f"duplicate name `{check.name}`, also in {first.span}"
             fix = "rename one; until then, only the first one runs"
-            findings.append(Diagnostic(UNUSABLE, Severity.ERROR, message, check.span, help=fix, url=page(UNUSABLE)))
-    return Catalog(checks, tuple(ordered(findings)), {**files.sources, **loaded.sources})
+            findings.append(report_unusable(message, check.span, fix))
+    return Catalog(
+        checks, tuple(ordered(findings)), {**files.sources, **tests.sources, **loaded.sources}, tests.imported
+    )
+
+
+def _collect(directory: Path, target: str, others: Sequence[Check]) -> Collected:
+    """Ask a worker, since a suite's imports and hooks may do anything, and cannot be undone for the next revision."""
+    require_extra("browser", "pytest_playwright", what="a pytest suite")
+    suite, taken = Suite(directory, uuid.uuid4().hex), frozenset(check.name for check in others)
+    try:
+        with closing(WorkerProcess(os.environ, Setup())) as worker:
+            worker.send(Collect(suite, target or os.environ.get("SIGHTLINE_TARGET", ""), taken))
+            return cast("Collected", worker.receive())
+    except WorkerLostError:
+        message = f"pytest crashed, or took more than {START_SILENCE_S} s to collect {directory}"
+        return Collected(findings=(report_unusable(message, None, "try `python -m pytest --collect-only` there"),))
 
 
 def select_checks(catalog: Catalog, names: Sequence[str] = (), tags: Sequence[str] = ()) -> list[Check]:

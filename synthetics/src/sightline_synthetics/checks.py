@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
+    from pathlib import Path
 
     from sightline_core.diagnostics import Diagnostic, Span
 
@@ -54,8 +55,12 @@ class Check:
 
 @dataclass(frozen=True, slots=True)
 class Catalog:
-    """The checks of a directory by name, the findings about its files, and the text of those files."""
+    """The checks of a directory by name, the findings about its files, and the text of those files.
+
+    `imported` has the files that its tests depend on, which may be outside of it.
+    """
 
     checks: Mapping[str, Check]
     findings: tuple[Diagnostic, ...] = ()
     sources: Mapping[str, str] = field(default_factory=dict)
+    imported: tuple[Path, ...] = ()

@@ -30,6 +30,7 @@ _FINDINGS = {
 }
 # `flakyFailure` is Maven Surefire's element for a test that passed when it was repeated.
 _JUNIT = {
+    "skipped": "skipped",
     Cause.FLAKY: "flakyFailure",
     Cause.FAILED: "failure",
     Cause.RUNNER_FAULT: "error",
@@ -46,13 +47,15 @@ def format_step(step: StepResult) -> str:
 def format_result(result: RunResult) -> str:
     """Return a run as a headline and its details."""
     why = result.reason or (result.cause if result.cause.value != result.verdict.value else "")
-    headline = f"{result.journey} {result.verdict}{f' ({why})' if why else ''} in {result.duration_ms / 1000:.2f} s"
+    outcome = result.outcome if result.skipped else f"{result.verdict}{f' ({why})' if why else ''}"
+    headline = f"{result.journey} {outcome} in {result.duration_ms / 1000:.2f} s"
     if result.kind == "journey":
         counts = f"{count_of(len(result.steps), 'step')}, {count_of(result.requests, 'traced request')}"
         headline += f" ({counts}, Chromium {result.browser or 'unknown'})"
     traces = [path for name, path in result.evidence.items() if name.endswith("trace.zip")]
     details = {
         "first try" if result.cause is Cause.FLAKY else "error": result.error,
+        "warning": result.warning,
         "at": result.place,
         "screenshot": result.screenshot,
         "replay": shell.command(sys.executable, "-m", "playwright", "show-trace", traces[-1]) if traces else None,
@@ -68,9 +71,9 @@ def format_result(result: RunResult) -> str:
 
 def format_summary(results: Sequence[RunResult]) -> str:
     """Return the numbers of runs by cause."""
-    causes = Counter(result.cause for result in results)
+    causes = Counter(result.outcome for result in results)
     return f"{count_of(len(results), 'run')}: " + ", ".join(
-        f"{causes[cause]} {cause}" for cause in Cause if causes[cause]
+        f"{causes[cause]} {cause}" for cause in (*Cause, "skipped") if causes[cause]
     )
 
 
@@ -78,17 +81,17 @@ def describe_run(check: Check, result: RunResult) -> Diagnostic | None:
     """Return a run that did not simply pass as a finding at the line that failed."""
     if result.cause is Cause.PASSED:
         return None
-    code, severity = _FINDINGS[result.cause]
+    code, severity = (codes.LEFT_OUT, Severity.WARNING) if result.skipped else _FINDINGS[result.cause]
     span = check.span
     if result.place:
         file, _, line = result.place.rpartition(":")
         span = Span(file, int(line), 1, int(line), 1)
-    message = f"{result.journey} {result.cause}: " + "; ".join((result.error or "").splitlines())
+    message = f"{result.journey} {result.outcome}: " + "; ".join((result.error or "").splitlines())
     return Diagnostic(code, severity, message, span, help=check.runbook, url=page(code))
 
 
 def render_junit(results: Sequence[RunResult], findings: Sequence[Diagnostic]) -> str:
-    """Return a test case for each run and for each error in a file. Only the target's faults are failures."""
+    """Return a test case for each run, error in a file and omission. Only the target's faults are failures."""
     suite = ET.Element("testsuite", name="journeys")
     numbers = Counter[str]()
     for result in results:
@@ -100,15 +103,15 @@ def render_junit(results: Sequence[RunResult], findings: Sequence[Diagnostic]) -
         )
         if result.cause in _JUNIT:
             message = (result.error or "").partition("\n")[0]
-            problem = ET.SubElement(case, _JUNIT[result.cause], type=result.reason or result.cause, message=message)
+            problem = ET.SubElement(case, _JUNIT[result.outcome], type=result.reason or result.outcome, message=message)
             problem.text = format_result(result)
         # Jenkins and GitLab show the files that are named in this way.
         attached = [f"[[ATTACHMENT|{Path(path)}]]" for path in result.evidence.values()]
         ET.SubElement(case, "system-out").text = "\n".join([*map(format_step, result.steps), *attached])
     for finding in findings:
-        if finding.is_error:
+        if finding.is_error or finding.code == codes.LEFT_OUT:
             case = ET.SubElement(suite, "testcase", classname="file", name=str(finding.span or finding.code))
-            ET.SubElement(case, "error", type=finding.code, message=finding.message)
+            ET.SubElement(case, "error" if finding.is_error else "skipped", type=finding.code, message=finding.message)
     totals = {"tests": "testcase", "failures": "testcase/failure", "errors": "testcase/error"}
     attributes = {name: str(len(suite.findall(path))) for name, path in totals.items()}
     suite.attrib |= attributes

@@ -84,6 +84,7 @@ class RunResult:
         browser: the version of the browser.
         requests: the number of traced requests to the target.
         stalled_ms: the part of the duration in which the runner could not work.
+        skipped: whether it is a `script_error` only in that the test skipped itself.
     """
 
     journey: str
@@ -109,6 +110,18 @@ class RunResult:
     browser: str = ""
     requests: int = 0
     stalled_ms: float = 0.0
+    skipped: bool = False
+
+    @property
+    def outcome(self) -> str:
+        """The cause, or `skipped`."""
+        return "skipped" if self.skipped else self.cause.value
+
+    @property
+    def warning(self) -> str | None:
+        """Why a journey that has passed may say nothing about the target."""
+        elsewhere = self.browser and self.verdict is Verdict.PASSED and not self.requests
+        return f"the browser sent no request to {self.target}" if elsewhere else None
 
     @property
     def verdict(self) -> Verdict:

@@ -14,13 +14,14 @@ from sightline_synthetics.results import Cause, Reason
 
 FINE = Observation(started=True, ended=True, sent=3, answered=3)
 WAITED = Failure(kind=Kind.WAIT, message="timeout", element="locator('a')", window_s=10)
-STALLED = replace(WAITED, stalled_s=9)
+STALLED = replace(WAITED, runner_slow=True)
 FAILURES = st.builds(
     Failure,
     kind=st.sampled_from(Kind),
     message=st.just("error"),
     window_s=st.just(10.0),
-    stalled_s=st.floats(0, 10),
+    runner_slow=st.booleans(),
+    stopped_s=st.floats(0, 10),
     waiting_s=st.floats(0, 10),
     settled=st.booleans(),
 )

@@ -25,14 +25,18 @@ if TYPE_CHECKING:
 # `max` alerts with the first point. The window only delays the recovery, and bridges points that arrive late.
 _GAUGE_WINDOW = "max(last_2m)"
 _SHORTEST_SILENCE_S = 120
+_FLAKY_RUNS, _FLAKY_OUT_OF = 5, 30
+_LONGEST_WINDOW_S = 7 * 86_400
 
 
 def build_monitors(check: Check, policy: Policy) -> Iterator[Document]:
-    """Yield the monitors of a check: for the target, for runs without an answer, and for each location's silence."""
+    """Yield the monitors of a check: for the target, runs without an answer, each location's silence, flaky runs."""
     locations = policy.list_locations(check)
     bodies = {"failing": _watch_target(check, policy, locations), "blind": _watch_answers(check, policy, locations)}
     for location in locations or [""]:
         bodies[f"silent.{location}".rstrip(".")] = _watch_silence(check, policy, location)
+    if check.kind != "heartbeat" and getattr(check, "retry", True):
+        bodies["flaky"] = _watch_retries(check, policy, locations)
     for key, body in bodies.items():
         # Names have no dots, so the keys of two checks never collide.
         yield Document(Kind.MONITOR, f"journey.{check.name}.{key}", body, check.span)
@@ -71,6 +75,26 @@ def _watch_answers(check: Check, policy: Policy, locations: Sequence[str]) -> di
             f"{check.name} has answers again at {{{{location.name}}}}.",
         ),
         **_describe(check, policy, "blind", 1, new_group_delay=0),
+    }
+
+
+def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
+    # A count, since a ratio would alert on the first run after a pause. With one bad server of two, 1 in 4 is flaky.
+    window_s = min(math.ceil(_FLAKY_OUT_OF * check.every_s / 60) * 60, _LONGEST_WINDOW_S)
+    needed = max(2, round(window_s / check.every_s * _FLAKY_RUNS / _FLAKY_OUT_OF))
+    series = f"sum:{signals.JOURNEY_FLAKY.name}{{{_filter(check, policy, locations)}}} by {{location}}.as_count()"
+    return {
+        "name": f"{check.name} often needs a second try in {policy.env}",
+        "query": f"sum(last_{spell.datadog(window_s)}):{series} >= {needed}",
+        "message": _write_message(
+            check,
+            policy,
+            f"{needed} or more of the last {window_s // check.every_s} runs of {check.name} at {{{{location.name}}}} "
+            "passed only in their second try. Some users may get errors, as with one bad server of several.",
+            f"The runs, with the errors of their first tries: {_point_to_runs(check, policy, 'cause:flaky')}",
+            f"{check.name} passes in its first try again at {{{{location.name}}}}.",
+        ),
+        **_describe(check, policy, "flaky", needed, new_group_delay=0, on_missing_data="default"),
     }
 
 
@@ -124,7 +148,7 @@ def _write_message(check: Check, policy: Policy, alert: str, where_to_look: str,
     return "\n".join(filter(None, (*lines, " ".join(policy.list_handles(check)))))
 
 
-def _describe(check: Check, policy: Policy, alert: str, threshold: int, **options: int) -> dict[str, Any]:
+def _describe(check: Check, policy: Policy, alert: str, threshold: int, **options: object) -> dict[str, Any]:
     tags = {"service:journeys", f"env:{policy.env}", f"journey:{check.name}", f"alert:{alert}", "severity:page"}
     if check.owner:
         tags.add(normalize_tag(f"owner:{check.owner.removeprefix('@')}"))

@@ -33,9 +33,9 @@ keep_option = click.option(
 )
 
 
-def read_catalog(directory: Path | None) -> Catalog:
+def read_catalog(directory: Path | None, target: str = "") -> Catalog:
     """Return the checks of `--dir`, or of its default."""
     require_extra("browser", "playwright", what="a journey")
     from sightline_synthetics.catalog import find_directory, load_catalog
 
-    return load_catalog(find_directory(os.environ, directory))
+    return load_catalog(find_directory(os.environ, directory), target)

@@ -70,7 +70,7 @@ def run(
     """
     if not (names or everything or tags):
         raise click.UsageError("name a journey, or use --all or --tag")
-    catalog = options.read_catalog(directory)
+    catalog = options.read_catalog(directory, target)
     from sightline_synthetics.catalog import select_checks
     from sightline_synthetics.running import Runner
     from sightline_synthetics.telemetry import recording
@@ -161,9 +161,9 @@ def _print_summary(results: Sequence[RunResult], findings: Sequence[Diagnostic],
 
 
 def _choose_exit_code(results: Sequence[RunResult], unloaded: Sequence[Diagnostic]) -> int:
-    verdicts = {result.verdict for result in results}
+    verdicts = {result.verdict for result in results if not result.skipped}
     if Verdict.FAILED in verdicts:
         return ExitCode.NO
     if Verdict.BROKEN in verdicts or has_errors(unloaded):
         return ExitCode.UNANSWERED
-    return ExitCode.OK if results else ExitCode.NOTHING
+    return ExitCode.OK if verdicts else ExitCode.NOTHING

@@ -19,8 +19,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import APIResponse, Request
 
-    from sightline_synthetics.journeys.network import Network
-    from sightline_synthetics.journeys.tracing import Origins
+    from sightline_synthetics.journeys.visit import BrowserVisit
 
 _METHODS = ("get", "head", "post", "put", "patch", "delete")
 _REDIRECTS = frozenset({301, 302, 303, 307, 308})
@@ -37,16 +36,9 @@ class ApiRequests:
     It follows redirects itself, because Playwright would send the added headers to any host that they lead to.
     """
 
-    def __init__(
-        self,
-        client: APIRequestContext,
-        target: str,
-        origins: Origins,
-        network: Network,
-        take_headers: Callable[[], dict[str, str]],
-    ) -> None:
-        self._client, self._target, self._origins, self._network = client, target, origins, network
-        self._take_headers = take_headers
+    def __init__(self, client: APIRequestContext, options: dict[str, Any], visit: Callable[[], BrowserVisit]) -> None:
+        """`options` are those of the client, and `visit` returns the current one."""
+        self._client, self._options, self._visit = client, options, visit
         for method in _METHODS:
             setattr(client, method, partial(self._call, method.upper()))
         setattr(client, "fetch", self._fetch)  # noqa: B010 - mypy refuses an assignment to a method
@@ -57,9 +49,9 @@ class ApiRequests:
     def _fetch(self, url_or_request: str | Request, **options: Any) -> APIResponse:
         if not isinstance(url_or_request, str):
             return APIRequestContext.fetch(self._client, url_or_request, **options)
-        url = urljoin(self._target, url_or_request)
-        most = options.pop("max_redirects", None)
-        must_succeed = options.pop("fail_on_status_code", None)
+        url = urljoin(self._options.get("base_url") or "", url_or_request)
+        most = options.pop("max_redirects", self._options.get("max_redirects"))
+        must_succeed = options.pop("fail_on_status_code", self._options.get("fail_on_status_code"))
         options["method"] = (options.get("method") or "GET").upper()
         for _ in range((_MOST_REDIRECTS if most is None else most) + 1):
             response = self._send(url, options)
@@ -71,23 +63,24 @@ class ApiRequests:
             following = urljoin(url, location)
             options = _redirect(options, response.status, same_origin=find_origin(following) == find_origin(url))
             url = following
-        self._network.note_error(options["method"], url, Role.API, "too many redirects")
+        self._visit().network.note_error(options["method"], url, Role.API, "too many redirects")
         raise PlaywrightError("too many redirects")
 
     def _send(self, url: str, options: dict[str, Any]) -> APIResponse:
-        added = self._take_headers() if self._origins.contains(url) else {}
+        network = self._visit().network
+        added = self._visit().take_headers() if network.origins.contains(url) else {}
         headers = {name: value for name, value in (options.get("headers") or {}).items() if name.lower() not in added}
-        wait = self._network.begin(url)
+        wait = network.begin(url)
         try:
-            sent = {**options, "headers": {**headers, **added}, "max_redirects": 0}
+            sent = {**options, "headers": {**headers, **added}, "max_redirects": 0, "fail_on_status_code": False}
             response = APIRequestContext.fetch(self._client, url, **sent)
         except PlaywrightError as error:
             if refusal := _REFUSAL.search(str(error).partition("\n")[0].partition(": ")[2]):
-                self._network.note_error(options["method"], url, Role.API, refusal[0])
+                network.note_error(options["method"], url, Role.API, refusal[0])
             raise
         finally:
             wait.ended = time.monotonic()
-        self._network.note_status(options["method"], url, Role.API, response.status)
+        network.note_status(options["method"], url, Role.API, response.status)
         return response
 
 

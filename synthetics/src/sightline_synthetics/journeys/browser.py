@@ -53,7 +53,10 @@ def require_browser(path: str) -> None:
     Raises:
         SightlineError: it is not.
     """
-    if not Path(path).is_file():
+    # `install --only-shell` puts the headless shell beside the folder of the full browser.
+    folders = [folder for folder in Path(path).parents if folder.name.startswith("chromium-")]
+    shells = [folder.with_name(folder.name.replace("chromium", "chromium_headless_shell")) for folder in folders]
+    if not Path(path).is_file() and not any(shell.is_dir() for shell in shells):
         install = f"{shlex.quote(sys.executable)} -m playwright install --only-shell chromium"
         raise SightlineError("Chromium not found", help=f"install Chromium or Chrome, or run: {install}")
 
@@ -65,13 +68,13 @@ def require_device(device: str, devices: Collection[str]) -> None:
         raise SightlineError(f"unknown device `{device}`", help=fix)
 
 
-def build_arguments(target: str, *, as_root: bool, pinned_keys: Sequence[str] = ()) -> list[str]:
+def build_arguments(target: str, *, as_root: bool, pinned_keys: Sequence[str] = (), isolated: bool = True) -> list[str]:
     """Return the browser's command-line options for a run against `target`; see `certificates` for `pinned_keys`."""
     switches = ["--disable-dev-shm-usage"]
     if as_root:
         # Chromium's sandbox does not work for root, as which containers and CI run.
         switches.append("--no-sandbox")
-    if is_loopback(target):
+    if isolated and is_loopback(target):
         # If the target is local, the browser must not connect to other machines.
         local = ("localhost", "*.localhost", "127.0.0.1", "::1", urlsplit(target).hostname)
         excluded = ", ".join(f"EXCLUDE {host}" for host in dict.fromkeys(local))

@@ -13,9 +13,10 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from playwright.sync_api import BrowserContext, Page
+    from playwright.sync_api import Page
 
     from sightline_synthetics.journeys.network import Network
+    from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Watchdog
     from sightline_synthetics.secret_values import Redactor
 
@@ -24,9 +25,15 @@ SCREENSHOT_TIMEOUT_S = 4.0
 
 
 def capture_evidence(
-    context: BrowserContext, network: Network, redactor: Redactor, watchdog: Watchdog, *, scratch: Path, directory: Path
+    session: Session, network: Network, redactor: Redactor, watchdog: Watchdog, *, scratch: Path, directory: Path
 ) -> tuple[dict[str, str], str | None]:
     """Write trace, HAR, screenshot and console log; return their paths by name, and why any of them is missing."""
+    page = session.find_page()
+    context = page.context if page else next(reversed(session.contexts), None)
+    if context is None:
+        return {}, "no browser context was open"
+    if not session.recording.get(context.tracing, True):
+        return {}, "the suite records its own trace, and secrets cannot be redacted without one"
     contents: dict[str, bytes] = {}
     problems: list[str] = []
 

@@ -30,21 +30,22 @@ class Channel:
             with self.lock:
                 self._connection.send(message)
         except OSError:
-            self._exit()
+            self.exit()
 
     def receive(self) -> Any:
         """Wait for the runner's next message."""
         try:
             return self._connection.recv()
         except (EOFError, OSError):
-            self._exit()
+            self.exit()
 
     def ask(self, message: object) -> Any:
         """Send a message and return the reply."""
         self.send(message)
         return self.receive()
 
-    def _exit(self) -> NoReturn:
+    def exit(self) -> NoReturn:
+        """End the worker."""
         kill_processes(psutil.Process().children(recursive=True))
         shutil.rmtree(self.scratch, ignore_errors=True)
         os._exit(0)  # the journey's code may still run in the main thread

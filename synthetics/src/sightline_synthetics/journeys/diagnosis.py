@@ -10,7 +10,8 @@ from playwright.sync_api import Locator
 
 from sightline_synthetics.journeys import failures
 from sightline_synthetics.journeys.observations import Failure, Kind
-from sightline_synthetics.journeys.verdicts import STALLED_SHARE
+from sightline_synthetics.journeys.site_data import is_about_site
+from sightline_synthetics.journeys.verdicts import explain_by_runner
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -28,6 +29,8 @@ def describe_failure(error: BaseException, visit: BrowserVisit, network: Network
     """Return the failure that an exception is, without its texts."""
     kind = failures.classify(error)
     limit = visit.exhausted
+    if kind is Kind.EXCEPTION and is_about_site(error, watchdog.calls, network):
+        kind = Kind.ASSERTION
     if kind is not Kind.WAIT:
         return Failure(kind=kind, message="")
     if limit is None:
@@ -48,16 +51,16 @@ def measure_wait(kind: Kind, since: float, network: Network, watchdog: Watchdog)
     """Return a failure with the times from a monotonic moment until now."""
     now = time.monotonic()
     waiting_s, slowest_url = network.measure_waiting(since, now)
-    stalled_s = watchdog.stalls.sum_since(since)
+    stopped_s = watchdog.stalls.sum_since(since, only_stops=True)
     return Failure(
-        kind=kind, message="", window_s=now - since, stalled_s=stalled_s, waiting_s=waiting_s, slowest_url=slowest_url
+        kind=kind, message="", window_s=now - since, stopped_s=stopped_s, waiting_s=waiting_s, slowest_url=slowest_url
     )
 
 
 def look_again(failure: Failure, error: BaseException, page: Page, network: Network) -> Failure:
-    """If stalls of the runner might explain a wait in vain, find out whether the page is wrong nevertheless."""
+    """If the runner might explain a wait in vain, find out whether the page is wrong nevertheless."""
     call = failures.find_call(error)
-    if failure.kind is not Kind.WAIT or call is None or failure.stalled_s < STALLED_SHARE * failure.window_s:
+    if failure.kind is not Kind.WAIT or call is None or not explain_by_runner(failure):
         return failure
     began = time.monotonic()
     if not (network.is_idle_since(began) and _is_responsive(page) and _fails_again(call, page)):

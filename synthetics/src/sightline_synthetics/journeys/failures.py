@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import json
 import re
 import traceback
@@ -28,7 +29,7 @@ _MISUSE = re.compile(
     r"InvalidSelectorError|strict mode violation|Unknown key|Element is not an? <|Not a checkbox or radio button|"
     r"Cannot type text into|Malformed value|Node is not an|^[\w.]+: (?:SyntaxError|ReferenceError)|[Ii]nvalid URL|"
     r"ERR_(?:UNSAFE_PORT|INVALID_URL|UNKNOWN_URL_SCHEME)|ERR_ABORTED at (?!https?:)|Protocol \S+ not supported|"
-    r"has been closed|does not support tap|^(?:[\w.]+: )?[\w.\[\]]+: expected "
+    r"value must be a string|has been closed|does not support tap|^(?:[\w.]+: )?[\w.\[\]]+: expected "
 )
 _TIMEOUT = re.compile(r"(?:Timeout|with timeout) (\d+(?:\.\d+)?)ms")
 _ELEMENT = re.compile(r"(?m)^\s*- (?:\d+ . )?waiting for ((?:locator|get_by_\w+|frame_locator)\(.*\)(?:\.\w+)?)")
@@ -58,16 +59,26 @@ def find_call(error: BaseException) -> Call | None:
     return None
 
 
+def flatten(error: BaseException) -> list[BaseException]:
+    """Return the exceptions of a group, such as those of `expect.soft`, or the one that is no group."""
+    if isinstance(error, BaseExceptionGroup):
+        return [part for member in error.exceptions for part in flatten(member)]
+    return [error]
+
+
 def classify(error: BaseException) -> Kind:
     """Return the kind of an exception. What Playwright reports is the target's fault, unless it is known not to be."""
     call = find_call(error)
     if isinstance(error, OverBudgetError):
         return Kind.WAIT
-    if isinstance(error, MemoryError):
+    starts = isinstance(error, PlaywrightError) and call and call.method.startswith(("launch", "connect"))
+    if isinstance(error, MemoryError) or starts:
         return Kind.RUNNER
-    if isinstance(error, SightlineError):
+    if isinstance(error, SightlineError) or (call and _lacks_argument(call)):
         return Kind.MISUSE
-    if isinstance(error, PlaywrightError) or (isinstance(error, AssertionError) and call):
+    if isinstance(error, PlaywrightError) or (
+        isinstance(error, AssertionError) and (call or "\nCall log:" in str(error))
+    ):
         return _classify_message(error)
     # `response.json()` of an answer that is not JSON, and `pytest.fail`.
     if isinstance(error, AssertionError | json.JSONDecodeError) or type(error).__name__ == "Failed":
@@ -112,6 +123,14 @@ def summarise(error: BaseException, redact: Callable[[str], str] = str) -> str:
     return message
 
 
+def _lacks_argument(call: Call) -> bool:
+    """Whether a required argument is None, as for a variable that is not set."""
+    method = getattr(type(call.receiver), call.method, None)
+    parameters = inspect.signature(method).parameters.values() if inspect.isfunction(method) else ()
+    required = [item.name for item in parameters if item.default is item.empty and item.annotation is not Any]
+    return not call.method.startswith("_") and any(call.arguments.get(name, "") is None for name in required)
+
+
 def _classify_message(error: BaseException) -> Kind:
     # Only Playwright's own words count, not the text of the page that they quote.
     words = re.sub(r"(?ms)^Actual value:.*?(?=^Error: |\Z)", "", _cut_logs(str(error)))
@@ -119,7 +138,7 @@ def _classify_message(error: BaseException) -> Kind:
         return Kind.RUNNER
     if _MISUSE.search(words):
         return Kind.MISUSE
-    return Kind.WAIT if read_timeout(error) or "net::ERR_" in words else Kind.ASSERTION
+    return Kind.WAIT if read_timeout(error) or "TIMED_OUT" in words else Kind.ASSERTION
 
 
 def _quote_line(error: BaseException, redact: Callable[[str], str]) -> str:

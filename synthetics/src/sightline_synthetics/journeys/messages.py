@@ -1,7 +1,7 @@
 """What the runner and the process of a browser say to each other.
 
 The runner sends an `Order`. The worker answers with any number of `Observation`, `StepBegan` (to which the runner
-replies with headers) and `StepResult`, and then `Done`.
+replies with headers) and `StepResult`, and then `Done`. It answers `Collect` with `Collected`, and ends after `None`.
 """
 
 from __future__ import annotations
@@ -13,7 +13,28 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
+    from sightline_core.diagnostics import Diagnostic
     from sightline_core.errors import SightlineError
+    from sightline_synthetics.journeys.model import Journey, Suite
+
+
+@dataclass(frozen=True, slots=True)
+class Collect:
+    """Asks for the tests of a suite. `taken` has the names of the other checks."""
+
+    suite: Suite
+    target: str
+    taken: frozenset[str]
+
+
+@dataclass(frozen=True, slots=True)
+class Collected:
+    """The tests of a suite. `imported` has the files that its session has read, other than those of libraries."""
+
+    journeys: tuple[Journey, ...] = ()
+    findings: tuple[Diagnostic, ...] = ()
+    sources: Mapping[str, str] = field(default_factory=dict)
+    imported: tuple[Path, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -26,6 +47,7 @@ class Order:
         logins: the directory for the state of logins.
         keep_login: whether the state of an earlier login may be used.
         observer: `module:Class` of a context manager around the journey, whose `data()` is returned.
+        collected: the journey, if it is a test; the worker reads others from `file`.
     """
 
     file: Path
@@ -37,6 +59,7 @@ class Order:
     location: str
     keep_login: bool = True
     observer: str = ""
+    collected: Journey | None = None
 
 
 @dataclass(frozen=True, slots=True)

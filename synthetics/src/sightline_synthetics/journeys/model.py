@@ -23,9 +23,10 @@ if TYPE_CHECKING:
 __all__ = ["Cause", "Journey", "RunResult", "StepResult", "Verdict", "Visit", "journey"]
 
 FIXTURES = ("visit", "page", "context", "base_url")
-"""The parameters that a journey may have; all but `visit` mean what they do in pytest-playwright."""
+"""The parameters of a function with `@journey`; all but `visit` mean what they do in pytest-playwright."""
 UNSUPPORTED_FIXTURES = ("browser", "playwright")
 LONGEST_BUDGET_S = 3600
+FAIL_ON = ("exception", "5xx")
 
 
 class Visit(Protocol):
@@ -64,6 +65,27 @@ class Visit(Protocol):
         ...
 
 
+@dataclass(frozen=True, slots=True)
+class Suite:
+    """A directory of pytest tests. Each collection is a new `revision`, which gets new workers."""
+
+    directory: Path
+    revision: str
+
+
+@dataclass(frozen=True, slots=True)
+class SuiteTest:
+    """A test of a suite. `fixtures` names those of the suite itself that it uses."""
+
+    suite: Suite
+    node_id: str
+    fixtures: tuple[str, ...] = ()
+
+    def __call__(self, *_: object) -> None:
+        """Refuse to run without fixtures."""
+        raise TypeError(f"only pytest can run {self.node_id}")
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Journey(Check):
     """A journey: a check whose `steps` use a browser. See `journey` for the fields."""
@@ -76,8 +98,16 @@ class Journey(Check):
     ca_file: Path | None = None
     client_certificate: tuple[Path, Path] | None = None
     context: Mapping[str, Any] = field(default_factory=dict)
+    retry: bool = True
+    block: tuple[str, ...] = ()
+    fail_on: tuple[str, ...] = ()
     file: Path | None = None
     """The file in which it was found."""
+
+    @property
+    def test(self) -> SuiteTest | None:
+        """The pytest test that it is; None for a function with `@journey`."""
+        return self.steps if isinstance(self.steps, SuiteTest) else None
 
 
 def journey(
@@ -97,6 +127,9 @@ def journey(
     ca_file: str | Path | None = None,
     client_certificate: tuple[str | Path, str | Path] | None = None,
     context: Mapping[str, Any] | None = None,
+    retry: bool = True,
+    block: Sequence[str] = (),
+    fail_on: Sequence[str] = (),
 ) -> Callable[[Callable[..., object]], Journey]:
     """Declare the decorated function as a journey; the first line of its docstring is its summary.
 
@@ -116,6 +149,9 @@ def journey(
         ca_file: the certificates (PEM) of a private CA. Paths are relative to the journey's file.
         client_certificate: the files of a certificate and of its key (PEM).
         context: more options of Playwright's `new_context`, such as `locale`.
+        retry: whether a failure without an error answer gets a second try.
+        block: URLs that the browser does not request; `*` is any text.
+        fail_on: what else fails it: `exception` (an uncaught one of a page), `5xx` (of the site's calls and scripts).
 
     Raises:
         ValueError: an argument is invalid.
@@ -135,6 +171,7 @@ def journey(
         raise ValueError(f"invalid location {invalid[0]!r}; {checks.NAME_HELP}")
     if client_certificate is not None and len(_list("client_certificate", client_certificate)) != 2:
         raise ValueError('invalid `client_certificate`; use two files: ("client.pem", "client.key")')
+    _check_rules(retry, block, fail_on)
     if login is not None:
         list_fixtures(login)
 
@@ -158,6 +195,9 @@ def journey(
             ca_file=Path(ca_file) if ca_file else None,
             client_certificate=client_certificate and (Path(client_certificate[0]), Path(client_certificate[1])),
             context=dict(context or {}),
+            retry=retry,
+            block=tuple(block),
+            fail_on=tuple(fail_on),
         )
 
     return declare
@@ -180,7 +220,8 @@ def list_fixtures(function: Callable[..., object]) -> list[str]:
     if len(required) == 1 and required[0] not in {*FIXTURES, *UNSUPPORTED_FIXTURES}:
         return ["visit"]
     if unknown := [parameter for parameter in required if parameter not in FIXTURES]:
-        raise TypeError(f"unknown parameter `{unknown[0]}` of `{name}`; available: {', '.join(FIXTURES)}")
+        fix = f"available: {', '.join(FIXTURES)}; for other fixtures, write a test with `@pytest.mark.journey`"
+        raise TypeError(f"unknown parameter `{unknown[0]}` of `{name}`; {fix}")
     return required
 
 
@@ -188,6 +229,15 @@ def check_budget(budget_s: object) -> None:
     """Raise ValueError unless it is a valid number of seconds."""
     if not isinstance(budget_s, int | float) or math.isnan(budget_s) or not 0 < budget_s <= LONGEST_BUDGET_S:
         raise ValueError(f"invalid `budget_s`: {budget_s!r}; use a number of seconds, at most {LONGEST_BUDGET_S}")
+
+
+def _check_rules(retry: object, block: Sequence[str], fail_on: Sequence[str]) -> None:
+    if invalid := [event for event in _list("fail_on", fail_on) if event not in FAIL_ON]:
+        raise ValueError(f"invalid value in `fail_on`: {invalid[0]!r}; available: {', '.join(FAIL_ON)}")
+    if invalid := [url for url in _list("block", block) if not url.startswith(("*", "http://", "https://"))]:
+        raise ValueError(f'invalid pattern in `block`: {invalid[0]!r}; match whole URLs, as "*://ads.example.com/*"')
+    if retry not in (True, False):
+        raise ValueError(f"invalid `retry`: {retry!r}; use True or False")
 
 
 def _read_interval(option: str, text: object) -> int:

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 import time
 from collections import deque
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from playwright.sync_api import Error as PlaywrightError
 
@@ -17,9 +17,9 @@ from sightline_synthetics.journeys.observations import ErrorAnswer, Role
 from sightline_synthetics.journeys.tracing import make_listener
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
 
-    from playwright.sync_api import BrowserContext, ConsoleMessage, Request, Response
+    from playwright.sync_api import BrowserContext, ConsoleMessage, Request, Response, WebError
 
     from sightline_synthetics.journeys.tracing import Origins
 
@@ -27,6 +27,8 @@ _MOST_ERRORS = 20
 """Kept for each role and class of status, so that missing images cannot hide a server error."""
 _MOST_LINES = 2000
 _PARTS = frozenset({"document", "script", "stylesheet", "xhr", "fetch"})
+_NO_CONTENT = frozenset({204, 205})
+"""The browser stays on the page before. Like a 4xx, this decides if the journey then fails."""
 _ENDLESS = frozenset({"eventsource", "websocket", "media", "ping"})
 # No answer of the server: the page went on, the browser decided, or the time ran out, which is judged as a wait.
 _NO_ANSWER = re.compile(r"ERR_(?:ABORTED|FAILED|BLOCKED_|CACHE_|\w*TIMED_OUT|HTTP_RESPONSE_CODE|UNSAFE_PORT)")
@@ -51,24 +53,39 @@ class Network:
         self.step_started = float("inf")
         self.refused_certificates: dict[str, str] = {}
         self.answered = 0
+        self.contacted = False
+        """Whether a Python client, such as `requests`, has turned to the site."""
+        self.active: BrowserContext | None = None
+        self.mocked: set[Request] = set()
+        self.exception: str | None = None
+        """The last uncaught exception of a page."""
         self.waits: list[Wait] = []
         self.last_page: ErrorAnswer | None = None
         self.console: deque[str] = deque(maxlen=_MOST_LINES)
-        self._origins = origins
+        self.origins = origins
         self._on_error = on_error
         self._pending: dict[Request, Wait] = {}
         self._errors: list[tuple[float, ErrorAnswer]] = []
         self._methods: dict[str, str] = {}
         self._page_started = 0.0
 
-    def watch(self, context: BrowserContext) -> None:
+    @contextmanager
+    def watching(self, context: BrowserContext) -> Iterator[None]:
         """Listen to all pages of the context."""
-        context.on("request", make_listener(self._on_request))
-        context.on("response", make_listener(self._on_response))
-        context.on("requestfinished", make_listener(self._on_end))
-        context.on("requestfailed", self._on_failure)
-        context.on("console", self._on_console)
-        context.on("weberror", lambda event: self.console.append(f"uncaught: {event.error}"))
+        listeners: dict[Any, Callable[[Any], None]] = {
+            "request": make_listener(lambda request: self._on_request(request, context)),
+            "response": make_listener(self._on_response),
+            "requestfinished": make_listener(self._on_end),
+            "requestfailed": make_listener(self._on_failure),
+            "console": make_listener(self._on_console),
+            "weberror": make_listener(self._on_exception),
+        }
+        for event, listener in listeners.items():
+            context.on(event, listener)
+        yield
+        for event, listener in listeners.items() if not context.is_closed() else ():
+            with suppress(Exception):  # its driver may be stopped
+                context.remove_listener(event, listener)
 
     def begin(self, url: str) -> Wait:
         """Note the start of a request."""
@@ -95,6 +112,10 @@ class Network:
         since = min(self.step_started, self._page_started)
         return [replace(answer, recent=at >= since) for at, answer in list(self._errors)]
 
+    def forget_errors(self, is_expected: Callable[[float, ErrorAnswer], bool]) -> None:
+        """Forget error answers, chosen by their monotonic time and themselves."""
+        self._errors = [entry for entry in self._errors if not is_expected(*entry)]
+
     def is_idle_since(self, moment: float) -> bool:
         """Whether no request was in progress since a monotonic time."""
         return all(wait.ended is not None and wait.ended < moment for wait in self.waits)
@@ -110,7 +131,7 @@ class Network:
         return total, longest[2] if longest else None
 
     def _add(self, answer: ErrorAnswer) -> ErrorAnswer:
-        answer = replace(answer, own=self._origins.contains(answer.url), step=self.step)
+        answer = replace(answer, own=self.origins.contains(answer.url), step=self.step)
         group = _group(answer)
         similar = [entry for entry in self._errors if _group(entry[1]) == group]
         if len(similar) >= _MOST_ERRORS:
@@ -119,7 +140,8 @@ class Network:
         self._on_error(answer)
         return answer
 
-    def _on_request(self, request: Request) -> None:
+    def _on_request(self, request: Request, context: BrowserContext) -> None:
+        self.active = context
         if not request.url.startswith("http") or request.resource_type in _ENDLESS:
             return
         self._pending[request] = self.begin(request.url)
@@ -132,9 +154,16 @@ class Network:
         if not request.url.startswith("http"):
             return
         role = _find_role(request)
-        answer = self.note_status(request.method, request.url, role, response.status)
+        status = 200 if request in self.mocked else response.status
+        answer = self.note_status(request.method, request.url, role, status)
         if role is Role.PAGE:
             self.last_page = answer
+            if status in _NO_CONTENT - self.allowed and request.method == "GET":
+                self._add(ErrorAnswer(method="GET", url=request.url, role=role, status=status))
+
+    def _on_exception(self, event: WebError) -> None:
+        self.exception = ": ".join(filter(None, (event.error.name, event.error.message))) or "without a message"
+        self.console.append(f"uncaught: {event.error}")
 
     def _on_end(self, request: Request) -> None:
         if wait := self._pending.pop(request, None):

@@ -65,6 +65,8 @@ class Kind(Enum):
     """The journey's own code raised an exception."""
     RUNNER = auto()
     """The browser, its driver or the runner's network failed."""
+    SKIPPED = auto()
+    """A test skipped itself while it ran."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -75,7 +77,8 @@ class Failure:
         element: the locator that was waited for.
         place: the line of the journey, as `file:line`.
         window_s: for how long the journey waited in vain.
-        stalled_s: the part of that time in which the runner could not work.
+        stopped_s: the part of that time in which a process of the runner was stopped.
+        runner_slow: whether a known good page did not work in time either.
         waiting_s: the part of that time in which a request was unanswered.
         slowest_url: the request that took longest in that time.
         settled: whether the page, loaded and responsive, was still wrong when it was looked at again.
@@ -86,7 +89,8 @@ class Failure:
     element: str | None = None
     place: str | None = None
     window_s: float = 0.0
-    stalled_s: float = 0.0
+    stopped_s: float = 0.0
+    runner_slow: bool = False
     waiting_s: float = 0.0
     slowest_url: str | None = None
     settled: bool = False
@@ -103,7 +107,9 @@ class Observation:
         traced: the number of requests that got the trace context.
         answered: the number of responses.
         last_page: the error answer of the last page, if it had one.
-        kept_login: whether the try started with the state of an earlier login.
+        kept_login: whether the try started with the state of an earlier login, or with shared fixtures.
+        exception: the last uncaught exception of a page.
+        fail_on: the journey's option.
         browser: the version of the browser.
     """
 
@@ -118,4 +124,6 @@ class Observation:
     last_page: ErrorAnswer | None = None
     failure: Failure | None = None
     kept_login: bool = False
+    exception: str | None = None
+    fail_on: tuple[str, ...] = ()
     browser: str = ""

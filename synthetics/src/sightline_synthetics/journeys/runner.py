@@ -13,9 +13,9 @@ from sightline_core.http_client import HttpClient, NoAnswerError, Tls, without_c
 from sightline_synthetics.journeys import browser, verdicts
 from sightline_synthetics.journeys.evidence import EvidenceStore
 from sightline_synthetics.journeys.messages import Order
-from sightline_synthetics.journeys.observations import ErrorAnswer, Role
+from sightline_synthetics.journeys.observations import ErrorAnswer, Kind, Role
 from sightline_synthetics.journeys.tries import JourneyError, Try
-from sightline_synthetics.journeys.workers import WorkerLostError, WorkerPool
+from sightline_synthetics.journeys.workers import Setup, WorkerLostError, WorkerPool
 from sightline_synthetics.results import Cause, RunResult
 
 if TYPE_CHECKING:
@@ -90,9 +90,11 @@ class JourneyRunner:
                 location=self._settings.location,
                 keep_login=not observer,
                 observer=observer,
+                collected=journey if journey.test else None,
             )
             tries = [self._try(journey, order, on_step, fresh=False)]
-            if verdicts.needs_second_try(tries[0].seen) and not self._pool.closed:
+            may_retry = journey.retry or not tries[0].seen.sent
+            if may_retry and verdicts.needs_second_try(tries[0].seen) and not self._pool.closed:
                 second = replace(order, evidence=folder / "try-2", keep_login=False)
                 tries.append(self._try(journey, second, on_step, fresh=True))
             blank = RunResult(
@@ -114,8 +116,9 @@ class JourneyRunner:
     def _try(self, journey: Journey, order: Order, on_step: Callable[[StepResult], None], *, fresh: bool) -> Try:
         attempt = Try(self._recorder, on_step, journey.budget_s)
         warm = False
+        setup = Setup(journey.ca_file, journey.test.suite, order.target) if journey.test else Setup(journey.ca_file)
         try:
-            with self._pool.borrow(journey.ca_file, fresh=fresh) as worker:
+            with self._pool.borrow(setup, fresh=fresh) as worker:
                 warm = worker.tries > 0
                 attempt.follow(worker, order)
         except WorkerLostError as error:
@@ -132,7 +135,14 @@ class JourneyRunner:
         if last is not first:
             cause, seen = verdicts.judge_both(first.seen, last.seen)
         judgement = verdicts.judge_try(seen)
-        if cause is Cause.RUNNER_FAULT and not self._pool.closed and (answer := _ask_directly(journey, order)):
+        kind = seen.failure.kind if seen.failure else None
+        # A fixture may give up or skip because the site is down, before the browser has seen it.
+        unseen = cause is Cause.SCRIPT_ERROR and not seen.traced and kind not in {None, Kind.MISUSE}
+        if (
+            (cause is Cause.RUNNER_FAULT or unseen)
+            and not self._pool.closed
+            and (answer := _ask_directly(journey, order))
+        ):
             cause, judgement = Cause.FAILED, verdicts.blame_answer(answer, f"asked directly, since {judgement.error}")
         deciding = first if seen is first.seen and cause is not Cause.FLAKY else last
         evidence = {
@@ -154,6 +164,7 @@ class JourneyRunner:
             status=judgement.answer.status if judgement.answer else None,
             url=judgement.url,
             tries=len(tries),
+            skipped=cause is Cause.SCRIPT_ERROR and kind is Kind.SKIPPED,
             evidence=evidence,
             evidence_error=missing[-1] if missing and cause is not Cause.PASSED else None,
             screenshot=next((path for path in reversed(evidence.values()) if Path(path).suffix == ".png"), None),

@@ -1,85 +1,204 @@
-"""The warm browser of a worker, and a fresh context in it for each try."""
+"""Watches the browsers and contexts of a worker, whoever opens them: Sightline, pytest-playwright or a fixture."""
 
 from __future__ import annotations
 
 import os
+from contextlib import ExitStack, suppress
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit
 
+from playwright.sync_api import APIRequest, Browser, BrowserType, Page, sync_playwright
+from playwright.sync_api._generated import Tracing
+
 from sightline_core.http_client import Tls, find_origin
 from sightline_synthetics.journeys import browser as browsers
+from sightline_synthetics.journeys.api_requests import ApiRequests
+from sightline_synthetics.journeys.certificates import pin_keys
 from sightline_synthetics.journeys.messages import Launched
+from sightline_synthetics.journeys.patching import wrap
 from sightline_synthetics.journeys.tracing import HeaderInjection
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable
 
-    from playwright.sync_api import Browser, CDPSession, Playwright
+    from playwright.sync_api import APIRequestContext, BrowserContext
 
     from sightline_synthetics.journeys.channel import Channel
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.tracing import Origins
+    from sightline_synthetics.journeys.visit import BrowserVisit
+    from sightline_synthetics.journeys.watchdog import Watchdog
+
+_KNOWN_GOOD_PAGE = "data:text/html,<button onclick=\"this.textContent = 'done'\">start</button>"
+_new_page = Browser.new_page
 
 
 class Session:
-    """A browser that is started for the first try, and again if a try needs other options."""
+    """Connects them to the current try. A process has only one.
 
-    browser: Browser
-    injection: HeaderInjection
-    _devtools: CDPSession
+    Attributes:
+        contexts: the open ones; those of shared fixtures outlive a try.
+        recording: for each trace in progress, whether it is Sightline's and not the suite's.
+        crash: how a page of this try has crashed, in Chromium's words: `crashed`, `oom`, `killed`, …
+    """
 
-    def __init__(self, playwright: Playwright, channel: Channel) -> None:
-        self._playwright, self._channel = playwright, channel
-        self._devices = playwright.devices
-        self._arguments: list[str] | None = None
-        self._executable = browsers.find_executable(os.environ)
-        if self._executable is None:
-            browsers.require_browser(playwright.chromium.executable_path)
+    _journey: Journey
+    _visit: BrowserVisit
 
-    def launch(self, target: str, pinned_keys: Sequence[str]) -> None:
-        """Have a browser running with the options for this target."""
-        arguments = browsers.build_arguments(target, as_root=os.geteuid() == 0, pinned_keys=pinned_keys)
-        if arguments == self._arguments:
-            return
-        if self._arguments is not None:
-            self.browser.close()
-        self.browser = self._playwright.chromium.launch(
-            executable_path=self._executable,
-            args=arguments,
-            env={name: value for name, value in os.environ.items() if "proxy" not in name.lower()},
-        )
-        self._arguments = arguments
-        self._devtools = self.browser.new_browser_cdp_session()
-        self.injection = HeaderInjection(self._devtools)
-        processes = self._devtools.send("SystemInfo.getProcessInfo")["processInfo"]
-        self._channel.send(Launched(next(process["id"] for process in processes if process["type"] == "browser")))
+    def __init__(self, channel: Channel, watchdog: Watchdog) -> None:
+        self.contexts: list[BrowserContext] = []
+        self.recording: dict[Tracing, bool] = {}
+        self.arguments: list[str] = []
+        self.version = self.crash = ""
+        self._channel, self._watchdog = channel, watchdog
+        self._browsers: dict[Browser, HeaderInjection] = {}
+        self._defaults: dict[str, Any] = {}
+        self._listeners = ExitStack()
+        wrap(BrowserType, "launch", self._launch)
+        wrap(BrowserType, "launch_persistent_context", self._launch)
+        wrap(Browser, "new_context", self._open)
+        wrap(Browser, "new_page", self._open)
+        wrap(Browser, "close", self._close)
+        wrap(APIRequest, "new_context", self._open_client)
+        wrap(Tracing, "start", self._start_trace)
+        wrap(Tracing, "stop", self._stop_trace)
+        wrap(type(sync_playwright()), "__exit__", self._stop_driver)
 
-    def ping(self) -> None:
-        """Return when the browser has answered."""
-        self._devtools.send("Browser.getVersion")
-
-    def build_options(self, journey: Journey, target: str, origins: Origins) -> dict[str, Any]:
-        """Return the options of a journey's context.
+    def begin(self, journey: Journey, target: str, visit: BrowserVisit) -> None:
+        """Begin a try.
 
         Raises:
-            SightlineError: its device is unknown, or its client certificate cannot be read.
+            SightlineError: a certificate cannot be read.
         """
-        if journey.device:
-            browsers.require_device(journey.device, self._devices)
-        options = {"base_url": strip_login(target), **self._devices.get(journey.device, {})}
-        options.pop("default_browser_type", None)
-        parts = urlsplit(target)
-        if parts.username:
-            login = {"username": unquote(parts.username), "password": unquote(parts.password or "")}
-            options["http_credentials"] = {**login, "origin": find_origin(target)}
-        if journey.client_certificate:
-            certificate, key = journey.client_certificate
-            Tls(certificate=certificate, key=key).context()
-            secure = [name for name in origins.names if name.startswith("https:")]
-            options["client_certificates"] = [
-                {"origin": name, "certPath": str(certificate), "keyPath": str(key)} for name in secure
-            ]
-        return {**options, **journey.context}
+        self._journey, self._visit, self.crash = journey, visit, ""
+        origins = visit.network.origins
+        keys, visit.network.refused_certificates = pin_keys(origins, journey.ca_file) if journey.ca_file else ([], {})
+        self._defaults = _build_options(journey, target, origins)
+        self.arguments = browsers.build_arguments(
+            target, as_root=os.geteuid() == 0, pinned_keys=keys, isolated=journey.test is None
+        )
+        self.ping()
+        for injection in self._browsers.values():
+            injection.start(origins, visit.take_headers, journey.block)
+        for context in self.contexts:
+            self._watch(context)
+
+    def end(self) -> None:
+        """Stop listening and tracing, or Playwright would write the rest of a raw trace after it was deleted."""
+        self._listeners.close()
+        for context in self.contexts:
+            if self.recording.get(context.tracing):
+                with suppress(Exception):
+                    context.tracing.stop()
+
+    def find_page(self) -> Page | None:
+        """Return the newest page of the context that has made the last request."""
+        contexts = sorted(self.contexts, key=lambda context: context is self._visit.network.active)
+        return next((context.pages[-1] for context in reversed(contexts) if context.pages), None)
+
+    def ping(self) -> None:
+        """Return when the browsers have answered."""
+        for injection in list(self._browsers.values()):
+            injection.devtools.send("Browser.getVersion")
+
+    def load_known_good_page(self) -> None:
+        """Use a page that needs no server, in a context of its own."""
+        for browser in list(self._browsers)[-1:]:
+            page = _new_page(browser)
+            page.goto(_KNOWN_GOOD_PAGE)
+            page.click("button")
+            page.get_by_text("done").wait_for()
+            page.close()
+
+    def _launch(self, launch: Callable[..., Any], kind: BrowserType, *args: Any, **options: Any) -> Any:
+        if kind.name != "chromium":
+            return launch(kind, *args, **options)
+        if not options.get("executable_path") and (browsers.VARIABLE in os.environ or not options.get("channel")):
+            options["executable_path"] = browsers.find_executable(os.environ)
+            if options["executable_path"] is None:
+                browsers.require_browser(kind.executable_path)
+        options.setdefault("env", {name: value for name, value in os.environ.items() if "proxy" not in name.lower()})
+        options |= {"args": [*self.arguments, *(options.get("args") or ())], "headless": True}
+        opened = launch(kind, *args, **options)
+        browser = opened if isinstance(opened, Browser) else opened.browser
+        devtools = browser.new_browser_cdp_session()
+        processes = devtools.send("SystemInfo.getProcessInfo")["processInfo"]
+        self._channel.send(Launched(next(process["id"] for process in processes if process["type"] == "browser")))
+        devtools.on("Target.targetCrashed", lambda event: setattr(self, "crash", event["status"]))
+        devtools.send("Target.setDiscoverTargets", {"discover": True, "filter": [{"type": "page"}]})
+        self._browsers[browser], self.version = HeaderInjection(devtools), browser.version
+        self._browsers[browser].start(self._visit.network.origins, self._visit.take_headers, self._journey.block)
+        if opened is not browser:
+            opened.on("close", lambda _: self._browsers.pop(browser, None))
+            self._adopt(opened, options)
+        return opened
+
+    def _close(self, close: Callable[..., None], browser: Browser, **options: Any) -> None:
+        self._browsers.pop(browser, None)
+        close(browser, **options)
+
+    def _stop_driver(self, stop: Callable[..., None], *args: Any) -> None:
+        for opened in (self._browsers, self.contexts, self.recording):
+            opened.clear()
+        stop(*args)
+
+    def _open(self, create: Callable[..., Any], browser: Browser, **options: Any) -> Any:
+        options = {**self._defaults, **options}
+        opened = create(browser, **options)
+        self._adopt(opened.context if isinstance(opened, Page) else opened, options)
+        return opened
+
+    def _open_client(self, create: Callable[..., APIRequestContext], api: APIRequest, **options: Any) -> Any:
+        self._watchdog.follow_calls()
+        options = {**self._defaults, **options}
+        client = create(api, **options)
+        ApiRequests(client, options, lambda: self._visit)
+        return client
+
+    def _adopt(self, context: BrowserContext, options: dict[str, Any]) -> None:
+        self._watchdog.follow_calls()
+        self.contexts.append(context)
+        context.on("close", self._on_close)
+        ApiRequests(context.request, options, lambda: self._visit)
+        self._watch(context)
+
+    def _watch(self, context: BrowserContext) -> None:
+        self._listeners.enter_context(self._visit.network.watching(context))
+        if context.tracing not in self.recording:
+            with suppress(Exception):  # evidence is optional, and saving it will say what is wrong
+                context.tracing.start(snapshots=True, screenshots=False, title=self._journey.name)
+                self.recording[context.tracing] = True
+
+    def _on_close(self, context: BrowserContext) -> None:
+        self.contexts[:] = [other for other in self.contexts if other is not context]
+        self.recording.pop(context.tracing, None)
+
+    def _start_trace(self, start: Callable[..., Any], tracing: Tracing, **options: Any) -> Any:
+        if self.recording.get(tracing):  # a context has only one trace, and the suite counts on getting its own
+            tracing.stop()
+        started = start(tracing, **options)
+        self.recording[tracing] = False
+        return started
+
+    def _stop_trace(self, stop: Callable[..., None], tracing: Tracing, **options: Any) -> None:
+        self.recording.pop(tracing, None)
+        stop(tracing, **options)
+
+
+def _build_options(journey: Journey, target: str, origins: Origins) -> dict[str, Any]:
+    options: dict[str, Any] = {"base_url": strip_login(target)}
+    parts = urlsplit(target)
+    if parts.username:
+        login = {"username": unquote(parts.username), "password": unquote(parts.password or "")}
+        options["http_credentials"] = {**login, "origin": find_origin(target)}
+    if journey.client_certificate:
+        certificate, key = journey.client_certificate
+        Tls(certificate=certificate, key=key).context()
+        secure = [name for name in origins.names if name.startswith("https:")]
+        options["client_certificates"] = [
+            {"origin": name, "certPath": str(certificate), "keyPath": str(key)} for name in secure
+        ]
+    return options
 
 
 def strip_login(target: str) -> str:

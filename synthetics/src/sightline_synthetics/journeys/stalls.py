@@ -1,11 +1,12 @@
 """Measures the time in which the runner could not work: its processes were stopped, or waited for a CPU.
 
-The load of the machine would be the wrong measure. A browser that waits for a slow site is idle, and is not delayed
-by other processes, so that the site's fault stays visible on a busy machine.
+Both extend budgets. Only the time in which they were stopped says who is at fault, because a page that computes without
+end waits for a CPU, too.
 """
 
 from __future__ import annotations
 
+import math
 import os
 import time
 from contextlib import suppress
@@ -14,7 +15,7 @@ from pathlib import Path
 import psutil
 
 TICK_S = 0.2
-_STOPPED = frozenset({psutil.STATUS_STOPPED, psutil.STATUS_TRACING_STOP, psutil.STATUS_DISK_SLEEP})
+_STOPPED = frozenset({psutil.STATUS_STOPPED, psutil.STATUS_TRACING_STOP})
 
 
 class StallMeter:
@@ -25,7 +26,7 @@ class StallMeter:
         self._parent = psutil.Process(os.getppid())
         self._known = {os.getpid()}
         self._delays: dict[int, float] = {}
-        self._samples: list[tuple[float, float]] = []
+        self._samples: list[tuple[float, float, float]] = []
         self._sampled = time.monotonic()
         self._worked = time.process_time()
         self.total_s = 0.0
@@ -43,16 +44,17 @@ class StallMeter:
         late = max(self._measure_pause(now) - TICK_S, 0.0)
         passed, self._sampled, self._worked = now - self._sampled, now, time.process_time()
         self._find_descendants()
-        delayed = sum(self._measure(process, passed) for process in (*self._family.values(), self._parent))
-        stalled = min(passed, max(late, delayed))
-        self._samples.append((now, stalled))
+        delays = [self._measure(process, passed) for process in (*self._family.values(), self._parent)]
+        stalled = min(passed, max(late, sum(delays)))
+        self._samples.append((now, stalled, passed if math.inf in delays else late))
         self.total_s += stalled
 
-    def sum_since(self, moment: float) -> float:
+    def sum_since(self, moment: float, *, only_stops: bool = False) -> float:
         """Return the seconds of stalls since a monotonic time, with a pause that has not been sampled yet."""
         now = time.monotonic()
         unsampled = min(self._measure_pause(now), now - moment)
-        return unsampled + sum(min(stalled, at - moment) for at, stalled in self._samples if at > moment)
+        samples = [(at, stopped if only_stops else stalled) for at, stalled, stopped in self._samples]
+        return unsampled + sum(min(seconds, at - moment) for at, seconds in samples if at > moment)
 
     def _measure_pause(self, now: float) -> float:
         """Return for how long the process or the machine was paused since the last sample; 0 if it is not overdue."""
@@ -75,12 +77,15 @@ class StallMeter:
         self._known = running
 
     def _measure(self, process: psutil.Process, passed: float) -> float:
+        """Return the delay of a process since the last sample; infinite if it is stopped."""
         try:
-            stopped = process.status() in _STOPPED
+            status = process.status()
         except psutil.Error:
             return 0.0
         before, self._delays[process.pid] = self._delays.get(process.pid, 0.0), _read_delay(process.pid)
-        return passed if stopped else max(self._delays[process.pid] - before, 0.0)
+        if status in _STOPPED:
+            return math.inf
+        return passed if status == psutil.STATUS_DISK_SLEEP else max(self._delays[process.pid] - before, 0.0)
 
 
 def _read_delay(pid: int) -> float:

@@ -9,8 +9,10 @@ request of a popup, and service workers.
 from __future__ import annotations
 
 import inspect
+import re
 from contextlib import suppress
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
@@ -51,28 +53,32 @@ def make_listener(handle: Callable[[Any], None]) -> Callable[[Any], None]:
 
 
 class HeaderInjection:
-    """Adds headers to the requests of a browser, which runs one journey at a time."""
+    """Adds headers to the requests of a browser, which runs one journey at a time, and blocks requests."""
 
-    def __init__(self, session: CDPSession) -> None:
-        self._session = session
+    def __init__(self, devtools: CDPSession) -> None:
+        self.devtools = devtools
         self._origins = Origins(frozenset())
+        self._block: tuple[str, ...] = ()
         self._take_headers: Callable[[], dict[str, str]] = dict
-        session.on("Fetch.requestPaused", make_listener(self._on_paused))
+        devtools.on("Fetch.requestPaused", make_listener(self._on_paused))
 
-    def start(self, origins: Origins, take_headers: Callable[[], dict[str, str]]) -> None:
+    def start(self, origins: Origins, take_headers: Callable[[], dict[str, str]], block: tuple[str, ...]) -> None:
         """Call `take_headers` for each request to the origins; they replace headers of the same name."""
         self._take_headers = take_headers
-        if origins != self._origins:
-            self._origins = origins
-            self._session.send("Fetch.enable", {"patterns": [{"urlPattern": f"{name}/*"} for name in origins.names]})
+        if (origins, block) != (self._origins, self._block):
+            self._origins, self._block = origins, block
+            patterns = [*(f"{name}/*" for name in origins.names), *block]
+            self.devtools.send("Fetch.enable", {"patterns": [{"urlPattern": pattern} for pattern in patterns]})
 
     def _on_paused(self, event: dict[str, Any]) -> None:
-        request = event["request"]
+        request, command = event["request"], "Fetch.continueRequest"
         answer: dict[str, Any] = {"requestId": event["requestId"]}
-        if self._origins.contains(request["url"]):
+        if any(fnmatchcase(request["url"], re.sub(r"[?\[]", r"[\g<0>]", pattern)) for pattern in self._block):
+            command, answer["errorReason"] = "Fetch.failRequest", "BlockedByClient"
+        elif self._origins.contains(request["url"]):
             added = {name.lower(): value for name, value in self._take_headers().items()}
             kept = {name: value for name, value in request["headers"].items() if name.lower() not in added}
             answer["headers"] = [{"name": name, "value": value} for name, value in {**kept, **added}.items()]
         # The page may have cancelled the request, or the browser may be gone, which the journey's next call shows.
         with suppress(Exception):
-            self._session.send("Fetch.continueRequest", answer)
+            self.devtools.send(command, answer)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from sightline_synthetics.journeys.observations import Kind, Role
@@ -11,9 +11,8 @@ from sightline_synthetics.results import Cause, Reason
 if TYPE_CHECKING:
     from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Observation
 
-STALLED_SHARE = 0.4
-"""From this share of a wait, the runner's own delays explain a timeout. A browser that waits for a site is idle, so
-that even on a busy machine it is delayed far less."""
+STOPPED_SHARE = 0.4
+"""From this share of a wait, a pause of the runner explains a timeout."""
 WAITING_SHARE = 0.5
 """From this share of a wait, unanswered requests explain a timeout."""
 CHECKED_NOTHING = "the journey checked nothing: it made no request"
@@ -33,6 +32,25 @@ class Judgement:
 
 def judge_try(seen: Observation) -> Judgement:
     """Return the cause of a try. An error answer of the target comes before everything else."""
+    judgement = _judge(seen)
+    if seen.exception is None:
+        return judgement
+    thrown = f"uncaught exception of the page: {seen.exception}"
+    if judgement.cause is Cause.PASSED:
+        return Judgement(Cause.FAILED, thrown, Reason.CONTENT) if "exception" in seen.fail_on else judgement
+    return replace(judgement, error=f"{judgement.error}\n{thrown}")
+
+
+def explain_by_runner(failure: Failure) -> str | None:
+    """Return why a wait in vain is the runner's fault, if it is."""
+    if failure.kind is Kind.ASSERTION or failure.settled:
+        return None
+    if failure.stopped_s >= STOPPED_SHARE * failure.window_s > 0:
+        return f"the runner was stopped for {failure.stopped_s:.1f} of {failure.window_s:.1f} s"
+    return "the runner is overloaded: a known good page did not work in time either" if failure.runner_slow else None
+
+
+def _judge(seen: Observation) -> Judgement:
     failure = seen.failure
     answer = _find_decisive_answer(seen)
     if answer is not None:
@@ -43,8 +61,9 @@ def judge_try(seen: Observation) -> Judgement:
         return Judgement(Cause.PASSED) if seen.answered else Judgement(Cause.SCRIPT_ERROR, CHECKED_NOTHING)
     if failure.kind is Kind.RUNNER:
         return Judgement(Cause.RUNNER_FAULT, failure.message)
-    if failure.kind in {Kind.MISUSE, Kind.EXCEPTION}:
-        return Judgement(Cause.SCRIPT_ERROR, f"error in the journey's code: {failure.message}")
+    if failure.kind in {Kind.MISUSE, Kind.EXCEPTION, Kind.SKIPPED}:
+        what = "the test skipped itself" if failure.kind is Kind.SKIPPED else "error in the journey's code"
+        return Judgement(Cause.SCRIPT_ERROR, f"{what}: {failure.message}")
     return _judge_failure(seen, failure)
 
 
@@ -60,7 +79,7 @@ def needs_second_try(seen: Observation) -> bool:
     if cause is Cause.FAILED:
         return not has_error_answer(seen) and _find_decisive_answer(seen) is None
     if cause is Cause.SCRIPT_ERROR:
-        return seen.kept_login and seen.failure is not None and seen.failure.kind is not Kind.MISUSE
+        return seen.kept_login and seen.failure is not None and seen.failure.kind not in {Kind.MISUSE, Kind.SKIPPED}
     return cause is Cause.RUNNER_FAULT
 
 
@@ -83,10 +102,8 @@ def has_error_answer(seen: Observation) -> bool:
 
 
 def _judge_failure(seen: Observation, failure: Failure) -> Judgement:
-    stalled = failure.stalled_s >= STALLED_SHARE * failure.window_s > 0
-    if failure.kind is not Kind.ASSERTION and stalled and not failure.settled:
-        times = f"{failure.stalled_s:.1f} of {failure.window_s:.1f} s"
-        return Judgement(Cause.RUNNER_FAULT, f"the runner was stopped or had no CPU for {times}\n{failure.message}")
+    if excuse := explain_by_runner(failure):
+        return Judgement(Cause.RUNNER_FAULT, f"{excuse}\n{failure.message}")
     if not seen.sent:
         return Judgement(Cause.SCRIPT_ERROR, f"{failure.message}\n{CHECKED_NOTHING}")
     if failure.kind is not Kind.ASSERTION and failure.waiting_s >= WAITING_SHARE * failure.window_s > 0:
@@ -110,12 +127,12 @@ def _find_decisive_answer(seen: Observation) -> ErrorAnswer | None:
     for answer in errors:
         asked_for = answer.role in {Role.PAGE, Role.API}
         # A page may work without one of its parts, so that those count only if the journey did not get through.
-        needed = answer.role is Role.PART and answer.own and kind is not None
+        needed = answer.role is Role.PART and answer.own and (kind is not None or "5xx" in seen.fail_on)
         if (asked_for or needed) and not _is_client_error(answer):
             return answer
     if seen.last_page in errors and seen.last_page is not None and seen.last_page.method == "GET":
         return seen.last_page
-    if kind in {None, Kind.MISUSE, Kind.RUNNER}:
+    if kind in {None, Kind.MISUSE, Kind.RUNNER, Kind.SKIPPED}:
         return None
     roles = {Role.PAGE, Role.API} if kind in {Kind.EXCEPTION, Kind.OWN_TIME} else {Role.PAGE, Role.API, Role.PART}
     recent = [answer for answer in errors if answer.recent and answer.role in roles]

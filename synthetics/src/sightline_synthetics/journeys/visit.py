@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import time
 from contextlib import contextmanager, nullcontext
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from playwright.sync_api import expect
 
@@ -16,9 +16,9 @@ from sightline_synthetics.results import StepResult
 from sightline_synthetics.secret_values import read_secret
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
-    from playwright.sync_api import Page
+    from playwright.sync_api import BrowserContext, Page
 
     from sightline_synthetics.journeys.channel import Channel
     from sightline_synthetics.journeys.network import Network
@@ -29,14 +29,18 @@ SHORTEST_WAIT_S = 10.0
 WAIT_SHARE = 1 / 3
 """An action or `expect` may wait for this share of the journey's budget, and at least `SHORTEST_WAIT_S`."""
 WAIT_ON_ERROR_PAGE_S = 1.0
+_PLAYWRIGHT_TIMEOUT_MS = 30_000
 
 
 class BrowserVisit:
     """One try of a journey in a page. `exhausted` is the limit that ended it, if one did."""
 
+    page: Page
+    context: BrowserContext
+
     def __init__(
         self,
-        page: Page,
+        contexts: Sequence[BrowserContext],
         *,
         target: str,
         headers: Mapping[str, str],
@@ -45,14 +49,15 @@ class BrowserVisit:
         network: Network,
         redactor: Redactor,
     ) -> None:
-        self.page, self.context, self.target = page, page.context, target
+        self._contexts, self.target = contexts, target
+        self._before: dict[Callable[[Any], None], float | None] = {}
         self.secrets: dict[str, str] = {}
         self.current_step: str | None = None
         self.traced = 0
         self.started = time.monotonic()
         self.exhausted: Limit | None = None
         self._headers = dict(headers)
-        self._channel, self._watchdog, self._network, self._redactor = channel, watchdog, network, redactor
+        self._channel, self._watchdog, self.network, self._redactor = channel, watchdog, network, redactor
         self._wait_s = self._longest_wait_s = float("inf")
 
     def url(self, path: str) -> str:
@@ -67,7 +72,7 @@ class BrowserVisit:
 
     def allow_status(self, *statuses: int) -> None:
         """Declare that these HTTP statuses are expected."""
-        self._network.allowed.update(map(int, statuses))
+        self.network.allowed.update(map(int, statuses))
 
     @contextmanager
     def step(self, name: str, *, budget_s: float | None = None) -> Iterator[None]:
@@ -77,8 +82,8 @@ class BrowserVisit:
         name = self._redactor.text(str(name))
         outer = self.current_step, self._headers
         self._headers = self._channel.ask(StepBegan(name))
-        began = self._network.step_started = time.monotonic()
-        self.current_step = self._network.step = name
+        began = self.network.step_started = time.monotonic()
+        self.current_step = self.network.step = name
         error = None
         try:
             with nullcontext() if budget_s is None else self.budget(f"the step `{name}`", budget_s, wait_s=budget_s):
@@ -88,16 +93,16 @@ class BrowserVisit:
             raise
         finally:
             self.current_step, self._headers = outer
-            self._network.step = self.current_step
+            self.network.step = self.current_step
             duration_ms, start_ms = (round(span * 1000, 1) for span in (time.monotonic() - began, began - self.started))
             self._channel.send(StepResult(name, duration_ms, error, start_ms))
 
     @contextmanager
-    def budget(self, subject: str, budget_s: float, *, wait_s: float | None = None) -> Iterator[None]:
-        """Fail the block if it takes longer than `budget_s`; each of its calls may wait for `wait_s`."""
+    def budget(self, subject: str, budget_s: float, *, wait_s: float = float("inf")) -> Iterator[None]:
+        """Fail the block if it takes longer than `budget_s`; each of its calls may wait for `wait_s`, if given."""
         outer_wait_s = self._wait_s
         with self._watchdog.limit(budget_s, f"{subject} took longer than its budget of {budget_s:g} s") as limit:
-            self._wait_s = wait_s or max(SHORTEST_WAIT_S, budget_s * WAIT_SHARE)
+            self._wait_s = wait_s
             self.update_timeouts(always=True)
             try:
                 yield
@@ -113,19 +118,33 @@ class BrowserVisit:
 
     def update_timeouts(self, *, always: bool = False) -> None:
         """Let no call wait beyond a budget. Until that is near, timeouts that the journey has set are left alone."""
-        limit = self._watchdog.find_nearest()
-        if limit is None or self._wait_s == float("inf"):
-            return
-        left_s = min(self._watchdog.compute_left(limit), self._longest_wait_s)
-        if always or left_s < self._wait_s:
-            timeout_ms = max(round(min(left_s, self._wait_s) * 1000), 1)  # 0 would mean none
-            self.context.set_default_timeout(timeout_ms)
-            expect.set_options(timeout=timeout_ms)
+        limit, wait_s = self._watchdog.find_nearest(), min(self._wait_s, self._longest_wait_s)
+        if limit is None or wait_s == float("inf"):
+            self.restore_timeouts()
+        elif (left_s := self._watchdog.compute_left(limit)) < wait_s or always:
+            timeout_ms = max(round(min(left_s, wait_s) * 1000), 1)  # 0 would mean none
+            # Playwright has no public way to read a timeout.
+            self._before.setdefault(_set_expect_timeout, getattr(expect, "_timeout", None))
+            for context in list(self._contexts):
+                self._before.setdefault(context.set_default_timeout, _PLAYWRIGHT_TIMEOUT_MS)
+            for set_timeout in list(self._before):
+                set_timeout(timeout_ms)
+
+    def restore_timeouts(self) -> None:
+        """Undo `update_timeouts`, for the rest of a test and for the next ones."""
+        before, self._before = self._before, {}
+        for set_timeout, timeout_ms in before.items():
+            set_timeout(timeout_ms)
 
     def stop_waiting(self) -> None:
         """Let the next calls fail soon, because the verdict is certain; they still name what is missing."""
         self._longest_wait_s = WAIT_ON_ERROR_PAGE_S
-        self.update_timeouts()
+        self.update_timeouts(always=True)
+
+    def resume_waiting(self) -> None:
+        """Undo `stop_waiting`."""
+        self._longest_wait_s = float("inf")
+        self.update_timeouts(always=True)
 
     def take_headers(self) -> dict[str, str]:
         """Return the headers for a request to the target, and count it."""
@@ -136,3 +155,7 @@ class BrowserVisit:
         """Call a journey or a login with what it asks for."""
         fixtures = {"visit": self, "page": self.page, "context": self.context, "base_url": self.target}
         function(*(fixtures[name] for name in list_fixtures(function)))
+
+
+def _set_expect_timeout(timeout_ms: float | None) -> None:
+    expect.set_options(timeout=timeout_ms)

@@ -11,7 +11,8 @@ import signal
 import threading
 import time
 import traceback
-from contextlib import contextmanager
+from collections import deque
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from itertools import islice
 from typing import TYPE_CHECKING, Any
@@ -28,6 +29,7 @@ GRACE_S = 0.6
 """Playwright's own timeout comes first if it can, because its error names what it waited for."""
 _REPEAT_TICKS = 5
 _GIVE_UP_TICKS = 15
+_MAX_CALLS = 200
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +43,7 @@ class Limit:
 
 
 class Watchdog:
-    """Enforces limits from a thread of its own. Create it in the main thread, after Playwright has started.
+    """Enforces limits from a thread of its own. Create it in the main thread.
 
     `on_tick` is called in that thread a few times a second, and `on_stuck` if the code cannot be interrupted.
     """
@@ -56,8 +58,8 @@ class Watchdog:
         """When the main thread last asked the browser for something other than to wait."""
         self._limits: list[Limit] = []
         self._main = greenlet.getcurrent()
-        self._loop = asyncio.get_running_loop()
-        self._loop.set_task_factory(self._create_task)
+        self.calls: deque[asyncio.Task[Any]] = deque(maxlen=_MAX_CALLS)
+        """The latest calls of the try."""
         self._pending: Limit | None = None
         self._working = threading.Event()
         self._ticking = threading.Lock()
@@ -65,10 +67,15 @@ class Watchdog:
         signal.signal(signal.SIGUSR1, self._on_signal)
         threading.Thread(target=self._watch, name="watchdog", daemon=True).start()
 
+    def follow_calls(self) -> None:
+        """Note the calls of the Playwright that has been started."""
+        asyncio.get_running_loop().set_task_factory(self._create_task)
+
     @contextmanager
     def watching(self) -> Iterator[None]:
         """Measure stalls and enforce limits within the block."""
         self.stalls.restart()
+        self.calls.clear()
         self._working.set()
         try:
             yield
@@ -126,7 +133,8 @@ class Watchdog:
             self._interrupt()
         else:
             # Playwright's event loop runs in a greenlet of its own, which an exception would end.
-            self._loop.call_soon_threadsafe(self._interrupt)
+            with suppress(RuntimeError):
+                asyncio.get_running_loop().call_soon_threadsafe(self._interrupt)
 
     def _interrupt(self) -> None:
         limit = self._pending
@@ -139,8 +147,10 @@ class Watchdog:
 
     def _create_task(self, loop: asyncio.AbstractEventLoop, code: Any, /, **options: Any) -> asyncio.Task[Any]:
         # Each call of Playwright's synchronous API is one task.
+        task = asyncio.Task(code, loop=loop, **options)
         if self.is_in_main():
+            self.calls.append(task)
             callers = {frame.f_code.co_name for frame, _ in islice(traceback.walk_stack(inspect.currentframe()), 6)}
             if "wait_for_timeout" not in callers:
                 self.last_call = time.monotonic()
-        return asyncio.Task(code, loop=loop, **options)
+        return task

@@ -6,67 +6,105 @@ Journeys run here and not in the runner, so that whatever they or the browser do
 from __future__ import annotations
 
 import gc
+import http.client
 import os
+import socket
 import sys
 import time
+from contextlib import suppress
 from multiprocessing.connection import Connection
 from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
-from playwright.sync_api import sync_playwright
-
-from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.attempt import Attempt
 from sightline_synthetics.journeys.channel import Channel
-from sightline_synthetics.journeys.messages import Done
+from sightline_synthetics.journeys.functions import Functions
+from sightline_synthetics.journeys.messages import Collect, Done, Order
+from sightline_synthetics.journeys.patching import wrap
 from sightline_synthetics.journeys.session import Session
 from sightline_synthetics.journeys.watchdog import Watchdog
 
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
 
 class Worker:
-    """Carries out the runner's orders until the runner kills it or is gone."""
+    """Carries out the runner's orders until the runner has no more, kills it or is gone."""
 
     def __init__(self, channel: Channel) -> None:
         self._channel = channel
-        self._playwright = sync_playwright().start()
-        self._watchdog = Watchdog()
-        self._attempt: Attempt | None = None
-        self._sleep = time.sleep
-        time.sleep = self._sleep_in_browser  # type: ignore[assignment] # see there
+        self.watchdog = Watchdog()
+        self.session = Session(channel, self.watchdog)
+        self.attempt: Attempt | None = None
+        wrap(time, "sleep", self._sleep_in_browser)
+        wrap(socket, "getaddrinfo", self._resolve)
+        wrap(http.client.HTTPConnection, "putrequest", self._request)
 
-    def serve(self) -> None:
-        """Take orders."""
-        gc.freeze()  # Playwright's modules need not be searched for garbage again and again
+    def serve(self, order: Order | None, run: Callable[[Attempt], Done]) -> None:
+        """Carry out this order and the following ones."""
+        gc.freeze()  # the modules need not be searched for garbage again and again
         gc.set_threshold(20_000)
-        session = None
-        while True:
-            order = self._channel.receive()
-            try:
-                session = session or Session(self._playwright, self._channel)
-            except SightlineError as error:
-                self._channel.send(Done(error=error))
-                continue
-            self._attempt = Attempt(order, session, self._channel, self._watchdog)
-            self._watchdog.on_tick, self._watchdog.on_stuck = self._attempt.tick, self._attempt.give_up
-            with self._watchdog.watching():
-                done = self._attempt.carry_out()
-            self._delete_artifacts()
+        while order is not None:
+            self.attempt = Attempt(order, self.session, self._channel, self.watchdog)
+            self.watchdog.on_tick, self.watchdog.on_stuck = self.attempt.tick, self.attempt.give_up
+            with self.watchdog.watching():
+                done = run(self.attempt)
+            if not self.session.recording:
+                self._delete_traces()
             self._channel.send(done)
+            order = self._channel.receive()
 
-    def _delete_artifacts(self) -> None:
+    def _delete_traces(self) -> None:
         """Delete Playwright's raw traces, which have the secrets, and which it keeps until the browser closes."""
         for folder in self._channel.scratch.glob("playwright-artifacts-*"):
             for parent, _, names in os.walk(folder):
                 for name in names:
-                    Path(parent, name).unlink(missing_ok=True)
+                    may_be_download = self.session.contexts and parent == str(folder) and "." not in name
+                    if not may_be_download:
+                        Path(parent, name).unlink(missing_ok=True)
 
-    def _sleep_in_browser(self, seconds: float) -> None:
+    def _sleep_in_browser(self, sleep: Callable[[float], None], seconds: float) -> None:
         """Replace `time.sleep`, during which the page's requests would wait for their headers."""
-        visit = self._attempt and self._attempt.visit
-        if visit and visit.context.pages and self._watchdog.is_in_main():
-            visit.context.pages[0].wait_for_timeout(seconds * 1000)
-        else:
-            self._sleep(seconds)
+        until = time.monotonic() + seconds
+        if self.watchdog.is_in_main() and self.attempt and (page := self.session.find_page()):
+            with suppress(Exception):  # the page may close meanwhile
+                page.wait_for_timeout(seconds * 1000)
+        sleep(max(until - time.monotonic(), 0))
+
+    def _resolve(self, resolve: Callable[..., Any], host: Any, port: Any, *args: Any, **options: Any) -> Any:
+        self._note_contact(host, port)
+        return resolve(host, port, *args, **options)
+
+    def _request(
+        self, put: Callable[..., None], client: http.client.HTTPConnection, *args: Any, **options: Any
+    ) -> None:
+        self._note_contact(client.host, client.port)  # on a connection that may be open already
+        put(client, *args, **options)
+
+    def _note_contact(self, host: object, port: object) -> None:
+        if self.attempt and self.watchdog.is_in_main():
+            network = self.attempt.network
+            network.contacted |= any(
+                network.origins.contains(f"{scheme}://{host}:{port}") for scheme in ("http", "https")
+            )
+
+
+def main(channel: Channel) -> None:
+    """Be the kind of worker that the first message asks for."""
+    first = channel.receive()
+    if isinstance(first, Collect):
+        from sightline_synthetics.suites.collection import Collection
+
+        channel.send(Collection(first, channel.scratch).run())
+    elif first.collected:
+        from sightline_synthetics.suites.execution import Execution
+
+        Execution(Worker(channel), first.collected.test.suite, first, channel.scratch).run()
+    else:
+        worker = Worker(channel)
+        worker.serve(first, Functions(worker.session, worker.watchdog).run)
+    channel.exit()
 
 
 if __name__ == "__main__":
-    Worker(Channel(Connection(int(sys.argv[1])), Path(sys.argv[2]))).serve()
+    main(Channel(Connection(int(sys.argv[1])), Path(sys.argv[2])))

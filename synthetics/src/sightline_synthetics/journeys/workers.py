@@ -9,7 +9,9 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from multiprocessing.connection import Connection
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -17,13 +19,17 @@ from typing import TYPE_CHECKING
 import psutil
 
 from sightline_synthetics.journeys.browser import kill_processes
-from sightline_synthetics.journeys.messages import Launched
+from sightline_synthetics.journeys.messages import Done, Launched
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Callable, Iterator, Mapping
 
-MOST_TRIES = 200
-"""A worker is replaced after this many tries, since the browser and its driver grow."""
+    from sightline_synthetics.journeys.model import Suite
+
+MAX_TRIES = 200
+MAX_AGE_S = 3600
+"""A worker is replaced after this many tries or seconds, since its processes grow and its fixtures get stale."""
+TEARDOWN_S = 20
 SILENCE_S = 10
 """A worker reports every second. If it does not for this long, it is frozen."""
 START_SILENCE_S = 60
@@ -34,21 +40,36 @@ class WorkerLostError(Exception):
     """A worker has ended, does not answer, or cannot be started."""
 
 
+@dataclass(frozen=True, slots=True)
+class Setup:
+    """What a worker cannot change once it runs. Only that of a suite has a `target`."""
+
+    ca_file: Path | None = None
+    suite: Suite | None = None
+    target: str = ""
+
+
 class WorkerProcess:
     """A process with a browser. It is used again only if `reusable` is set after a try."""
 
-    def __init__(self, environ: Mapping[str, str], ca_file: Path | None) -> None:
-        self.ca_file = ca_file
+    def __init__(self, environ: Mapping[str, str], setup: Setup, expires: float = 0.0) -> None:
+        self.setup, self.expires = setup, expires
         self.tries = 0
         self.reusable = False
-        self._heard = False
+        self._heard = self._waiting = False
+        try:
+            self._start(environ, setup.ca_file)
+        except (OSError, psutil.Error) as error:
+            raise WorkerLostError(f"cannot start a process for the browser: {error}") from error
+
+    def _start(self, environ: Mapping[str, str], ca_file: Path | None) -> None:
         self._scratch = _make_scratch(environ)
         ours, theirs = socket.socketpair()
         # The driver makes the requests of `page.request`, and those with client certificates.
         trust = {"NODE_EXTRA_CA_CERTS": str(ca_file)} if ca_file else {}
         with ours, theirs:
             # -P keeps files of the working directory, such as a journey `queue.py`, from replacing libraries.
-            command = [sys.executable, "-P", "-m", f"{__package__}.worker", str(theirs.fileno()), str(self._scratch)]
+            command = [sys.executable, "-uP", "-m", f"{__package__}.worker", str(theirs.fileno()), str(self._scratch)]
             self._process = subprocess.Popen(  # noqa: S603 - our own module
                 command,
                 env={**environ, **trust, "TMPDIR": str(self._scratch)},
@@ -66,6 +87,7 @@ class WorkerProcess:
         Raises:
             WorkerLostError: the process has ended.
         """
+        self._waiting = False
         try:
             self._connection.send(message)
         except OSError as error:
@@ -84,7 +106,7 @@ class WorkerProcess:
             message = self._connection.recv()
         except (EOFError, OSError) as error:
             raise WorkerLostError("the browser's process has ended") from error
-        self._heard = True
+        self._heard, self._waiting = True, isinstance(message, Done)
         if isinstance(message, Launched):
             # The browser is no descendant any more if its driver is killed.
             with suppress(psutil.Error):
@@ -99,16 +121,22 @@ class WorkerProcess:
         shutil.rmtree(self._scratch, ignore_errors=True)
 
     def close(self) -> None:
-        """Kill the process and close the connection."""
-        self.kill()
-        self._connection.close()
+        """Let a suite tear its fixtures down; then kill the process and close the connection."""
+        try:
+            if self.setup.suite and self._waiting:
+                with suppress(WorkerLostError, subprocess.TimeoutExpired):
+                    self.send(None)
+                    self._process.wait(TEARDOWN_S)
+        finally:
+            self.kill()
+            self._connection.close()
 
 
 class WorkerPool:
-    """At most `size` workers, which are started when they are needed."""
+    """At most `size` workers for functions and as many for tests, which are started when they are needed."""
 
-    def __init__(self, environ: Mapping[str, str], size: int) -> None:
-        self._environ = environ
+    def __init__(self, environ: Mapping[str, str], size: int, clock: Callable[[], float] = time.monotonic) -> None:
+        self._environ, self._clock = environ, clock
         self._size = size
         self._turns = threading.Semaphore(size)
         self._lock = threading.RLock()
@@ -123,13 +151,13 @@ class WorkerPool:
             yield
 
     @contextmanager
-    def borrow(self, ca_file: Path | None, *, fresh: bool) -> Iterator[WorkerProcess]:
+    def borrow(self, setup: Setup, *, fresh: bool) -> Iterator[WorkerProcess]:
         """Lend a worker for a try, within `take_turn`.
 
         Raises:
             WorkerLostError: the pool is closed, or no process can be started.
         """
-        worker = self._take(ca_file, fresh=fresh)
+        worker = self._take(setup, fresh=fresh)
         worker.reusable = False
         try:
             yield worker
@@ -137,14 +165,14 @@ class WorkerPool:
             worker.tries += 1
             with self._lock:
                 self._busy.discard(worker)
-                kept = worker.reusable and worker.tries < MOST_TRIES and not self.closed
+                kept = worker.reusable and worker.tries < MAX_TRIES and not self.closed
                 if kept:
                     self._idle.append(worker)
             if not kept:
                 worker.close()
 
     def close(self) -> None:
-        """Kill all workers."""
+        """End all workers; busy ones are killed."""
         with self._lock:
             self.closed = True
             idle, self._idle, busy = self._idle, [], list(self._busy)
@@ -153,21 +181,25 @@ class WorkerPool:
         for worker in idle:
             worker.close()
 
-    def _take(self, ca_file: Path | None, *, fresh: bool) -> WorkerProcess:
+    def _take(self, setup: Setup, *, fresh: bool) -> WorkerProcess:
+        with self._lock:
+            # Functions and tests do not take each other's workers, since each new session may have to log in.
+            peers = [other for other in (*self._idle, *self._busy) if bool(other.setup.suite) == bool(setup.suite)]
+            idle = [other for other in peers if other in self._idle]
+            stale = [other for other in idle if other.setup.suite != setup.suite or self._clock() >= other.expires]
+            fitting = [other for other in idle if other.setup == setup and other not in stale and not fresh][-1:]
+            if not (fitting or stale) and len(peers) >= self._size:
+                stale = idle[-1:]
+            self._idle = [other for other in self._idle if other not in (*stale, *fitting)]
+            self._busy.update(fitting)
+        for other in stale:
+            other.close()
+        if fitting:
+            return fitting[0]
         with self._lock:
             if self.closed:
                 raise WorkerLostError("the runner was stopped")
-            fitting = [] if fresh else [worker for worker in self._idle if worker.ca_file == ca_file]
-            if fitting:
-                worker = fitting[-1]
-                self._idle.remove(worker)
-            else:
-                if self._idle and len(self._idle) + len(self._busy) >= self._size:
-                    self._idle.pop().close()
-                try:
-                    worker = WorkerProcess(self._environ, ca_file)
-                except (OSError, psutil.Error) as error:
-                    raise WorkerLostError(f"cannot start a process for the browser: {error}") from error
+            worker = WorkerProcess(self._environ, setup, self._clock() + MAX_AGE_S)
             self._busy.add(worker)
             return worker
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
-from sightline_synthetics.schedule.directory import SOURCES, list_files
+from sightline_synthetics.schedule.directory import is_source, list_files
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
 
 LARGEST = 1024 * 1024
 """Kubernetes' limit for the data of a ConfigMap."""
-_SUFFIXES = SOURCES | {".pem", ".crt"}
 _PRIVATE_KEY = re.compile(rb"-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY-----")
 
 
@@ -40,7 +39,8 @@ def read_bundle(directory: Path, include: Sequence[str] = ()) -> Bundle:
     others, private, size = [], [], 0
     for file in list_files(directory):
         path = file.relative_to(directory).as_posix()
-        if not file.is_file() or (file.suffix not in _SUFFIXES and not any(fnmatchcase(path, one) for one in include)):
+        wanted = is_source(file) or file.suffix in {".pem", ".crt"} or any(fnmatchcase(path, one) for one in include)
+        if not file.is_file() or not wanted:
             others.append(path)
             continue
         try:

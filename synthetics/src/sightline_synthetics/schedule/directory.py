@@ -3,13 +3,19 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
 
-SOURCES = frozenset({".py", ".yaml", ".yml"})
+_PYTEST_CONFIGS = frozenset({"pytest.ini", "pytest.toml", "pyproject.toml", "tox.ini", "setup.cfg"})
+
+
+def is_source(file: Path) -> bool:
+    """Whether a file is code, YAML or pytest's configuration."""
+    return file.suffix in {".py", ".yaml", ".yml"} or file.name in _PYTEST_CONFIGS
 
 
 def list_files(directory: Path) -> Iterator[Path]:
@@ -29,23 +35,31 @@ class Watcher:
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
+        self._others: set[Path] = set()
         self._loaded = self._seen = self._look()
 
-    def has_changed(self) -> bool:
-        """Return True once for each edit, when two calls have found the same files: they may be half written."""
+    def has_changed(self, others: Iterable[Path] = ()) -> bool:
+        """Return True once for each edit, when two calls have found the same files: they may be half written.
+
+        `others` are more files to watch from now on.
+        """
+        added = set(others) - self._others
+        self._others |= added
+        self._loaded = _read_versions(added) | self._loaded
         before, self._seen = self._seen, self._look()
         if self._seen != before or self._seen == self._loaded:
             return False
         self._loaded = self._seen
         return True
 
-    def _look(self) -> list[tuple[Path, int, int, int]]:
-        found = []
-        for file in list_files(self._directory):
-            if file.suffix in SOURCES:
-                try:
-                    status = file.stat()
-                except OSError:
-                    continue
-                found.append((file, status.st_ino, status.st_size, status.st_ctime_ns))
-        return found
+    def _look(self) -> dict[Path, tuple[int, int, int]]:
+        return _read_versions({*filter(is_source, list_files(self._directory)), *self._others})
+
+
+def _read_versions(files: Iterable[Path]) -> dict[Path, tuple[int, int, int]]:
+    found = {}
+    for file in files:
+        with suppress(OSError):
+            status = file.stat()
+            found[file] = status.st_ino, status.st_size, status.st_ctime_ns
+    return found

@@ -25,7 +25,7 @@ def format_run(slot: Slot, result: RunResult) -> str:
     failed = next((f"{step.name}: " for step in result.steps if step.error), "")
     error = failed + result.error.strip().partition("\n")[0] if result.error else ""
     evidence = next((f"evidence: {path}" for name, path in result.evidence.items() if name.endswith(".zip")), "")
-    details = "  ".join(filter(None, (error, evidence, result.evidence_error)))
+    details = "  ".join(filter(None, (error, result.warning, evidence, result.evidence_error)))
     return f"{_begin(result.started_at, slot, result.cause)} {result.duration_ms / 1000:6.2f} s  {details}".rstrip()
 
 

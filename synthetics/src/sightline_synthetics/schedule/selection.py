@@ -27,6 +27,7 @@ class Plan:
     checks: Sequence[Check] = ()
     windows: Sequence[Window] = ()
     has_errors: bool = False
+    imported: Sequence[Path] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +44,7 @@ class Selection:
         Raises:
             SightlineError: the directory is missing; without a previous plan, also if a name is unknown.
         """
-        catalog = load_catalog(self.directory)
+        catalog = load_catalog(self.directory, runner.settings.target)
         console.findings(catalog.findings, catalog.sources)
         errors: list[SightlineError] = []
         if previous is None:
@@ -68,7 +69,7 @@ class Selection:
             console.notes(frame)
         if left_out := sorted({check.name for check in here} - {check.name for check in checks}):
             console.warn(f"not scheduled: {', '.join(left_out)}")
-        return Plan(checks, windows, bool(errors) or invalid or has_errors(catalog.findings))
+        return Plan(checks, windows, bool(errors) or invalid or has_errors(catalog.findings), catalog.imported)
 
 
 def _keep_runnable(checks: Sequence[Check], runner: Runner, errors: list[SightlineError]) -> list[Check]:

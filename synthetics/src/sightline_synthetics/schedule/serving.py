@@ -109,7 +109,7 @@ def serve(settings: ServeSettings, console: Console) -> ExitCode:
         service.start()
         for _ in _wait(signals):
             service.timer.recover()
-            if watcher.has_changed() or signals.reload:
+            if watcher.has_changed(plan.imported) or signals.reload:
                 signals.reload = False
                 plan = _reload(plan, settings, runner, console)
                 service.configure(plan)

@@ -1,0 +1,1 @@
+"""Runs the tests of a pytest suite as journeys. pytest and the suite are imported only in workers."""

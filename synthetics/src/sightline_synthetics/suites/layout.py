@@ -1,0 +1,58 @@
+"""Tells which files of a directory are pytest's, without running any."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_synthetics.schedule.directory import list_files
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+_TESTS = re.compile(rb"(?m)^[ \t]*(?:async )?def test|^class Test|^test_\w+ =")
+_PYTEST_FILE = re.compile(r"test_.*\.py|.*_test\.py|conftest\.py|pytest\.(?:ini|toml)")
+_DECLARES = re.compile(rb"(?<!mark\.)\bjourney\(|\bjourney as |\bJourney\(")
+_RELATIVE_IMPORT = re.compile(rb"(?m)^[ \t]*from \.")
+
+
+@dataclass(frozen=True, slots=True)
+class Layout:
+    """What a directory holds.
+
+    Args:
+        has_suite: whether pytest may find tests.
+        declaring: the files to search for `@journey`. Scripts beside a suite, such as `reset_db.py`, must not run.
+        loose: files with tests that pytest would not find by their names, or whose relative imports need a package.
+    """
+
+    has_suite: bool
+    declaring: tuple[Path, ...]
+    loose: tuple[Path, ...]
+
+
+def read_layout(directory: Path) -> Layout:
+    """Return the layout of a directory."""
+    # In the volume of a ConfigMap, folders are links.
+    folders = [directory, *(path for path in directory.glob("[!.]*") if path.is_symlink())]
+    texts = {file: _read_code(file) for folder in folders for file in list_files(folder)}
+    tests = {file for file, text in texts.items() if _PYTEST_FILE.fullmatch(file.name) or _TESTS.search(text)}
+    declares = {file for file, text in texts.items() if _DECLARES.search(text)}
+    top = [file for file in sorted(directory.glob("[!_.]*.py")) if file.name != "conftest.py"]
+    declaring = [file for file in top if not tests or file in declares or (declares and file not in tests)]
+    is_package = directory / "__init__.py" in texts
+    loose = [
+        file
+        for file in top
+        if file in tests
+        and (not _PYTEST_FILE.fullmatch(file.name) or (not is_package and _RELATIVE_IMPORT.search(texts[file])))
+    ]
+    return Layout(bool(tests), tuple(declaring), tuple(loose))
+
+
+def _read_code(file: Path) -> bytes:
+    try:
+        return file.read_bytes() if file.suffix == ".py" and file.is_file() else b""
+    except OSError:
+        return b""  # the import reports it
