@@ -1,4 +1,4 @@
-"""What surrounds a journey's steps: the options of its browser, and downloads."""
+"""What surrounds a journey's steps: the options of its browser, downloads, and the fixtures of pytest."""
 
 from __future__ import annotations
 
@@ -43,6 +43,48 @@ def requests(page):
     page.request.patch("/api", data="text")
     page.request.post("/api", form={"a": "b ä&"}, params={"q": "c d"})
     page.request.get("/api/moved")
+"""
+CONFTEST = """
+import os, pytest
+
+@pytest.fixture
+def word():
+    return os.environ["GATE"]
+"""
+SUITE = """
+import pytest
+from playwright.sync_api import expect
+
+def look(page):
+    page.goto("/")
+    expect(page.locator("h1")).to_have_text("Orders")
+
+@pytest.mark.journey(retry=False, block=["*://ads.example/*"])
+def test_plain(page):
+    look(page)
+
+@pytest.mark.journey(fail_on=["5xx"], block=["*.png"])
+def test_rules(page):
+    look(page)
+
+def test_fixture(page, word):
+    look(page)
+    page.fill("input", word)
+
+def test_second_browser(page, browser):
+    look(browser.new_page())
+
+@pytest.mark.browser_context_args(storage_state={"cookies": [{"name": "a", "value": "b", "url": "http://127.0.0.1"}]})
+def test_state(page):
+    look(page)
+
+class TestGerman:
+    @pytest.fixture
+    def browser_context_args(self, browser_context_args):
+        return {**browser_context_args, "locale": "de-DE", "extra_http_headers": {"X-Monitor": "yes"}}
+
+    def test_it(self, page):
+        look(page)
 """
 
 
@@ -103,3 +145,27 @@ def test_a_multistep_test_sends_what_playwright_sent(compiled: Any) -> None:
     assert seen[:6] == seen[6:]
     compiled.routes["/api"] = (200, {}, b'{"count": "1"}')
     assert not passes(compiled.tests["requests"], **SECRETS)
+
+
+@pytest.mark.extended
+def test_what_only_pytest_does_is_never_exact(tmp_path: Any) -> None:
+    (tmp_path / "pytest.ini").write_text("[pytest]\naddopts = -p no:inline_snapshot")  # it has an autouse fixture
+    (tmp_path / "conftest.py").write_text(CONFTEST)
+    (tmp_path / "test_orders.py").write_text(SUITE)
+    with serve_http({"/": PAGE}) as site:
+        tests, reports = compile_all(tmp_path, site.url)
+    assert {
+        name: (report["status"], report["steps"][0]["fidelity"], *(item["what"] for item in report["settings"]))
+        for name, report in reports.items()
+    } == {
+        "plain": ("live", "exact"),
+        "rules": ("paused", "approximated", "fail_on", "block"),
+        "fixture": ("paused", "unsupported", "fixture word"),
+        "second-browser": ("paused", "unsupported"),
+        "state": ("paused", "approximated", "context.storage_state", "fixture browser_context_args"),
+        "german-it": ("live", "approximated", "context.locale", "fixture browser_context_args"),
+    }
+    options = [tests[name]["options"] for name in ("plain", "rules")]
+    assert [one.get("blockedRequestPatterns") for one in options] == [["*://ads.example/*"], None]
+    assert [one["retry"]["count"] for one in options] == [0, 1]
+    assert tests["german-it"]["config"]["request"]["headers"] == {"x-monitor": "yes"}

@@ -24,6 +24,8 @@ _HANDLED = frozenset({
     "no_default_viewport", "selector_engines", "test_id_attribute_name", "viewport",
 })  # fmt: skip
 _OF_DEVICES = frozenset({"device_scale_factor", "has_touch", "is_mobile", "screen", "user_agent"})
+_MATCH_PATTERN = re.compile(r"(?:\*|https?)://(?:\*|(?:\*\.)?[^/*]+)/.*")
+"""Datadog blocks by the match patterns of Chrome's extensions."""
 _DEFAULT_VIEWPORT = {"width": 1280, "height": 720}
 _EXAMPLE_UUID = "00000000-0000-4000-8000-000000000000"
 
@@ -35,11 +37,15 @@ def compile_journey(journey: Journey, observed: Mapping[str, Any], destination: 
     variables = [
         {"type": "text", "name": name, "pattern": "{{ uuid }}", "example": _EXAMPLE_UUID} for name in observed["uuids"]
     ]
-    settings = [*_list_access(journey, observed["context"])]
+    settings = [*_list_access(journey, observed["context"]), *_list_surroundings(journey)]
+    if settings:
+        note = approximated("settings", f"it may act differently: see {', '.join(item.what for item in settings)}")
+        report = tuple(StepReport(step.name, (*step.items, note)) for step in report)
     if observed["uses_page"]:
         start = next((step for step in steps if step["type"] not in {"runApiTest", "wait"}), None)
         if start is None or start["type"] != "goToUrl":
-            return Compiled(name=journey.name, error="its first page is not opened by a compiled `goto`", steps=report)
+            error = "its first page is not opened by a compiled `goto`; that of a fixture is not recorded"
+            return Compiled(name=journey.name, error=error, steps=report)
         if not any(step["type"].startswith(("assert", "runApiTest")) for step in steps):
             return Compiled(name=journey.name, error="none of its checks can be compiled; use `expect`", steps=report)
         address = start["params"]["value"]
@@ -53,7 +59,7 @@ def compile_journey(journey: Journey, observed: Mapping[str, Any], destination: 
         return Compiled(name=journey.name, error="none of its requests can be compiled", steps=report)
     secrets = tuple(observed["secrets"])
     compiled = Compiled(name=journey.name, body=body, steps=report, settings=tuple(settings), secrets=secrets)
-    return complete(journey, compiled, destination, address=address, retry=True)
+    return complete(journey, compiled, destination, address=address, retry=journey.retry)
 
 
 def _write_browser_test(journey: Journey, observed: Mapping[str, Any], start: Json, variables: list[Json]) -> Json:
@@ -63,6 +69,8 @@ def _write_browser_test(journey: Journey, observed: Mapping[str, Any], start: Js
     options = {"device_ids": [f"chrome.{device}"], "initialNavigationTimeout": start.get("timeout", timeout)}
     if observed["context"].get("ignoreHTTPSErrors"):
         options["ignoreServerCertificateError"] = True
+    if patterns := list(filter(_MATCH_PATTERN.fullmatch, journey.block)):
+        options["blockedRequestPatterns"] = patterns
     # Datadog opens the first page by itself. After requests, which may prepare it, it is opened again.
     rest = steps[1:] if steps[0] is start else steps
     request = {"method": "GET", "url": start["params"]["value"], **observed["access"]}
@@ -80,6 +88,21 @@ def _list_browser_settings(journey: Journey, body: Json, observed: Mapping[str, 
         yield approximated("device", f"{journey.device or 'the viewport'} becomes Datadog's nearest device, {device}")
     if observed["has_step_budgets"]:
         yield approximated("budget_s", "a step's budget is the timeout of each of its parts, not of their sum")
+
+
+def _list_surroundings(journey: Journey) -> Iterator[Item]:
+    for name in journey.test.fixtures if journey.test else ():
+        if name in {"base_url", "browser_context_args", "browser_type_launch_args"}:
+            yield approximated(f"fixture {name}", "it does not run at Datadog; a proxy that it sets is left out")
+        else:  # it may log in, mock a payment or clean up
+            yield unsupported(f"fixture {name}", "what it does is not recorded; do that in the test", needed=True)
+    if journey.fail_on:
+        yield unsupported("fail_on", "Datadog fails a test only if a step fails")
+    for pattern in journey.block:
+        if not _MATCH_PATTERN.fullmatch(pattern):
+            yield unsupported("block", f"Datadog cannot read `{pattern}`; write `*://HOST/PATH`", needed=True)
+        elif "://*." in pattern:
+            yield approximated("block", f"at Datadog, `{pattern}` also blocks the domain itself")
 
 
 def _list_access(journey: Journey, context: Json) -> Iterator[Item]:

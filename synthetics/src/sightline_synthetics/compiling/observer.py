@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 _CLASSES = (
     "Page", "Frame", "Locator", "Keyboard", "Mouse", "Touchscreen", "ElementHandle", "BrowserContext",
-    "LocatorAssertions", "PageAssertions", "APIResponseAssertions", "APIResponse",
+    "LocatorAssertions", "PageAssertions", "APIResponseAssertions", "APIResponse", "Browser", "APIRequest",
 )  # fmt: skip
 _ONLY_DESCRIBE = frozenset({
     "locator", "filter", "nth", "and_", "or_", "describe", "frame", "frame_locator", "within", "text", "body",
@@ -56,6 +56,8 @@ class Observer:
         self._python = PythonTrace(self._record_unseen, self._record_assert)
         self._patches = ExitStack()
         self._busy = False
+        self._options = dict(visit.context._impl_obj._options)  # noqa: SLF001 - no public way back
+        self._options |= {"storageState": True} if any(visit.context.storage_state().values()) else {}
 
     def __enter__(self) -> Self:
         for kind in (*(getattr(sync_api, name) for name in _CLASSES), type(self._visit.page.clock)):
@@ -78,10 +80,9 @@ class Observer:
     def data(self) -> dict[str, Any]:
         """Return the `Translation` as JSON, and the options of the browser's context."""
         values = Values(self._visit.target, self._visit.secrets, list(self._python.sources.values()))
-        options = self._visit.context._impl_obj._options  # noqa: SLF001 - no public way back
         # Only these values, because the others may be secret.
-        public = {name: value if name == "viewport" else bool(value) for name, value in options.items()}
-        return {**asdict(translate(self._events, values, options)), "context": public}
+        public = {name: value if name == "viewport" else bool(value) for name, value in self._options.items()}
+        return {**asdict(translate(self._events, values, self._options)), "context": public}
 
     def _patch(self, holder: object, name: str, value: object) -> None:
         before = vars(holder).get(name, _ABSENT)

@@ -65,7 +65,7 @@ class PythonTrace:
         return None
 
     def _read(self, file: str) -> None:
-        """Read a file, and those beside it that it imports: it may use nothing but their constants."""
+        """Read a file, those beside it that it imports, and those of its fixtures: its values may come from them."""
         if file in self.sources:
             return
         linecache.checkcache(file)
@@ -74,8 +74,8 @@ class PythonTrace:
         except SyntaxError:  # it has been edited since it was imported
             source = Source()
         self.sources[file] = source
-        for module in source.imports:
-            helper = Path(file).parent / f"{module.replace('.', '/')}.py"
+        helpers = [Path(file).parent / f"{module.replace('.', '/')}.py" for module in source.imports]
+        for helper in (*helpers, *(folder / "conftest.py" for folder in Path(file).parents)):
             if helper.is_file():
                 self._read(str(helper))
 
