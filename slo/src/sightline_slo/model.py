@@ -103,6 +103,16 @@ Sli = Events | Ratio | TimeSlice | Monitors
 
 
 @dataclass(frozen=True, slots=True)
+class Requests:
+    """The requests that an SLI counts, by patterns such as `GET /api/*`. Without `within_s`, failed ones are bad."""
+
+    service: str
+    within_s: float | None
+    included: tuple[str, ...] = ()
+    excluded: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class Window:
     """A burn-rate alert, with a long and a short window.
 
@@ -236,6 +246,7 @@ class Slo:
         datadog_ids: the existing objects that it was imported from: the ID of `slo`, of each monitor by its key without
             the SLO's, such as `page-fast`, and of each correction, such as `correction-1`.
         traffic_alert: the alert on missing events; only SLIs that count events have one.
+        requests: what an `http` or `apm` SLI counts, for those who measure it without its queries.
     """
 
     service: str
@@ -261,6 +272,7 @@ class Slo:
     suppressions: tuple[Suppression, ...] = ()
     datadog_ids: Mapping[str, str] = field(default_factory=dict)
     traffic_alert: TrafficAlert | None = None
+    requests: Requests | None = field(default=None, compare=False)
 
     @property
     def places(self) -> Places:

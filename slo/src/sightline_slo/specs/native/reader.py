@@ -11,7 +11,7 @@ from sightline_slo.specs import codes
 from sightline_slo.specs.common import locate_labels, read_tests
 from sightline_slo.specs.native import alerting
 from sightline_slo.specs.native.maintenance import read_maintenance
-from sightline_slo.specs.native.sli import read_sli
+from sightline_slo.specs.native.sli import read_requests, read_sli
 from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec
 from sightline_slo.specs.variables import fill
 
@@ -54,6 +54,7 @@ def _slo(spec: Written[FileSpec], slo: SloSpec, context: Context) -> Slo | None:
         labels=labels,
         sli=sli,
         kind=kind,
+        requests=read_requests(slo.sli, head.service),
         alert_name=slo.alerting.name or slo.name,
         alerts=alerting.read_alerts(slo.alerting),
         windows=windows,

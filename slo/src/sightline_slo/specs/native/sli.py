@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import parse_seconds
-from sightline_slo.model import Backend, Events, Monitors, Query, Ratio, TimeSlice
+from sightline_slo.model import Backend, Events, Monitors, Query, Ratio, Requests, TimeSlice
 from sightline_slo.specs import codes
 from sightline_slo.specs.native import apm, telemetry
 from sightline_slo.specs.plugins import PluginError, make_query
@@ -37,6 +37,15 @@ def read_sli(spec: Spec[Any], slo: SloSpec, service: str, labels: Mapping[str, s
         ratio = call_plugin(spec, part.plugin, describe_slo(service, slo.name, slo.objective), labels, context.plugins)
         return "plugin", None if ratio is None else {Backend.PROMETHEUS: ratio}
     return _read_queries(spec, part)
+
+
+def read_requests(part: SliSpec, service: str) -> Requests | None:
+    """Return the requests that an SLI counts; None if it does not name them."""
+    if (http := part.http) is not None:
+        included = (f"{http.method or '*'} {http.route or '*'}",) if http.method or http.route else ()
+        return Requests(http.service or service, http.within, included)
+    spans = part.apm
+    return spans and Requests(spans.service or service, spans.within, spans.resources, spans.exclude_resources)
 
 
 def _read_queries(spec: Spec[Any], part: SliSpec) -> Measured:
