@@ -101,3 +101,19 @@ def test_a_run_without_users_misses_the_rest(pacer: Pacer, missed: int) -> None:
     pacer.take()
     pacer.abandon(0.1)
     assert pacer.missed == missed
+
+
+@pytest.mark.parametrize("name", SHAPES)
+def test_missed_visits_are_collected_with_their_due_times(name: str) -> None:
+    free, busy = (Pacer(Shape.of(name, 7, 13), 13, index=1, workers=3) for _ in range(2))
+    busy.wait(5)
+    busy.wait(9)
+    assert [due for due, _ in busy.collect_missed()] == pytest.approx([time for time, _ in follow(free, until=8)])
+    assert not busy.collect_missed()
+
+
+def test_a_billion_missed_visits_are_collected_in_groups() -> None:
+    pacer = Pacer(Shape.of("steady", 10**9, 0))
+    pacer.wait(2)
+    counts = [count for _, count in pacer.collect_missed()]
+    assert (len(counts), sum(counts)) == (200, 10**9)

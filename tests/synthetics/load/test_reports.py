@@ -62,7 +62,7 @@ def test_odd_text_stays_text_in_each_report(tmp_path: Path) -> None:
     assert {log.visible(ODD), "12.50", "failed"} <= set(texts)
     [row] = csv.DictReader((tmp_path / "endpoints.csv").read_text().splitlines())
     assert (row["name"], row["p95_ms"]) == ("'" + log.visible(ODD), "12.5")
-    assert (tmp_path / "timeline.csv").read_text().split()[1:] == ["0,3.0,1.0,0,0,,", "1,3.0,0.0,1,1,12.5,12.5"]
+    assert (tmp_path / "timeline.csv").read_text().split()[1:] == ["0,3.0,1.0,0,0,,,0", "1,3.0,0.0,1,1,12.5,12.5,0"]
     assert json.loads((tmp_path / "report.json").read_text())["data"]["endpoints"][0]["name"] == ODD
     text = as_text(run, judge(run))
     assert not log.has_commands(text)
@@ -98,3 +98,17 @@ def test_a_service_ignores_other_baggage(baggage: str) -> None:
 def test_only_the_target_is_marked(url: str) -> None:
     headers: dict[str, str] = {}
     assert (Marks("run", ("https://shop.test",), "token").apply(url, headers), headers) == ("", {})
+
+
+def test_a_passing_run_shows_its_thresholds_and_late_visits(tmp_path: Path) -> None:
+    tally = Tally()
+    tally.add_visit(0, 0.001)
+    tally.add_visit(0, 0.07)
+    tally.add_request(0, "GET", "/", 80)
+    run = Run(LoadSettings(rate=2, thresholds=("/: max < 1s",), report=str(tmp_path)), tally)
+    write_reports(run, judge(run))
+    text = as_text(run, judge(run))
+    assert "held       p95 <= 1500 ms: 80 ms for all requests\nheld       /: max < 1s: 80 ms for /\n" in text
+    for shown in (text, (tmp_path / "report.html").read_text(), (tmp_path / "report.json").read_text()):
+        assert "1 of 2 visits started late, by up to 70 ms" in shown
+    assert next(csv.DictReader((tmp_path / "timeline.csv").read_text().split()))["late_visits"] == "1"

@@ -11,7 +11,7 @@ from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.tally import Tally, Visits
 from sightline_synthetics.load.thresholds import parse_limit
-from sightline_synthetics.load.verdict import Run, Worker, judge
+from sightline_synthetics.load.verdict import Run, Worker, find_clear_failure, judge
 
 
 def measure(*thresholds: str) -> Run:
@@ -111,3 +111,24 @@ def test_a_run_without_answers_says_whose_fault_that_is() -> None:
     idle, hanging, broken = Tally(), Tally(visits=Visits(1, unfinished=1)), Tally()
     broken.exceptions.add("team.py:3", "KeyError: 'id'")
     assert [judge(Run(LoadSettings(), tally)).code for tally in (idle, hanging, broken)] == [3, 1, 2]
+
+
+@pytest.mark.parametrize("threshold", ["fail_ratio <= 5%", "p95 <= 100ms"])
+@pytest.mark.parametrize(
+    ("bad", "requests", "ends"), [(5, 5, False), (11, 11, True), (60, 1000, False), (80, 1000, True)]
+)
+def test_only_a_clear_failure_ends_a_run(threshold: str, bad: int, requests: int, *, ends: bool) -> None:
+    """An endpoint that has had no request yet does not."""
+    tally = Tally()
+    for number in range(requests):
+        tally.add_request(0, "GET", "/", 200 if number < bad else 1, error="500" * (number < bad))
+    settings = LoadSettings(max_fail_ratio=1, thresholds=(threshold, "/later: max < 1s"))
+    assert bool(find_clear_failure(Run(settings, tally))) == ends
+
+
+def test_a_target_that_hangs_ends_a_run() -> None:
+    assert find_clear_failure(Run(LoadSettings(), Tally(visits=Visits(8, 92)))) == "92 of 100 visits missed"
+
+
+def test_an_aborted_run_fails_even_if_its_last_requests_made_up_for_it() -> None:
+    assert judge(replace(measure(), aborted="ended early")).code is ExitCode.NO

@@ -27,6 +27,7 @@ from sightline_synthetics.load.supervisor import supervise
 
 _STDERR = 2
 _DEFAULT = LoadSettings()
+_EXISTING = click.Path(exists=True)
 
 
 def _read_address(_context: click.Context, _option: click.Parameter, text: str) -> tuple[str, int]:
@@ -122,6 +123,16 @@ def load() -> None:
     type=FiniteRange(0, 1),
     help="Maximum share of visits that are due but not started, 0 to 1.",
 )
+@click.option("--abort-on-fail", is_flag=True, help="End the run as soon as a threshold is clearly exceeded.")
+@click.option("--abort-after", type=DurationOption(0), help="Earliest end by --abort-on-fail. Default: 10s.")
+@click.option("--slo", "slos", multiple=True, type=_EXISTING, metavar="SPEC", help="Thresholds from SLOs. Repeatable.")
+@click.option("--slo-service", metavar="NAME", help="The target's service, if the SLOs are about several.")
+@click.option("--var", "slo_vars", multiple=True, metavar="NAME=VALUE", help="Set a variable of the SLOs. Repeatable.")
+@click.option("--baseline", type=_EXISTING, metavar="REPORT", help="Fail on a regression from this report.")
+@click.option(
+    "--tolerance", default=_DEFAULT.tolerance, show_default=True, type=FiniteRange(0, 1),
+    help="Share by which the run may be worse than --baseline, beyond the noise.",
+)  # fmt: skip
 @_PROCESSES
 @click.option(
     "--workers",

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
 
 LATE_S = 1.0
 """How late a visit may start. Later ones are missed: catching up would be a burst that nobody asked for."""
+_MAX_GROUPS = 200
 
 
 @dataclass(slots=True)
@@ -36,6 +37,7 @@ class Pacer:
     missed: int = 0
     _taken: int = 0
     _slot: int = 0
+    _uncollected: int = 0
 
     def __post_init__(self) -> None:
         """Begin with this worker's first visit."""
@@ -47,11 +49,24 @@ class Pacer:
             return None
         if self.shape is None:
             return None if self.duration_s and now >= self.duration_s else 0.0
-        self.missed += self._skip(now - LATE_S)
+        skipped = self._skip(now - LATE_S)
+        self.missed += skipped
+        self._uncollected += skipped
         due = self.shape.find_time(self._slot)
         if math.isinf(due):
             return self.duration_s - now if now < self.duration_s else None
         return max(due - now, 0.0)
+
+    def find_due(self, now: float) -> float:
+        """Return when the next visit is or was due."""
+        return self.shape.find_time(self._slot) if self.shape else now
+
+    def collect_missed(self) -> list[tuple[float, int]]:
+        """Return, once, when the visits missed since the last `take` were due, and how many; many are grouped."""
+        count, self._uncollected = self._uncollected, 0
+        size, shape = count // _MAX_GROUPS + 1, self.shape
+        groups = range(count, 0, -size)
+        return [(shape.find_time(self._slot - back * self.workers), min(size, back)) for back in groups if shape]
 
     def take(self) -> int:
         """Start the visit that is due; return its number in the plan of all workers."""
@@ -62,7 +77,7 @@ class Pacer:
 
     def abandon(self, now: float) -> None:
         """Count all visits that are still planned as missed, because no user is left."""
-        left = len(range(self._number, self.limit, self.workers))
+        left, self._uncollected = len(range(self._number, self.limit, self.workers)), 0
         if self.shape is not None and (self.duration_s or not self.limit):
             # An endless run has missed at least its next visit.
             due = self._skip(self.duration_s) if self.duration_s else max(self._skip(now), 1)

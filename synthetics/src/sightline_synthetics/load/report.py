@@ -18,7 +18,9 @@ if TYPE_CHECKING:
     from sightline_synthetics.load.verdict import Run, Verdict
 
 _SHOWN_ENDPOINTS = 30
+_SHOWN_LINES = 50
 _SHOWN_ERRORS = 5
+_VISITS = ("asked", "started", "missed", "unfinished", "late", "late_by_generator", "max_delay_s")
 
 
 def render(run: Run, verdict: Verdict) -> str:
@@ -40,7 +42,7 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
         "ledger": None if run.bought is None else settings.ledger,
         "requests": _sum_up(tally.sum_all()),
         "rate": {"peak": settings.rate, "shape": settings.shape, "reached": verdict.rate_reached},
-        "visits": {name: getattr(visits, name) for name in ("asked", "started", "missed", "unfinished")},
+        "visits": {name: round(getattr(visits, name), 4) for name in _VISITS},
         "endpoints": [
             {"method": method, "name": name, **_sum_up(timings)}
             for (method, name), timings in sorted(tally.endpoints.items())
@@ -67,6 +69,8 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
         "bought": None if run.bought is None else run.bought.as_json(),
         "held": not verdict.reasons,
         "reasons": list(verdict.reasons),
+        "notes": list(verdict.notes),
+        "aborted": bool(run.aborted),
         "exit_code": int(verdict.code),
     }
 
@@ -83,6 +87,7 @@ def list_intervals(run: Run) -> list[dict[str, Any]]:
                 "second": start,
                 "asked_rate": round((due[1] - due[0]) / step, 3) if due else None,
                 "visit_rate": round(counted.visits / step, 3),
+                "late_visits": counted.late,
                 "requests": counted.requests,
                 "failures": counted.failures,
                 "mean_ms": round(counted.sum_ms / counted.requests, 2) if counted.requests else None,
@@ -90,6 +95,19 @@ def list_intervals(run: Run) -> list[dict[str, Any]]:
             }
         )
     return rows
+
+
+def list_checks(run: Run, verdict: Verdict) -> list[dict[str, str]]:
+    """Return the result of each threshold in words, also of the two that every run has."""
+    return [
+        {
+            "threshold": check.limit.text,
+            "endpoint": check.endpoint or "all requests",
+            "measured": "nothing" if check.measured is None else check.limit.format_value(check.measured),
+            "result": "failed" if check.reason else "held",
+        }
+        for check in (*run.settings.overall.check(run.tally.sum_all()), *verdict.checks)
+    ]
 
 
 def describe_load(run: Run) -> str:
@@ -106,6 +124,7 @@ def as_text(run: Run, verdict: Verdict) -> str:
     """Return the report as text."""
     outcome, settings = verdict.outcome, run.settings
     times = f"p50 {format_ms(outcome.p50_ms)}, p95 {format_ms(outcome.p95_ms)}, p99 {format_ms(outcome.p99_ms)}"
+    held = [row for row in list_checks(run, verdict) if row["result"] == "held"]
     lines = [
         *_tabulate_endpoints(run),
         f"run        {settings.run_id} (in traces: {load_runs.KEY})",
@@ -117,6 +136,8 @@ def as_text(run: Run, verdict: Verdict) -> str:
             for endpoint, error, count, trace in run.tally.failures.rank()[:_SHOWN_ERRORS]
         ),
         *([f"reports    {settings.report}"] if settings.report else []),
+        *_label("held", ["{threshold}: {measured} for {endpoint}".format_map(row) for row in held]),
+        *_label("note", list(verdict.notes)),
         *(f"{'threshold' if reason in verdict.exceeded else 'problem':<11}{reason}" for reason in verdict.reasons),
         f"result     {name_result(verdict)}",
     ]
@@ -126,6 +147,11 @@ def as_text(run: Run, verdict: Verdict) -> str:
 def name_result(verdict: Verdict) -> str:
     """Return the verdict in a word or two."""
     return {0: "passed", 1: "failed", 2: "no answer", 3: "nothing sent", 130: "interrupted"}[verdict.code]
+
+
+def _label(label: str, lines: list[str]) -> list[str]:
+    more = [f"and {len(lines) - _SHOWN_LINES} more; see --json or --report"] if lines[_SHOWN_LINES:] else []
+    return [f"{label:<11}{line}" for line in lines[:_SHOWN_LINES] + more]
 
 
 def _sum_up(timings: Timings) -> dict[str, Any]:

@@ -26,7 +26,7 @@ _ENDPOINT = (
     "method", "name", "requests", "failures", "fail_ratio", "p50_ms", "p95_ms", "p99_ms", "mean_ms", "max_ms",
     "slowest_trace_id",
 )  # fmt: skip
-_INTERVAL = ("second", "asked_rate", "visit_rate", "requests", "failures", "mean_ms", "max_ms")
+_INTERVAL = ("second", "asked_rate", "visit_rate", "requests", "failures", "mean_ms", "max_ms", "late_visits")
 
 
 def require_folder(settings: LoadSettings) -> None:

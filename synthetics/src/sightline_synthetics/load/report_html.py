@@ -6,7 +6,7 @@ from html import escape
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs import log
-from sightline_synthetics.load.report import describe_load, name_result
+from sightline_synthetics.load.report import describe_load, list_checks, name_result
 from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
@@ -20,7 +20,7 @@ _STYLE = """
 body { font: 15px/1.5 system-ui, sans-serif; max-width: 68rem; margin: 2rem auto; padding: 0 1rem }
 h1, p, li, td { overflow-wrap: anywhere } h2 { font-size: 1.1rem; margin: 2rem 0 .5rem }
 .good { color: var(--good) } .bad { color: var(--bad) }
-table { border-collapse: collapse; width: 100% }
+table { border-collapse: collapse; width: 100% } div { overflow-x: auto } td:not(.number) { min-width: 3.5rem }
 th, td { text-align: left; padding: .3rem .6rem; border-bottom: 1px solid var(--line) }
 .number { text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums }
 svg { width: 100% } svg text { fill: currentColor; font-size: 12px } svg line { stroke: var(--line) }
@@ -34,15 +34,7 @@ _TIMES = {"p50_ms": "p50, ms", "p95_ms": "p95, ms", "p99_ms": "p99, ms", "max_ms
 def as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
     """Return the page; `data` is the JSON report with its timeline."""
     run_id, timeline = _show(run.settings.run_id), data["timeline"]
-    checks = [
-        {
-            "threshold": each.limit.text,
-            "endpoint": each.endpoint or "all requests",
-            "measured": "nothing" if each.measured is None else each.limit.format_value(each.measured),
-            "result": "failed" if each.reason else "held",
-        }
-        for each in verdict.checks
-    ]
+    checks = list_checks(run, verdict)
     endpoints = [*data["endpoints"], {"method": "", "name": "all requests", **data["requests"]}]
     counts = {"method": "Method", "name": "Name", "requests": "Requests", "failures": "Failed"}
     parts = [
@@ -56,8 +48,10 @@ def as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
         _draw_table(
             "Thresholds", checks, {name: name.title() for name in ("threshold", "endpoint", "measured", "result")}
         ),
+        _draw_table("Notes", [{"note": note} for note in verdict.notes], {"note": "Delays, and what was left out"}),
         _draw_table("Endpoints", endpoints, {**counts, **_TIMES, "slowest_trace_id": "Slowest trace"}),
         _draw_chart("Visits per second", timeline, {"visit_rate": "started", "asked_rate": "asked for"}),
+        _draw_chart("Late visits", timeline, {"late_visits": "per interval"}) if run.tally.visits.late else "",
         _draw_chart("Response time, ms", timeline, {"mean_ms": "mean", "max_ms": "maximum"}),
         _draw_chart("Failed requests", timeline, {"failures": "per interval"}) if verdict.outcome.failures else "",
         _draw_table(
@@ -85,7 +79,7 @@ def _draw_table(title: str, rows: Sequence[Mapping[str, object]], columns: Mappi
     body = "\n".join(
         f"<tr>{''.join(f'<td{kinds[key]}>{_show(row[key])}</td>' for key in columns)}</tr>" for row in rows
     )
-    return f"<h2>{title}</h2><table><thead><tr>{head}</tr></thead><tbody>\n{body}</tbody></table>"
+    return f"<h2>{title}</h2><div><table><thead><tr>{head}</tr></thead><tbody>\n{body}</tbody></table></div>"
 
 
 def _draw_chart(title: str, rows: Sequence[Mapping[str, Any]], series: Mapping[str, str]) -> str:

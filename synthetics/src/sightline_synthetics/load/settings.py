@@ -23,7 +23,7 @@ PREFIX = "SIGHTLINE_LOAD_"
 MAX_RUN_ID = 100
 _MAX_NUMBER = 10**9
 _DURATION = Form("hms", r"[0-9]{1,9}(?:\.[0-9]*)?", several=True, bare=True)
-_SHARES = frozenset({"declined", "browse", "leave", "empty", "max_fail_ratio", "max_missed_ratio"})
+_SHARES = frozenset({"declined", "browse", "leave", "empty", "max_fail_ratio", "max_missed_ratio", "tolerance"})
 # Not imported, because the telemetry would add 20 MB to the process that only waits for locust.
 _TRAFFIC: tuple[TrafficKind, ...] = ("customer", "synthetic", "load")
 _CHOICES: dict[str, Collection[str]] = {"shape": SHAPES, "traffic": _TRAFFIC}
@@ -51,6 +51,9 @@ class LoadSettings:
         ledger: the path of the shop's ledger.
         declined, browse, leave, empty: see `Mix`.
         think: the pause between two pages of the shop, in seconds.
+        abort_on_fail: whether a clearly exceeded threshold ends the run, from `abort_after` seconds on.
+        slos: the paths of specs that give thresholds, for the service `slo_service`, with `slo_vars` as NAME=VALUE.
+        baseline: the path of a report, than which the run may be worse by the noise and the share `tolerance`.
     """
 
     rate: float = 0.0
@@ -74,6 +77,13 @@ class LoadSettings:
     leave: float = 0.06
     empty: float = 0.04
     think: float = 0.0
+    abort_on_fail: bool = False
+    abort_after: float = 10.0
+    slos: tuple[str, ...] = ()
+    slo_service: str = ""
+    slo_vars: tuple[str, ...] = ()
+    baseline: str = ""
+    tolerance: float = 0.1
 
     @property
     def ledger_path(self) -> Path:
@@ -146,6 +156,8 @@ def _write(value: object) -> str:
 
 def _read(name: str, kind: str, text: str) -> Any:
     """Return the value of a setting; the message of a `ValueError` is what would be valid."""
+    if name == "slo_vars" and any(line.find("=") < 1 for line in text.splitlines()):
+        raise ValueError("NAME=VALUE")
     if kind.startswith("tuple"):
         return tuple(line.strip() for line in text.split("\n") if line.strip())
     if kind == "bool":
@@ -160,7 +172,7 @@ def _read(name: str, kind: str, text: str) -> Any:
 
 
 def _read_number(name: str, kind: str, text: str) -> float:
-    if name in {"duration", "stop_timeout"}:
+    if name in {"duration", "stop_timeout", "abort_after"}:
         seconds = parse_duration(text, _DURATION)
         if seconds is None:
             raise ValueError("a duration such as 90s, 10m or 1h30m")

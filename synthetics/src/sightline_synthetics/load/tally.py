@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 MAX_ENDPOINTS = 500
 MAX_ERRORS = 100
 MAX_TEXT = 300
+ON_TIME_S = 0.01
 OTHER = "(other)"
 """The name for endpoints and errors beyond the limits."""
 
@@ -28,6 +29,9 @@ class Visits:
         unfinished: were cut off at the end.
         occupied_s: the sum of the times from the start of a visit until its user was free again.
         longest_s: the longest of these times.
+        late: started more than `ON_TIME_S` after they were due.
+        late_by_generator: those of them for which a user was free, but the process did not run.
+        max_delay_s: the longest time from when a visit was due until it started.
     """
 
     started: int = 0
@@ -35,6 +39,9 @@ class Visits:
     unfinished: int = 0
     occupied_s: float = 0.0
     longest_s: float = 0.0
+    late: int = 0
+    late_by_generator: int = 0
+    max_delay_s: float = 0.0
 
     @property
     def asked(self) -> int:
@@ -48,6 +55,9 @@ class Visits:
         self.unfinished += other.unfinished
         self.occupied_s += other.occupied_s
         self.longest_s = max(self.longest_s, other.longest_s)
+        self.late += other.late
+        self.late_by_generator += other.late_by_generator
+        self.max_delay_s = max(self.max_delay_s, other.max_delay_s)
 
 
 @dataclass(slots=True)
@@ -97,10 +107,15 @@ class Tally:
         if error:
             self.failures.add(f"{method} {name}", error, trace=trace)
 
-    def add_visit(self, at_s: float) -> None:
-        """Count the start of a visit."""
-        self.visits.started += 1
-        self.timeline.add(at_s, Interval(visits=1))
+    def add_visit(self, at_s: float, delay_s: float = 0.0, *, stalled: bool = False) -> None:
+        """Count the start of a visit; `stalled` says that its delay is the generator's."""
+        late = int(delay_s > ON_TIME_S)
+        self.visits.merge(Visits(1, late=late, late_by_generator=late * stalled, max_delay_s=delay_s))
+        self.timeline.add(at_s, Interval(visits=1, late=late))
+
+    def add_missed(self, method: str, name: str, ms: float, count: int) -> None:
+        """Count the wait of missed visits among the times of an endpoint."""
+        self._find(_clean(method), _clean(name)).add_time(ms, count)
 
     def sum_all(self) -> Timings:
         """Return the requests of all endpoints together."""

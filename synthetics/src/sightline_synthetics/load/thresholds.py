@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import math
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import Form, parse_duration
 from sightline_core.errors import SightlineError
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 EACH = "*"
 """As the endpoint of a threshold: each endpoint by itself."""
 FAIL_RATIO = "fail_ratio"
+_LEAST_FOR_MEAN = 100
 _NUMBER = r"[0-9]{1,9}(?:\.[0-9]{1,9})?"
 _TIME = Form(("ms", "s", "m"), _NUMBER)
 _CONDITION = re.compile(r"([^\s<]+)\s*(<=?)\s*(.+)")
@@ -31,6 +33,11 @@ class Thresholds:
 
     max_fail_ratio: float = 0.01
     max_p95_ms: float = 1500.0
+
+    def check(self, timings: Timings) -> list[Check]:
+        """Apply both to all requests."""
+        limits = (Limit.of(FAIL_RATIO, self.max_fail_ratio), Limit.of("p95", self.max_p95_ms))
+        return [check for limit in limits if (check := limit.apply("", timings))]
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +54,14 @@ class Outcome:
     def of(cls, timings: Timings) -> Outcome:
         """Sum up requests."""
         return cls(timings.requests, timings.failures, *(timings.percentile(percent) for percent in (50, 95, 99)))
+
+    @classmethod
+    def from_json(cls, row: dict[str, Any]) -> Outcome:
+        """Read a row of a report; a `ValueError` if a figure is impossible."""
+        figures = [float(row[name]) for name in ("requests", "failures", "p50_ms", "p95_ms", "p99_ms")]
+        if not all(0 <= figure < math.inf for figure in figures):
+            raise ValueError("a figure is negative or not finite")
+        return cls(int(figures[0]), int(figures[1]), *figures[2:])
 
     @property
     def fail_ratio(self) -> float:
@@ -81,6 +96,7 @@ class Limit:
         measure: a percentile such as `p99.9`, `mean`, `max` or `FAIL_RATIO`.
         value: milliseconds, or a share from 0 to 1.
         strict: whether the value itself is too much.
+        origin: where a threshold that the user did not write comes from, in brackets after a space.
     """
 
     text: str
@@ -88,6 +104,33 @@ class Limit:
     measure: str
     value: float
     strict: bool
+    origin: str = ""
+
+    @classmethod
+    def of(cls, measure: str, value: float, origin: str = "") -> Limit:
+        """Return a threshold that the user did not write."""
+        written, origin = (
+            f"{value * 100:.4g}%" if measure == FAIL_RATIO else format_ms(value),
+            origin and f" ({origin})",
+        )
+        return cls(f"{measure} <= {written}{origin}", "", measure, value, strict=False, origin=origin)
+
+    def apply(self, endpoint: str, timings: Timings) -> Check | None:
+        """Return the result for an endpoint; None if nothing was measured."""
+        if (measured := self.read(timings)) is None:
+            return None
+        if measured < self.value or (measured == self.value and not self.strict):
+            return Check(self, endpoint, measured, "")
+        figures = f"{self.measure} {self.format_value(measured)}, limit {self.format_value(self.value)}{self.origin}"
+        return Check(self, endpoint, measured, f"{endpoint or 'all requests'}: {figures}", self._is_clear(timings))
+
+    def _is_clear(self, timings: Timings) -> bool:
+        if self.measure == FAIL_RATIO:
+            return is_beyond_chance(timings.failures, self.value * timings.requests)
+        if not self.measure.startswith("p"):
+            return self.measure == "max" or timings.requests >= _LEAST_FOR_MEAN
+        slow = sum(count for microseconds, count in timings.counts.items() if microseconds > self.value * 1000)
+        return is_beyond_chance(slow, (1 - float(self.measure[1:]) / 100) * timings.counts.total())
 
     def read(self, timings: Timings) -> float | None:
         """Return the measured value; None if nothing was measured."""
@@ -101,7 +144,7 @@ class Limit:
 
     def format_value(self, value: float) -> str:
         """Return a value of this measure with its unit."""
-        return f"{value:.2%}" if self.measure == FAIL_RATIO else format_ms(value)
+        return f"{value:.{4 if 0 < value < 0.001 else 2}%}" if self.measure == FAIL_RATIO else format_ms(value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,6 +155,13 @@ class Check:
     endpoint: str
     measured: float | None
     reason: str
+    clear: bool = False
+    """Whether it is exceeded by more than a few unlucky requests."""
+
+
+def is_beyond_chance(bad: int, allowed: float) -> bool:
+    """Whether a count exceeds the allowed one by ten, and by three standard deviations."""
+    return bad >= allowed + max(10, 3 * math.sqrt(allowed))
 
 
 def parse_limit(text: str) -> Limit:
@@ -149,17 +199,11 @@ def check_limits(limits: Sequence[Limit], tally: Tally) -> list[Check]:
     for limit in limits:
         selected = each if limit.endpoint == EACH else {limit.endpoint: sums[limit.endpoint]}
         for endpoint, timings in selected.items():
-            measured, place = limit.read(timings), endpoint or "all requests"
-            if measured is None:
+            check, place = limit.apply(endpoint, timings), endpoint or "all requests"
+            if check is None:
                 advice = suggestion(endpoint, names, f"the endpoints are: {names.listing or 'none'}")
-                reason = f"{place}: nothing was measured for `{limit.text}`; {advice}"
-            elif measured > limit.value or (limit.strict and measured == limit.value):
-                reason = (
-                    f"{place}: {limit.measure} {limit.format_value(measured)}, limit {limit.format_value(limit.value)}"
-                )
-            else:
-                reason = ""
-            checks.append(Check(limit, endpoint, measured, reason))
+                check = Check(limit, endpoint, None, f"{place}: nothing was measured for `{limit.text}`; {advice}")
+            checks.append(check)
     return checks
 
 

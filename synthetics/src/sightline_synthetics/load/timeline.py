@@ -17,10 +17,12 @@ class Interval:
     failures: int = 0
     sum_ms: float = 0.0
     max_ms: float = 0.0
+    late: int = 0
 
     def merge(self, other: Interval) -> None:
         """Count what `other` counted, too."""
         self.visits += other.visits
+        self.late += other.late
         self.requests += other.requests
         self.failures += other.failures
         self.sum_ms += other.sum_ms

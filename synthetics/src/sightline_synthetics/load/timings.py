@@ -32,13 +32,16 @@ class Timings:
         """Count a request; `ms` is None if it has no time, which locust allows."""
         self.requests += 1
         self.failures += failed
-        if ms is None:
-            return
+        if ms is not None:
+            self.add_time(ms, 1, trace)
+
+    def add_time(self, ms: float, count: int, trace: str = "") -> None:
+        """Count a time, but no request."""
         # Rounded to nanoseconds first, because 1.1 * 1000 is more than 1100.
         microseconds = math.ceil(round(ms * 1000, 3))
         step = 10 if microseconds < 10_000 else 100 if microseconds < 1_000_000 else 1000
-        self.counts[-(-microseconds // step) * step] += 1
-        self.sum_ms += ms
+        self.counts[-(-microseconds // step) * step] += count
+        self.sum_ms += ms * count
         if ms > self.max_ms:
             self.max_ms, self.slowest_trace = ms, trace
 

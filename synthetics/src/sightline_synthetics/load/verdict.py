@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
-from sightline_synthetics.load.thresholds import Check, Outcome, check_limits, check_thresholds
+from sightline_synthetics.load.slos import Objectives
+from sightline_synthetics.load.thresholds import Check, Outcome, check_limits, check_thresholds, is_beyond_chance
 
 if TYPE_CHECKING:
+    from sightline_synthetics.load.baseline import Baseline
     from sightline_synthetics.load.ledger import Totals
     from sightline_synthetics.load.settings import LoadSettings
     from sightline_synthetics.load.tally import Tally
@@ -49,6 +51,7 @@ class Run:
         faults: what went wrong in the test itself, so that there is no answer.
         objections: why the locustfile itself failed the run.
         bought: the totals of the shop's ledger; None for other users.
+        aborted: when and why a threshold ended it; empty if none did.
     """
 
     settings: LoadSettings
@@ -62,6 +65,9 @@ class Run:
     faults: tuple[str, ...] = ()
     objections: tuple[str, ...] = ()
     bought: Totals | None = None
+    aborted: str = ""
+    objectives: Objectives = field(default_factory=Objectives)
+    baseline: Baseline | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,6 +80,8 @@ class Verdict:
     outcome: Outcome
     checks: tuple[Check, ...]
     rate_reached: bool
+    notes: tuple[str, ...] = ()
+    """What was not checked or compared, and what qualifies the figures."""
 
 
 def judge(run: Run) -> Verdict:
@@ -81,7 +89,7 @@ def judge(run: Run) -> Verdict:
     tally, visits = run.tally, run.tally.visits
     outcome = Outcome.of(tally.sum_all())
     code, exceeded = check_thresholds(outcome, run.settings.overall)
-    checks = check_limits(run.settings.limits, tally)
+    checks, notes, unchecked = _check(run)
     reached = not visits.missed or visits.missed / visits.asked <= run.settings.max_missed_ratio
     failures = [] if reached else [_explain_shortfall(run)]
     if visits.unfinished:
@@ -98,14 +106,59 @@ def judge(run: Run) -> Verdict:
         exceeded += [check.reason for check in checks if check.reason]
     elif visits.unfinished:
         exceeded = ["no request was answered"]
-    failures += [*raised, *run.objections]
+    failures += [*raised, *run.objections, *filter(None, [run.aborted])]
     if run.interrupted:
         code, faults = ExitCode.INTERRUPTED, ["interrupted before the planned end", *faults]
     elif faults or (raised and not outcome.requests):
         code = ExitCode.UNANSWERED
     elif failures or (exceeded and outcome.requests):
         code = ExitCode.NO
-    return Verdict(code, (*faults, *exceeded, *failures), frozenset(exceeded), outcome, tuple(checks), reached)
+    elif unchecked and outcome.requests:
+        code = ExitCode.UNANSWERED
+    reasons, notes = (*faults, *exceeded, *failures, *unchecked), [*_explain_delays(run), *notes]
+    return Verdict(code, reasons, frozenset(exceeded), outcome, tuple(checks), reached, tuple(notes))
+
+
+def find_clear_failure(run: Run) -> str:
+    """Return a threshold that a run in progress exceeds by more than chance; empty if there is none."""
+    settings, tally = run.settings, run.tally
+    checks = check_limits(settings.limits, tally) + run.objectives.check(tally)[0]
+    for check in checks + settings.overall.check(tally.sum_all()):
+        if check.clear:
+            return check.reason
+    # A target that hangs gives no times and no failures.
+    missed, asked = tally.visits.missed, tally.visits.asked
+    return f"{missed} of {asked} visits missed" if is_beyond_chance(missed, settings.max_missed_ratio * asked) else ""
+
+
+def _check(run: Run) -> tuple[list[Check], list[str], list[str]]:
+    """Return the results of thresholds, SLOs and baseline, what they left out, and which of them checked nothing."""
+    checks, notes = run.objectives.check(run.tally)
+    unchecked = []
+    if run.objectives.usable and not checks:
+        unchecked.append("no SLO was checked; name the requests after their routes with `name=`")
+    if run.baseline and (run.aborted or run.interrupted):
+        notes.append("not compared with the baseline: the run ended early")
+    elif run.baseline:
+        compared, left_out = run.baseline.check(run.tally, run.seconds, run.settings.tolerance)
+        checks, notes = checks + compared, notes + left_out
+        unchecked += [] if compared else ["nothing was compared with the baseline; use longer runs of the same tasks"]
+    return check_limits(run.settings.limits, run.tally) + checks, notes, unchecked
+
+
+def _explain_delays(run: Run) -> list[str]:
+    visits, notes = run.tally.visits, []
+    if visits.late:
+        late = f"{visits.late} of {count_of(visits.started, 'visit')} started late"
+        notes.append(f"{late}, by up to {visits.max_delay_s * 1000:.0f} ms; the times include that wait")
+    if waited := visits.late - visits.late_by_generator:
+        notes.append(f"{waited} of them found no free user: {_find_cause(run)}")
+    if stalled := visits.late_by_generator:
+        advice = "use --processes or an idle machine, and no blocking calls in tasks"
+        notes.append(f"{stalled} of them waited for the load generator, not for the target; {advice}")
+    if visits.missed and run.settings.rate:
+        notes.append(f"{count_of(visits.missed, 'visit')} never started; the times include an estimate for them")
+    return notes
 
 
 def _explain_shortfall(run: Run) -> str:

@@ -9,15 +9,17 @@ from typing import TYPE_CHECKING, Any
 
 from locust.runners import STATE_MISSING, MasterRunner
 
+from sightline_synthetics.load.baseline import read_baseline
 from sightline_synthetics.load.in_locust import FINISH, SHARE, START
 from sightline_synthetics.load.launch import hide_password
 from sightline_synthetics.load.tally import Tally
-from sightline_synthetics.load.verdict import Run, Worker
+from sightline_synthetics.load.verdict import Run, Worker, find_clear_failure
 
 if TYPE_CHECKING:
     from locust.runners import Runner
 
     from sightline_synthetics.load.settings import LoadSettings
+    from sightline_synthetics.load.slos import Objectives
 
 _SILENT_S = 15.0
 _LOCAL = "local"
@@ -32,14 +34,14 @@ def list_workers(runner: Runner) -> list[str]:
 
 
 class Controller:
-    """Leads one run.
+    """Leads one run. It reads the baseline first, and raises a `SightlineError` if that is unusable.
 
     Attributes:
         settings: those of the run, with its ID.
         finishing: whether the workers were told to finish.
     """
 
-    def __init__(self, runner: Runner, settings: LoadSettings) -> None:
+    def __init__(self, runner: Runner, settings: LoadSettings, users: int | None, objectives: Objectives) -> None:
         self.settings = replace(settings, run_id=settings.run_id or secrets.token_hex(6))
         self.finishing = False
         self._runner = runner
@@ -53,6 +55,9 @@ class Controller:
         environment = runner.environment
         hosts = [environment.host] if environment.host else [each.host for each in environment.user_classes]
         self._targets = sorted({hide_password(str(host)) for host in hosts if host})
+        self._objectives = objectives
+        self._baseline = read_baseline(settings, users, ", ".join(self._targets)) if settings.baseline else None
+        self._aborted, self._next_look = "", settings.abort_after
 
     @property
     def ended(self) -> bool:
@@ -110,6 +115,18 @@ class Controller:
             elif time.monotonic() > heard + _SILENT_S:
                 self._lose(name, "it sends no measurements; start it with `sightline load worker`")
 
+    def abort_if_failed(self) -> None:
+        """End the run if the settings ask for that and a threshold is clearly exceeded."""
+        over = self.finishing or self.ended or 0 < self.settings.duration <= self._seconds
+        if over or not self.settings.abort_on_fail or self._seconds < self._next_look:
+            return
+        began = time.process_time()
+        if reason := find_clear_failure(self.sum_up()):
+            self._aborted = f"ended early, after {self._seconds:.1f} s: {reason}"
+            self.finish(self.settings.stop_timeout)
+        # Judging delays the visits of this process, so it gets at most a 500th of the time.
+        self._next_look = self._seconds + max(1.0, 500 * (time.process_time() - began))
+
     def finish(self, patience_s: float) -> None:
         """Tell the workers to start no more visits, and how long to wait for the running ones."""
         self.finishing = True
@@ -118,7 +135,8 @@ class Controller:
     def sum_up(self) -> Run:
         """Return what is known of the run."""
         workers, target = tuple(self._workers.values()), ", ".join(self._targets)
-        return Run(self.settings, self._tally, target, self._users, self._started_at, self._seconds, workers)
+        run = Run(self.settings, self._tally, target, self._users, self._started_at, self._seconds, workers)
+        return replace(run, aborted=self._aborted, objectives=self._objectives, baseline=self._baseline)
 
     def _order(self, name: str, workers: int, *, late_s: float | None) -> None:
         share = {"index": len(self._workers), "workers": workers, "late_s": late_s}

@@ -6,6 +6,7 @@ import math
 import os
 import re
 import time
+from collections import deque
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -21,7 +22,7 @@ from locust.runners import STATE_RUNNING
 from sightline_synthetics.load.in_locust import REPORT
 from sightline_synthetics.load.pacing import Pacer
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.tally import Tally
+from sightline_synthetics.load.tally import ON_TIME_S, Tally
 from sightline_synthetics.load.traceparent import Marks
 from sightline_telemetry import traffic
 
@@ -48,6 +49,8 @@ class UserState:
     trace: str = ""
     stopped: bool = False
     abandoned: bool = False
+    delay_s: float | None = None
+    """How late its visit started, until the first request has counted that."""
 
 
 class Generator:
@@ -71,6 +74,9 @@ class Generator:
         self.spawned = False
         self._runner = runner
         self._users: WeakKeyDictionary[Any, UserState] = WeakKeyDictionary()
+        self._openings: deque[tuple[str, str, float]] = deque(maxlen=100)
+        """Method, name and milliseconds of the first requests of recent visits."""
+        self._stalled_until = 0.0
         self._turn, self._closed = Semaphore(), Event()
         self._deadline, self._seconds, self._deserted = math.inf, 0.0, False
         self._created, self._cpu = time.monotonic(), _measure_cpu()
@@ -109,12 +115,32 @@ class Generator:
             return
         self._release(user)
         self._zero = min(self._zero, time.monotonic())
-        user.visit, user.since = self._wait_for_visit(), self.now()
-        self.tally.add_visit(user.since)
+        free = self.now()
+        self._wait_for_visit()
+        user.since = now = self.now()
+        due = self._pacer.find_due(now)
+        if now - max(due, free) > ON_TIME_S:
+            self._stalled_until = now  # this user was free, so the process did not run
+        self._count_missed()
+        user.visit, user.delay_s = self._pacer.take(), now - due
+        self.tally.add_visit(now, now - due, stalled=due < self._stalled_until)
         try:
             yield
         finally:
-            user.visit = None
+            user.visit = user.delay_s = None
+
+    def add_request(self, method: str, name: str, ms: float | None, error: str) -> None:
+        """Count a request of the caller. The first of a visit also gets the time by which the visit was late."""
+        user, greenlet = self.user, gevent.getcurrent()
+        trace, user.trace = user.trace, ""
+        # A task may send its requests from greenlets of its own.
+        while user.visit is None and (parent := getattr(greenlet, "spawning_greenlet", None)) and parent() is not None:
+            greenlet = parent()
+            user = self._users.get(greenlet, user)
+        if user.delay_s is not None and ms is not None and ms >= 0:
+            ms, user.delay_s = float(ms) + user.delay_s * 1000, None
+            self._openings.append((method, name, ms))
+        self.tally.add_request(self.now(), method, name, ms, error=error, trace=trace)
 
     @contextmanager
     def request(self, url: str, headers: MutableMapping[str, str]) -> Iterator[None]:
@@ -145,7 +171,16 @@ class Generator:
         self._users.pop(gevent.getcurrent(), None)
         self._runner.user_greenlets.discard(gevent.getcurrent())
 
-    def _wait_for_visit(self) -> int:
+    def _count_missed(self) -> None:
+        # Left out, the visits that waited longest would improve the percentiles. Their tasks were never chosen, so
+        # each stands in for a recent first request, and takes at least as long.
+        for due, count in self._pacer.collect_missed():
+            if self._openings:
+                self._openings.rotate()
+                method, name, ms = self._openings[0]
+                self.tally.add_missed(method, name, max(ms, (self.now() - due) * 1000), count)
+
+    def _wait_for_visit(self) -> None:
         # Only the first in the queue waits for the clock, so no visit is promised to a user that may be gone by then.
         with self._turn:
             while not self._closed.is_set():
@@ -155,7 +190,8 @@ class Generator:
                 elif wait:
                     self._closed.wait(min(wait, _REPORT_S))
                 else:
-                    return self._pacer.take()
+                    return
+        self._count_missed()
         self.user.stopped = True
         raise StopUser
 
@@ -185,6 +221,7 @@ class Generator:
             if not self._closed.is_set():
                 self._close_if_over()
         self.tally.visits.unfinished += self._count_busy()
+        self._count_missed()
         self._end_users()
         self._report(last=True)
         self.ended.set()

@@ -23,6 +23,7 @@ from sightline_synthetics.load.launch import require_traffic_key
 from sightline_synthetics.load.pacing import LATE_S
 from sightline_synthetics.load.report_files import require_folder
 from sightline_synthetics.load.settings import LoadSettings
+from sightline_synthetics.load.slos import Objectives, read_objectives
 
 if TYPE_CHECKING:
     from types import TracebackType
@@ -54,6 +55,7 @@ class Session:
         self.controller: Controller | None = None
         self.generator: Generator | None = None
         self._ending = Ending(self)
+        self._objectives = Objectives()
         self._stopping = False
         self.environment: Environment = None
 
@@ -92,6 +94,8 @@ class Session:
                 scenarios.choose_users(environment, self.settings)
                 require_traffic_key(self.settings, os.environ)
                 require_folder(self.settings)
+                if self.settings.slos:  # not when the test starts: the time for that would be taken from locust's -t
+                    self._objectives = read_objectives(self.settings)
                 if environment.parsed_options.headless:
                     scenarios.require_feasible(self._plan(), None, 1)
         except SightlineError as error:
@@ -115,9 +119,9 @@ class Session:
         users = None if environment.shape_class else runner.target_user_count
         try:
             scenarios.require_feasible(self._plan(), users, len(list_workers(runner)))
+            self.controller = Controller(runner, self._plan(), users, self._objectives)
         except SightlineError as error:
             self.refuse(error)
-        self.controller = Controller(runner, self._plan())
         Console.detect().note(f"run {self.controller.settings.run_id} has started")
         self._expect_end(self.controller.settings)
         self.controller.start()
@@ -148,12 +152,9 @@ class Session:
     def _on_request(
         self, request_type: object, name: object, response_time: float | None, exception: object = None, **_: object
     ) -> None:
-        if (generator := self.generator) is not None:
-            user, error = generator.user, _describe(exception) if exception else ""
-            trace, user.trace = user.trace, ""
-            generator.tally.add_request(
-                generator.now(), str(request_type or ""), str(name), response_time, error=error, trace=trace
-            )
+        if self.generator is not None:
+            error = _describe(exception) if exception else ""
+            self.generator.add_request(str(request_type or ""), str(name), response_time, error)
 
     def _on_user_error(self, exception: BaseException, tb: TracebackType | None, **_: object) -> None:
         if self.generator is not None:
@@ -197,6 +198,7 @@ class Session:
             self._ending.act_on_signals()
             if self.controller is not None:
                 self.controller.look_for_lost()
+                self.controller.abort_if_failed()
             if self.channel.descriptor is not None:
                 del runner.stats.history[:-_KEPT_HISTORY]  # it grows with the time, for locust's own charts
             leader = self.controller or self.generator
