@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.synthetics.load.kit import serving
+from tests.synthetics.load.kit import LENIENT, LOCUST, serving
 
 if TYPE_CHECKING:
     from tests.synthetics.load.kit import Answer, Asked, Desk
@@ -71,6 +71,18 @@ def test_missed_visits_are_not_faster_than_those_that_were_made(desk: Desk) -> N
     run = desk.run("-f", file, "--rate=50", "--users=1", "--for=1s")
     run.wait(1)
     assert run.data["requests"]["p50_ms"] >= 30_000
+
+
+@pytest.mark.extended
+def test_a_slow_start_does_not_shorten_a_run_of_plain_locust(desk: Desk) -> None:
+    start = (
+        "import sightline_synthetics.load.plugin; gevent.sleep(0.01); gevent.monkey.get_original('time', 'sleep')(3)"
+    )
+    file = desk.write(TEAM.format(client="User", task=f"self.fire('a')\n    {start}"))
+    settings = {**LENIENT, "SIGHTLINE_LOAD_RATE": "5", "SIGHTLINE_LOAD_REPORT_JSON": "1"}
+    run = desk.start(*LOCUST, "-f", file, "--headless", "-t", "3", **settings)
+    run.wait(0)
+    assert run.data["seconds"] > 1
 
 
 def test_a_site_that_is_down_ends_a_long_run_on_all_workers(desk: Desk) -> None:

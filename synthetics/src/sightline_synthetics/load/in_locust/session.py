@@ -94,12 +94,13 @@ class Session:
                 scenarios.choose_users(environment, self.settings)
                 require_traffic_key(self.settings, os.environ)
                 require_folder(self.settings)
-                if self.settings.slos:  # not when the test starts: the time for that would be taken from locust's -t
+                if self.settings.slos:
                     self._objectives = read_objectives(self.settings)
                 if environment.parsed_options.headless:
                     scenarios.require_feasible(self._plan(), None, 1)
         except SightlineError as error:
             self.refuse(error)
+        gevent.get_hub().loop.update_now()  # or locust's -t would count from before the files were read
         self._ending.start()
         gevent.spawn(self._watch)
 
