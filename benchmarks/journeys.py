@@ -1,35 +1,32 @@
-"""Journeys per minute beside Playwright alone: `python benchmarks/journeys.py [ROUNDS]`.
+"""A pytest suite as journeys: its throughput beside pytest alone, and the memory of `serve` over many runs.
 
-The journey has four steps, four pages, one call of a script and 20 images, on a server of this machine. All three ways
-keep their browser, use a fresh context with HAR and a trace of snapshots for each run, and run three at once.
-Their rounds alternate, so that a machine whose speed changes treats them alike.
+    python benchmarks/journeys.py [--dir DIR --target URL] [--rounds 3] [--runs 1000]
+
+Throughput is timed for whole commands, with their start, in alternating rounds. pytest records no trace.
+The default suite has a test with four pages, one call of a script and 20 images, on a server of this machine.
 """
 
 from __future__ import annotations
 
-import asyncio
+import argparse
+import json
 import multiprocessing
 import os
+import statistics
+import subprocess
 import sys
 import tempfile
 import time
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import AsyncExitStack, suppress
+from collections import Counter
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from playwright.async_api import Browser, async_playwright, expect
+import psutil
 
-from sightline_synthetics.catalog import load_catalog
 from sightline_synthetics.journeys.browser import find_executable
-from sightline_synthetics.results import Cause
-from sightline_synthetics.running import Runner
-from sightline_synthetics.settings import RunSettings
-from sightline_synthetics.telemetry import recording
 
-AT_ONCE = 3
-RUNS = 12
-WARM_UP = 3
+BROWSERS = "2"
 IMAGES = "".join(f"<img src=/image/{number} width=40>" for number in range(20))
 ADD = "fetch('/add', {method: 'POST'}).then(answer => answer.text()).then(text => cart.textContent = text)"
 PAGES = {
@@ -40,25 +37,35 @@ PAGES = {
     "/pay": "<h1>Thank you</h1>",
 }
 IMAGE = "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 9 9'><circle cx='4' cy='4' r='4'/></svg>"
-JOURNEY = """
+SUITE = """
+import pytest
 from playwright.sync_api import expect
-from sightline_synthetics.journeys import journey
 
-@journey("buy")
-def buy(visit, page):
-    with visit.step("open"):
-        page.goto("/")
-    with visit.step("log in"):
-        page.get_by_role("textbox").fill("ann")
-        page.get_by_role("button", name="Log in").click()
-        expect(page.get_by_role("heading")).to_have_text("Products")
-    with visit.step("add"):
-        page.get_by_role("button", name="Add").click()
-        expect(page.locator("#cart")).to_have_text("1 item")
-    with visit.step("pay"):
-        page.get_by_role("link", name="Cart").click()
-        page.get_by_role("button", name="Pay").click()
-        expect(page.get_by_role("heading")).to_have_text("Thank you")
+@pytest.mark.parametrize("user", range(20))
+def test_buy(page, user):
+    page.goto("/")
+    page.get_by_role("textbox").fill(f"user{user}")
+    page.get_by_role("button", name="Log in").click()
+    expect(page.get_by_role("heading")).to_have_text("Products")
+    page.get_by_role("button", name="Add").click()
+    expect(page.locator("#cart")).to_have_text("1 item")
+    page.get_by_role("link", name="Cart").click()
+    page.get_by_role("button", name="Pay").click()
+    expect(page.get_by_role("heading")).to_have_text("Thank you")
+"""
+PLUGIN = """
+import pytest
+from playwright.sync_api import BrowserType
+
+launch = BrowserType.launch
+BrowserType.launch = lambda self, **options: launch(self, **options | dict(executable_path={browser!r}))
+
+@pytest.fixture(autouse=True, params=range({repeat}))
+def repetition():
+    assert {passes}, "edited"
+
+def pytest_itemcollected(item):
+    item.add_marker(pytest.mark.journey(every="20s"))
 """
 
 
@@ -90,68 +97,78 @@ class Shop(BaseHTTPRequestHandler):
         """Stay quiet."""
 
 
-async def buy(browser: Browser, url: str, har: Path) -> None:
-    context = await browser.new_context(base_url=url, record_har_path=har)
-    await context.tracing.start(snapshots=True, screenshots=False)
-    page = await context.new_page()
-    await page.goto("/")
-    await page.get_by_role("textbox").fill("ann")
-    await page.get_by_role("button", name="Log in").click()
-    await expect(page.get_by_role("heading")).to_have_text("Products")
-    await page.get_by_role("button", name="Add").click()
-    await expect(page.locator("#cart")).to_have_text("1 item")
-    await page.get_by_role("link", name="Cart").click()
-    await page.get_by_role("button", name="Pay").click()
-    await expect(page.get_by_role("heading")).to_have_text("Thank you")
-    await context.close()
+def write_plugin(folder: Path, *, repeat: int = 1, passes: bool = True) -> None:
+    (folder / "bench.py").write_text(PLUGIN.format(browser=find_executable(os.environ), repeat=repeat, passes=passes))
 
 
-async def measure(url: str, folder: Path, rounds: int) -> dict[str, list[float]]:
-    (folder / "buy.py").write_text(JOURNEY)
-    journey = load_catalog(folder).checks["buy"]
-    settings = RunSettings(target=url, evidence=folder, browsers=AT_ONCE)
-    async with AsyncExitStack() as stack:
-        drivers = [await stack.enter_async_context(async_playwright()) for _ in range(1 + AT_ONCE)]
-        shared, *own = [await driver.chromium.launch(executable_path=find_executable(os.environ)) for driver in drivers]
+def build_command(options: argparse.Namespace, *words: str | Path) -> list[str | Path]:
+    shared = ["--dir", options.dir, "--target", options.target, "--browsers", BROWSERS]
+    return [Path(sys.executable).with_name("sightline"), "journeys", *words, *shared]
 
-        async def run_raw(browsers: list[Browser]) -> None:
-            async def run_lane(lane: int) -> None:
-                for _ in range(RUNS // AT_ONCE):
-                    await buy(browsers[lane], url, folder / f"{lane}.har")
 
-            await asyncio.gather(*map(run_lane, range(AT_ONCE)))
+def measure_throughput(options: argparse.Namespace, folder: Path) -> None:
+    write_plugin(folder, repeat=options.repeat)
+    plain = ["--tracing=off", "--video=off", "--screenshot=off", "-pno:ddtrace", "-pno:locust", f"--output={folder}/out"]
+    commands = {
+        "pytest": [sys.executable, "-m", "pytest", options.dir, "-n", BROWSERS, f"--base-url={options.target}", *plain],
+        "sightline": build_command(options, "run", "--all", "--evidence", folder),
+    }
+    seconds = Counter()
+    for _ in range(options.rounds):
+        for name, command in commands.items():
+            began = time.monotonic()
+            summary = subprocess.run(command, capture_output=True, text=True, check=False).stdout.splitlines()[-1]
+            seconds[name] += time.monotonic() - began
+            print(f"{name}: {time.monotonic() - began:.1f} s, {summary.strip('= ')}", flush=True)
+    print(f"Sightline reaches {seconds['pytest'] / seconds['sightline']:.0%}")
 
-        with recording({}) as recorder, Runner(settings, recorder) as runner, ThreadPoolExecutor(AT_ONCE) as threads:
 
-            async def run_ours() -> None:
-                assert {result.cause for result in threads.map(runner.run, [journey] * RUNS)} == {Cause.PASSED}
+def read_memory(root: psutil.Process) -> float:
+    total = 0
+    for process in (root, *root.children(recursive=True)):
+        with suppress(psutil.Error):
+            total += process.memory_full_info().pss
+    return total / 2**20
 
-            ways = {
-                "Playwright, three browsers": lambda: run_raw(own),
-                "Playwright, one browser": lambda: run_raw([shared] * AT_ONCE),
-                "sightline journeys": run_ours,
-            }
-            seconds: dict[str, list[float]] = {name: [] for name in ways}
-            for _ in range(WARM_UP + rounds):
-                for name, run in ways.items():
-                    began = time.monotonic()
-                    await run()
-                    seconds[name].append(time.monotonic() - began)
-    return {name: times[WARM_UP:] for name, times in seconds.items()}
+
+def measure_serving(options: argparse.Namespace, folder: Path) -> None:
+    write_plugin(folder)
+    causes, samples = Counter(), []
+    command = build_command(options, "serve", "--json", "--state", folder / "state")
+    with psutil.Popen(command, stdout=subprocess.PIPE) as process:
+        runs = (slot["run"] for slot in map(json.loads, process.stdout) if "run" in slot)
+        try:
+            for number in range(1, options.runs + 1):
+                causes[next(runs)["cause"]] += 1
+                samples += [read_memory(process)] if number % 10 == 0 else []
+                if number % 100 == 0:
+                    print(f"{number} runs: PSS {statistics.median(samples[-10:]):.0f} MiB, {dict(causes)}", flush=True)
+            write_plugin(folder, passes=False)
+            began = time.monotonic()
+            next(run for run in runs if "edited" in (run["error"] or ""))
+            print(f"an edit applied after {time.monotonic() - began:.0f} s")
+        finally:
+            process.terminate()
+            process.communicate()
 
 
 def main() -> None:
     server = ThreadingHTTPServer(("127.0.0.1", 0), Shop)
     server.socket.listen(128)
     multiprocessing.get_context("fork").Process(target=server.serve_forever, daemon=True).start()
-    rounds = int(sys.argv[1]) if len(sys.argv) > 1 else 12
-    with tempfile.TemporaryDirectory() as folder:
-        seconds = asyncio.run(measure(f"http://127.0.0.1:{server.server_port}", Path(folder), rounds))
-    ours = sum(seconds["sightline journeys"])
-    print("| way | journeys per minute | slowest and fastest round | sightline reaches |\n|---|---|---|---|")
-    for name, times in seconds.items():
-        spread = f"{60 * RUNS / max(times):.0f} to {60 * RUNS / min(times):.0f}"
-        print(f"| {name} | {60 * RUNS * len(times) / sum(times):.0f} | {spread} | {sum(times) / ours:.0%} |")
+    url = f"http://127.0.0.1:{server.server_port}"
+    with tempfile.TemporaryDirectory() as name, tempfile.TemporaryDirectory() as suite:
+        Path(suite, "test_shop.py").write_text(SUITE)
+        parser = argparse.ArgumentParser()
+        for option, default in {"dir": suite, "target": url, "rounds": 3, "repeat": 5, "runs": 1000}.items():
+            parser.add_argument(f"--{option}", type=type(default), default=default)
+        options = parser.parse_args()
+        plugins = "bench,sightline_synthetics.pytest_plugin"
+        os.environ.update(PYTHONPATH=name, PYTEST_PLUGINS=plugins, DD_HOST=url, DD_API_KEY="benchmark")
+        if options.rounds:
+            measure_throughput(options, Path(name))
+        if options.runs:
+            measure_serving(options, Path(name))
 
 
 if __name__ == "__main__":

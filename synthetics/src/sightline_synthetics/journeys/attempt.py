@@ -13,6 +13,7 @@ from urllib.parse import unquote, urlsplit
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import without_credentials
 from sightline_synthetics.journeys import diagnosis, failures
+from sightline_synthetics.journeys.browser import BrowserMissingError
 from sightline_synthetics.journeys.capture import capture_evidence
 from sightline_synthetics.journeys.failures import OverBudgetError
 from sightline_synthetics.journeys.messages import Done
@@ -87,6 +88,8 @@ class Attempt:
 
     def refuse(self, error: BaseException) -> Done:
         """End a try that cannot start."""
+        if isinstance(error, BrowserMissingError):
+            return Done(error=error)
         wrong = isinstance(error, SightlineError | TypeError) or "new_context: " in str(error)
         wrong = wrong and "closed" not in str(error) and not failures.RUNNER_NETWORK.search(str(error))
         message = failures.summarise(error, self._redactor.text)
@@ -95,6 +98,7 @@ class Attempt:
 
     def start(self) -> None:
         """Note that the journey's code is about to run."""
+        self._watchdog.calls.clear()
         self._seen, self.visit.started = replace(self._seen, started=True), time.monotonic()
         self.report()
 
@@ -119,6 +123,8 @@ class Attempt:
         """Find out what an exception of the journey means, unless it has already failed."""
         if self._seen.failure:
             return
+        if isinstance(error, BrowserMissingError):
+            self._done = Done(error=error)
         errors = failures.flatten(error)
         error, exhausted = errors[0], self.visit.exhausted
         failure = diagnosis.describe_failure(error, self.visit, self.network, self._watchdog)

@@ -29,6 +29,10 @@ _LAST_BLOCKED_PORT = 10_080
 """Chromium refuses some ports up to this one, even if they are the target's."""
 
 
+class BrowserMissingError(SightlineError):
+    """No journey can run."""
+
+
 def find_executable(environ: Mapping[str, str], which: Callable[[str], str | None] = shutil.which) -> str | None:
     """Return the path of the browser; None = use the one that Playwright has downloaded.
 
@@ -58,7 +62,7 @@ def require_browser(path: str) -> None:
     shells = [folder.with_name(folder.name.replace("chromium", "chromium_headless_shell")) for folder in folders]
     if not Path(path).is_file() and not any(shell.is_dir() for shell in shells):
         install = f"{shlex.quote(sys.executable)} -m playwright install --only-shell chromium"
-        raise SightlineError("Chromium not found", help=f"install Chromium or Chrome, or run: {install}")
+        raise BrowserMissingError("Chromium not found", help=f"install Chromium or Chrome, or run: {install}")
 
 
 def require_device(device: str, devices: Collection[str]) -> None:

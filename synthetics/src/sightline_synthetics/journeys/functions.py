@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
@@ -15,14 +14,13 @@ from sightline_synthetics.journeys.attempt import FROZEN
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles
 from sightline_synthetics.journeys.failures import OverBudgetError
 from sightline_synthetics.journeys.logins import KeptLogin
-from sightline_synthetics.journeys.messages import Done
 from sightline_synthetics.journeys.visit import SHORTEST_WAIT_S, WAIT_SHARE
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
     from sightline_synthetics.journeys.attempt import Attempt
-    from sightline_synthetics.journeys.messages import Order
+    from sightline_synthetics.journeys.messages import Done, Order
     from sightline_synthetics.journeys.model import Journey
     from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Watchdog
@@ -45,10 +43,6 @@ class Functions:
     def run(self, attempt: Attempt) -> Done:
         """Run a try to its end. Its file is read anew."""
         order, files = attempt.order, JourneyFiles(attempt.order.file.parent)
-        try:
-            browsers.require_browser(browsers.find_executable(os.environ) or self._playwright.chromium.executable_path)
-        except SightlineError as error:
-            return Done(error=error)
         with files.importing():
             try:
                 journey = self._load(files, order)

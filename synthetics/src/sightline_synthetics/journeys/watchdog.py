@@ -75,7 +75,6 @@ class Watchdog:
     def watching(self) -> Iterator[None]:
         """Measure stalls and enforce limits within the block."""
         self.stalls.restart()
-        self.calls.clear()
         self._working.set()
         try:
             yield
@@ -149,8 +148,8 @@ class Watchdog:
         # Each call of Playwright's synchronous API is one task.
         task = asyncio.Task(code, loop=loop, **options)
         if self.is_in_main():
-            self.calls.append(task)
             callers = {frame.f_code.co_name for frame, _ in islice(traceback.walk_stack(inspect.currentframe()), 6)}
-            if "wait_for_timeout" not in callers:
+            if callers.isdisjoint({"wait_for_timeout", "ping", "_launch"}):
+                self.calls.append(task)
                 self.last_call = time.monotonic()
         return task

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
@@ -13,7 +14,10 @@ if TYPE_CHECKING:
 
 _TESTS = re.compile(rb"(?m)^[ \t]*(?:async )?def test|^class Test|^test_\w+ =")
 _PYTEST_FILE = re.compile(r"test_.*\.py|.*_test\.py|conftest\.py|pytest\.(?:ini|toml)")
-_DECLARES = re.compile(rb"(?<!mark\.)\bjourney\(|\bjourney as |\bJourney\(")
+_DECLARES = re.compile(
+    rb"(?m)^(?:@|\w+ = )[\w.]*(?<!mark\.)(?<!no_)journey\w*\("
+    rb"|sightline_synthetics[\w.]* import (?:[\w, ]*|\([^)]*)\b(?i:journeys?)\b|import sightline_synthetics\.journeys"
+)
 _RELATIVE_IMPORT = re.compile(rb"(?m)^[ \t]*from \.")
 
 
@@ -40,7 +44,9 @@ def read_layout(directory: Path) -> Layout:
     tests = {file for file, text in texts.items() if _PYTEST_FILE.fullmatch(file.name) or _TESTS.search(text)}
     declares = {file for file, text in texts.items() if _DECLARES.search(text)}
     top = [file for file in sorted(directory.glob("[!_.]*.py")) if file.name != "conftest.py"]
-    declaring = [file for file in top if not tests or file in declares or (declares and file not in tests)]
+    # A file that is cut off may have had journeys, whose monitors must not be deleted for that.
+    others = {file for file in top if file not in tests and (declares or not tests or not _is_python(file))}
+    declaring = [file for file in top if file in declares or file in others]
     is_package = directory / "__init__.py" in texts
     loose = [
         file
@@ -49,6 +55,14 @@ def read_layout(directory: Path) -> Layout:
         and (not _PYTEST_FILE.fullmatch(file.name) or (not is_package and _RELATIVE_IMPORT.search(texts[file])))
     ]
     return Layout(bool(tests), tuple(declaring), tuple(loose))
+
+
+def _is_python(file: Path) -> bool:
+    try:
+        ast.parse(file.read_bytes())
+    except (OSError, SyntaxError, ValueError):
+        return False
+    return True
 
 
 def _read_code(file: Path) -> bytes:
