@@ -108,7 +108,14 @@ def build_command(options: argparse.Namespace, *words: str | Path) -> list[str |
 
 def measure_throughput(options: argparse.Namespace, folder: Path) -> None:
     write_plugin(folder, repeat=options.repeat)
-    plain = ["--tracing=off", "--video=off", "--screenshot=off", "-pno:ddtrace", "-pno:locust", f"--output={folder}/out"]
+    plain = [
+        "--tracing=off",
+        "--video=off",
+        "--screenshot=off",
+        "-pno:ddtrace",
+        "-pno:locust",
+        f"--output={folder}/out",
+    ]
     commands = {
         "pytest": [sys.executable, "-m", "pytest", options.dir, "-n", BROWSERS, f"--base-url={options.target}", *plain],
         "sightline": build_command(options, "run", "--all", "--evidence", folder),

@@ -168,6 +168,7 @@ OWN_FILES = {
     "sightline_slo/files/staging.py": "a folder of its own, out of which `atomic` moves",
     "sightline_synthetics/journeys/capture.py": "new files in the new folder of a run",
     "sightline_synthetics/recording/": "a new journey, never over a file; the log of the recorder",
+    "sightline_synthetics/suites/session.py": "the null device",
     "sightline_vault/observability/audit/sinks.py": "appends, and leaves what is no file to `atomic`",
     "sightline_vault/snapshots/temporary_server.py": "the folder of a temporary server",
 }

@@ -78,7 +78,7 @@ def _collect(directory: Path, target: str, others: Sequence[Check]) -> Collected
     require_extra("browser", "pytest_playwright", what="a pytest suite")
     suite, taken = Suite(directory, uuid.uuid4().hex), frozenset(check.name for check in others)
     try:
-        with closing(WorkerProcess(os.environ, Setup())) as worker:
+        with closing(WorkerProcess(os.environ, Setup(suite=suite))) as worker:
             worker.send(Collect(suite, target or os.environ.get("SIGHTLINE_TARGET", ""), taken))
             return cast("Collected", worker.receive())
     except WorkerLostError:

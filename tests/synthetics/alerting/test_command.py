@@ -57,7 +57,7 @@ def test_the_files_are_valid_and_follow_the_journeys(folder: Path) -> None:
     (folder / "other.py").unlink()
     assert call(command) == 0
     assert sorted(path.name for path in out.glob("*.json")) == [
-        *(f"monitor.journey.buy.{key}.json" for key in ("blind", "failing", "silent.eu", "silent.us")),
+        *(f"monitor.journey.buy.{key}.json" for key in ("blind", "failing", "flaky", "silent.eu", "silent.us")),
         "monitor.journeys-buy-ticket-slow.json",
         "slo.journeys-buy.json",
     ]

@@ -95,6 +95,10 @@ def test_two_failures_out_of_three_page(pages: Callable[..., Pages], *, named: b
     assert pages(eu="PFPPFKKKFPFPPPPP", named=named) == [(11, "failing", "ALERT"), (13, "failing", "OK")]
 
 
+def test_a_lasting_share_of_flaky_runs_pages(pages: Callable[..., Pages]) -> None:
+    assert pages(eu="PK" * 5 + "P" * 24) == [(10, "flaky", "ALERT"), (32, "flaky", "OK")]
+
+
 def test_runs_without_an_answer_are_not_among_the_three(pages: Callable[..., Pages]) -> None:
     assert pages(eu="PFRSRRFRR") == [(7, "failing", "ALERT")]
 

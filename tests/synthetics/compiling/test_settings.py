@@ -149,7 +149,6 @@ def test_a_multistep_test_sends_what_playwright_sent(compiled: Any) -> None:
 
 @pytest.mark.extended
 def test_what_only_pytest_does_is_never_exact(tmp_path: Any) -> None:
-    (tmp_path / "pytest.ini").write_text("[pytest]\naddopts = -p no:inline_snapshot")  # it has an autouse fixture
     (tmp_path / "conftest.py").write_text(CONFTEST)
     (tmp_path / "test_orders.py").write_text(SUITE)
     with serve_http({"/": PAGE}) as site:

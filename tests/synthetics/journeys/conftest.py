@@ -36,6 +36,13 @@ def log_in(visit):
 """
 
 
+def write_files(folder: Path, files: dict[str, str]) -> Path:
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(textwrap.dedent(text))
+    return folder
+
+
 @pytest.fixture(scope="module")
 def recorder() -> Iterator[Recorder]:
     with recording({"SIGHTLINE_TRAFFIC_KEY": TRAFFIC_KEY}) as made:

@@ -37,7 +37,7 @@ def test_the_bad_example_gives_the_output_on_the_page(name, command, capsys):
     printed, code = capsys.readouterr(), name.partition(".")[0]
     (annotation,) = re.findall(r"(?m)^::.*", printed.out)
     assert f"title={code}" in annotation
-    frames = re.findall(r"(?ms)^error\[.*?= see: .*?$", printed.err)
+    frames = re.findall(r"(?ms)^(?:error|warning)\[.*?= see: .*?$", printed.err)
     hold_answer(code, frames[0] if frames else annotation)
 
 

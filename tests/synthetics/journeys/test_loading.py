@@ -30,19 +30,9 @@ def test_helpers_beside_the_journeys_are_importable(tmp_path):
     assert (catalog.checks["good"].summary, catalog.checks["good"].every_s) == ("It works.", 300)
 
 
-def test_plain_playwright_tests_are_journeys(tmp_path):
-    catalog = load(tmp_path, good=GOOD, test_site="def test_log_in(page, base_url): ...\ndef test_sum(tmp_path): ...")
-    assert list(catalog.checks) == ["good", "log-in"]
+def test_journeys_are_selected_by_tag(tmp_path):
+    catalog = load(tmp_path, good=GOOD, other=f'{HEAD}@journey("other")\ndef other(visit): ...')
     assert [check.name for check in select_checks(catalog, tags=["shop"])] == ["good"]
-
-
-def test_skipped_tests_are_no_journeys_and_methods_are_reported(tmp_path):
-    marks = {"a": "skip", "b": "skipif(True, reason='')", "c": "xfail", "d": "skipif(False, reason='')", "e": "slow"}
-    tests = "".join(f"@pytest.mark.{mark}\ndef test_{name}(page): ...\n" for name, mark in marks.items())
-    catalog = load(tmp_path, test_site=f"import pytest\n{tests}class TestBlog:\n    def test_it(self, page): ...")
-    assert list(catalog.checks) == ["d", "e"]
-    (finding,) = catalog.findings
-    assert (finding.severity, finding.span.line) == ("warning", 13)
 
 
 @pytest.mark.parametrize(
@@ -52,9 +42,11 @@ def test_skipped_tests_are_no_journeys_and_methods_are_reported(tmp_path):
         ("def (", "SyntaxError"),
         ("raise SystemExit(0)", "SystemExit"),
         (GOOD, "duplicate name `good`"),
-        ("def test_it(page, my_user): ...", "unknown parameter `my_user`"),
-        ("def test_it(browser): ...", "unknown parameter `browser`"),
-        ("async def test_it(page): ...", "is async"),
+        (f'{HEAD}@journey("it")\ndef it(page, my_user): ...', "unknown parameter `my_user`"),
+        (f'{HEAD}@journey("it")\nasync def it(page): ...', "is async"),
+        (f'{HEAD}journey("it", fail_on=["500"])', "available: exception, 5xx"),
+        (f'{HEAD}journey("it", block=["ads.test"])', "match whole URLs"),
+        (f'{HEAD}journey("it", retry="no")', "invalid `retry`"),
         (f"{HEAD}@journey\ndef it(visit): ...", 'write `@journey("name")`'),
         (f'{HEAD}journey("it", every="1s")', "invalid `every`"),
         (f'{HEAD}journey("it", budget_s="30s")', "invalid `budget_s`"),

@@ -15,7 +15,10 @@ from sightline_synthetics.commands.serve import serve
 
 ROOT = Path(__file__).parents[3]
 IMAGE = f"registry.example.com/journeys:1@sha256:{'a' * 64}"
-JOURNEY = 'def test_home(page):\r\n    page.goto("/")  # ::error ##[x] \t\r\n'
+JOURNEY = (
+    'from sightline_synthetics.journeys import journey\r\n@journey("home")\r\n'
+    'def home(page):\r\n    page.goto("/")  # ::error ##[x] \t\r\n'
+)
 SEVERAL = ("--replicas=3", "--database-secret=db", "--secret=keys", "--file-secret=tls", "--env=DD_SITE=datadoghq.eu")
 
 

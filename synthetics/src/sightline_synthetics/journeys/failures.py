@@ -31,6 +31,8 @@ _MISUSE = re.compile(
     r"ERR_(?:UNSAFE_PORT|INVALID_URL|UNKNOWN_URL_SCHEME)|ERR_ABORTED at (?!https?:)|Protocol \S+ not supported|"
     r"value must be a string|has been closed|does not support tap|^(?:[\w.]+: )?[\w.\[\]]+: expected "
 )
+_NONE_AS_TEXT = re.compile(r'get_by_\w+\("null[is]"')
+"""What Playwright makes of `get_by_text(None)`."""
 _TIMEOUT = re.compile(r"(?:Timeout|with timeout) (\d+(?:\.\d+)?)ms")
 _ELEMENT = re.compile(r"(?m)^\s*- (?:\d+ . )?waiting for ((?:locator|get_by_\w+|frame_locator)\(.*\)(?:\.\w+)?)")
 _SELECTOR = re.compile(r"selector=(['\"])(.*)\1>$")
@@ -136,7 +138,7 @@ def _classify_message(error: BaseException) -> Kind:
     words = re.sub(r"(?ms)^Actual value:.*?(?=^Error: |\Z)", "", _cut_logs(str(error)))
     if RUNNER_NETWORK.search(words):
         return Kind.RUNNER
-    if _MISUSE.search(words):
+    if _MISUSE.search(words) or _NONE_AS_TEXT.search(find_element(error) or ""):
         return Kind.MISUSE
     return Kind.WAIT if read_timeout(error) or "TIMED_OUT" in words else Kind.ASSERTION
 

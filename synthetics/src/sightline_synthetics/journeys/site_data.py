@@ -19,7 +19,9 @@ if TYPE_CHECKING:
 
 _CLIENTS = frozenset({"requests", "httpx", "urllib", "urllib3", "http"})
 _DATA = (str, bytes, dict, list, tuple, set)
-_WRONG_TYPE = re.compile(r"'(?:NoneType|list|dict|str|int|float|bool)'|indices must be|\bNoneType\b")
+_WRONG_TYPE = re.compile(
+    r"\bNoneType\b|indices must be|not (?:subscriptable|iterable)|'(?:list|str)' .* attribute 'get'"
+)
 _LIBRARIES = ("<", str(Path(os.__file__).parent), str(Path(__file__).parents[1]))
 _WORD = re.compile(r"\w+")
 

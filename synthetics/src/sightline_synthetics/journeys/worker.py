@@ -19,13 +19,14 @@ from typing import TYPE_CHECKING, Any
 from sightline_synthetics.journeys.attempt import Attempt
 from sightline_synthetics.journeys.channel import Channel
 from sightline_synthetics.journeys.functions import Functions
-from sightline_synthetics.journeys.messages import Collect, Done, Order
 from sightline_synthetics.journeys.patching import wrap
 from sightline_synthetics.journeys.session import Session
 from sightline_synthetics.journeys.watchdog import Watchdog
 
 if TYPE_CHECKING:
     from collections.abc import Callable
+
+    from sightline_synthetics.journeys.messages import Done, Order
 
 
 class Worker:
@@ -89,22 +90,12 @@ class Worker:
             )
 
 
-def main(channel: Channel) -> None:
-    """Be the kind of worker that the first message asks for."""
-    first = channel.receive()
-    if isinstance(first, Collect):
-        from sightline_synthetics.suites.collection import Collection
-
-        channel.send(Collection(first, channel.scratch).run())
-    elif first.collected:
-        from sightline_synthetics.suites.execution import Execution
-
-        Execution(Worker(channel), first.collected.test.suite, first, channel.scratch).run()
-    else:
-        worker = Worker(channel)
-        worker.serve(first, Functions(worker.session, worker.watchdog).run)
-    channel.exit()
+def connect() -> Channel:
+    """Return the channel that the command line names."""
+    return Channel(Connection(int(sys.argv[1])), Path(sys.argv[2]))
 
 
 if __name__ == "__main__":
-    main(Channel(Connection(int(sys.argv[1])), Path(sys.argv[2])))
+    runner = connect()
+    worker = Worker(runner)
+    worker.serve(runner.receive(), Functions(worker.session, worker.watchdog).run)

@@ -67,9 +67,10 @@ class WorkerProcess:
         ours, theirs = socket.socketpair()
         # The driver makes the requests of `page.request`, and those with client certificates.
         trust = {"NODE_EXTRA_CA_CERTS": str(ca_file)} if ca_file else {}
+        module = f"sightline_synthetics.{'suites' if self.setup.suite else 'journeys'}.worker"
         with ours, theirs:
             # -P keeps files of the working directory, such as a journey `queue.py`, from replacing libraries.
-            command = [sys.executable, "-uP", "-m", f"{__package__}.worker", str(theirs.fileno()), str(self._scratch)]
+            command = [sys.executable, "-uP", "-m", module, str(theirs.fileno()), str(self._scratch)]
             self._process = subprocess.Popen(  # noqa: S603 - our own module
                 command,
                 env={**environ, **trust, "TMPDIR": str(self._scratch)},

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
-from sightline_synthetics.schedule.directory import is_source, list_files
+from sightline_synthetics.directory import is_source, list_files
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

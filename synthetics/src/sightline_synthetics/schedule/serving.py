@@ -14,9 +14,9 @@ from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.delivery import Outbox
+from sightline_synthetics.directory import Watcher
 from sightline_synthetics.running import Runner
 from sightline_synthetics.schedule import state
-from sightline_synthetics.schedule.directory import Watcher
 from sightline_synthetics.schedule.heartbeats import StoredHeartbeats
 from sightline_synthetics.schedule.ledger import Ledger
 from sightline_synthetics.schedule.listener import listening

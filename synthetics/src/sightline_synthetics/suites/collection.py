@@ -149,7 +149,10 @@ class Collection:
 
 
 def is_own_fixture(fixture: pytest.FixtureDef[Any]) -> bool:
-    """Whether a fixture is the suite's, and not one of pytest or a plugin."""
+    """Whether a fixture is the suite's, and not pytest's or one that an installed plugin adds to every test."""
+    installed = "-packages" in str(getattr(sys.modules.get(fixture.func.__module__), "__file__", ""))
+    if installed and getattr(fixture, "_autouse", True):
+        return False
     return not (fixture.func.__module__ or "").startswith(("_pytest", "pytest_", "sightline_", "faker"))
 
 

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_synthetics.schedule.directory import list_files
+from sightline_synthetics.directory import list_files
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -1,0 +1,3 @@
+class TestShop:
+    def test_home(self, page):
+        page.goto("/")
