@@ -1,8 +1,8 @@
 """A pytest suite as journeys: its throughput beside pytest alone, and the memory of `serve` over many runs.
 
-    python benchmarks/journeys.py [--dir DIR --target URL] [--rounds 3] [--runs 1000]
+    python benchmarks/journeys.py [--dir DIR --target URL] [--rounds 1] [--repeat 5] [--runs 1000]
 
-Throughput is timed for whole commands, with their start, in alternating rounds. pytest records no trace.
+Throughput is timed for whole commands, with their start, in alternating rounds.
 The default suite has a test with four pages, one call of a script and 20 images, on a server of this machine.
 """
 
@@ -108,16 +108,11 @@ def build_command(options: argparse.Namespace, *words: str | Path) -> list[str |
 
 def measure_throughput(options: argparse.Namespace, folder: Path) -> None:
     write_plugin(folder, repeat=options.repeat)
-    plain = [
-        "--tracing=off",
-        "--video=off",
-        "--screenshot=off",
-        "-pno:ddtrace",
-        "-pno:locust",
-        f"--output={folder}/out",
-    ]
+    plain = [sys.executable, "-m", "pytest", options.dir, "-n", BROWSERS, f"--base-url={options.target}"]
+    plain += ["--video=off", "--screenshot=off", "-pno:ddtrace", "-pno:locust", f"--output={folder}/out"]
     commands = {
-        "pytest": [sys.executable, "-m", "pytest", options.dir, "-n", BROWSERS, f"--base-url={options.target}", *plain],
+        "pytest": [*plain, "--tracing=off"],
+        "pytest with traces": [*plain, "--tracing=retain-on-failure"],
         "sightline": build_command(options, "run", "--all", "--evidence", folder),
     }
     seconds = Counter()
@@ -127,7 +122,8 @@ def measure_throughput(options: argparse.Namespace, folder: Path) -> None:
             summary = subprocess.run(command, capture_output=True, text=True, check=False).stdout.splitlines()[-1]
             seconds[name] += time.monotonic() - began
             print(f"{name}: {time.monotonic() - began:.1f} s, {summary.strip('= ')}", flush=True)
-    print(f"Sightline reaches {seconds['pytest'] / seconds['sightline']:.0%}")
+    ours = seconds.pop("sightline")
+    print("Sightline reaches", ", ".join(f"{theirs / ours:.0%} of {name}" for name, theirs in seconds.items()))
 
 
 def read_memory(root: psutil.Process) -> float:
@@ -167,7 +163,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as name, tempfile.TemporaryDirectory() as suite:
         Path(suite, "test_shop.py").write_text(SUITE)
         parser = argparse.ArgumentParser()
-        for option, default in {"dir": suite, "target": url, "rounds": 3, "repeat": 5, "runs": 1000}.items():
+        for option, default in {"dir": suite, "target": url, "rounds": 1, "repeat": 5, "runs": 1000}.items():
             parser.add_argument(f"--{option}", type=type(default), default=default)
         options = parser.parse_args()
         plugins = "bench,sightline_synthetics.pytest_plugin"
