@@ -44,8 +44,9 @@ def read_requests(part: SliSpec, service: str) -> Requests | None:
     if (http := part.http) is not None:
         included = (f"{http.method or '*'} {http.route or '*'}",) if http.method or http.route else ()
         return Requests(http.service or service, http.within, included)
-    spans = part.apm
-    return spans and Requests(spans.service or service, spans.within, spans.resources, spans.exclude_resources)
+    if (spans := part.apm) is not None:
+        return Requests(spans.service or service, spans.within, spans.resources, spans.exclude_resources)
+    return None
 
 
 def _read_queries(spec: Spec[Any], part: SliSpec) -> Measured:
