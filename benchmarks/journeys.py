@@ -12,6 +12,7 @@ import argparse
 import json
 import multiprocessing
 import os
+import shlex
 import statistics
 import subprocess
 import sys
@@ -110,20 +111,17 @@ def measure_throughput(options: argparse.Namespace, folder: Path) -> None:
     write_plugin(folder, repeat=options.repeat)
     plain = [sys.executable, "-m", "pytest", options.dir, "-n", BROWSERS, f"--base-url={options.target}"]
     plain += ["--video=off", "--screenshot=off", "-pno:ddtrace", "-pno:locust", f"--output={folder}/out"]
-    commands = {
-        "pytest": [*plain, "--tracing=off"],
-        "pytest with traces": [*plain, "--tracing=retain-on-failure"],
-        "sightline": build_command(options, "run", "--all", "--evidence", folder),
-    }
+    commands = {"pytest": plain, "sightline": build_command(options, "run", "--all", "--evidence", folder)}
+    environ = {**os.environ, "PYTEST_ADDOPTS": f"{os.environ.get('PYTEST_ADDOPTS', '')} --tracing={options.tracing}"}
     seconds = Counter()
     for _ in range(options.rounds):
         for name, command in commands.items():
+            subprocess.run(shlex.split(options.reset), check=True)
             began = time.monotonic()
-            summary = subprocess.run(command, capture_output=True, text=True, check=False).stdout.splitlines()[-1]
+            output = subprocess.run(command, capture_output=True, text=True, check=False, env=environ).stdout
             seconds[name] += time.monotonic() - began
-            print(f"{name}: {time.monotonic() - began:.1f} s, {summary.strip('= ')}", flush=True)
-    ours = seconds.pop("sightline")
-    print("Sightline reaches", ", ".join(f"{theirs / ours:.0%} of {name}" for name, theirs in seconds.items()))
+            print(f"{name}: {time.monotonic() - began:.1f} s, {output.splitlines()[-1].strip('= ')}", flush=True)
+    print(f"Sightline reaches {seconds['pytest'] / seconds['sightline']:.0%} of pytest")
 
 
 def read_memory(root: psutil.Process) -> float:
@@ -165,6 +163,8 @@ def main() -> None:
         parser = argparse.ArgumentParser()
         for option, default in {"dir": suite, "target": url, "rounds": 1, "repeat": 5, "runs": 1000}.items():
             parser.add_argument(f"--{option}", type=type(default), default=default)
+        parser.add_argument("--tracing", default="off", help="pytest-playwright's option, for both commands")
+        parser.add_argument("--reset", default="true", help="a command that resets the site's data before each")
         options = parser.parse_args()
         plugins = "bench,sightline_synthetics.pytest_plugin"
         os.environ.update(PYTHONPATH=name, PYTEST_PLUGINS=plugins, DD_HOST=url, DD_API_KEY="benchmark")

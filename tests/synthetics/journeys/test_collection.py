@@ -126,3 +126,8 @@ def test_every_test_gets_a_valid_name(function, classes, parameters):
 @given(st.from_regex(r"test__?[a-zA-Z][a-zA-Z0-9_]{0,60}", fullmatch=True))
 def test_a_plain_test_keeps_its_released_name(function):
     assert name_test(function, [], "", "id") == function[5:].replace("_", "-").lower()[:40].strip("-")
+
+
+@pytest.mark.parametrize(("parameter", "name"), [(r"Gr\xf6\xdfe", "find-grosse"), (r"\u8336", "find-u8336")])
+def test_a_parameter_loses_its_accents(parameter, name):
+    assert name_test("test_find", [], parameter, "id") == name

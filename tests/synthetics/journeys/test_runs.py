@@ -129,8 +129,8 @@ def test_a_mistake_of_the_journey_is_not_blamed_on_the_site(run, code, options, 
 
 @pytest.mark.extended
 @slow
-def test_a_page_that_crashes_is_the_runners_fault(run):
-    assert run('page.goto("/")\npage.goto("chrome://crash")').verdict is Verdict.BROKEN
+def test_a_page_that_crashes_in_a_working_browser_has_failed(run):
+    assert run('page.goto("/")\npage.goto("chrome://crash")').verdict is Verdict.FAILED
 
 
 def test_requests_of_the_journey_itself_count(run, site):

@@ -5,6 +5,8 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
 from xml.etree import ElementTree as ET
 
 import pytest
@@ -219,7 +221,7 @@ def test_an_outage_is_seen_where_a_suite_would_hide_it(load, runner, site, text,
         (
             "def test_it(browser_type, tmp_path, base_url):\n"
             "    with browser_type.launch_persistent_context(tmp_path) as context:\n"
-        "        context.new_page().goto(base_url)"
+            "        context.new_page().goto(base_url)"
         ),
     ],
 )
@@ -244,3 +246,54 @@ def test_a_test_that_cannot_be_interrupted_is_killed(load, runner, site):
     """)
     assert "does not end" in runner.run(checks["endless"]).error
     assert runner.run(checks["elsewhere"]).warning == f"the browser sent no request to {site.url}"
+
+
+TYPING = """
+import pytest
+from sightline_synthetics.suites import execution
+execution.IDLE_S, execution.BUSY_AFTER = {idle_s}, 2
+
+@pytest.mark.journey(retry={retry})
+def test_it(page):
+    page.goto("/")
+    page.get_by_label("Password").fill("planted")
+    assert page.goto("/search").ok, "with planted"
+"""
+
+
+@pytest.mark.parametrize(
+    ("lasting", "idle_s", "retry", "tracing", "traces"),
+    [
+        (False, 60, True, "off", []),
+        pytest.param(True, 60, True, "off", ["try-2/trace.zip"], marks=pytest.mark.extended),
+        pytest.param(True, 0, True, "off", ["try-1/trace.zip"], marks=pytest.mark.extended),
+        pytest.param(True, 60, False, "off", ["try-1/trace.zip"], marks=pytest.mark.extended),
+        pytest.param(True, 60, True, "retain-on-failure", ["try-1/trace.zip"], marks=pytest.mark.extended),
+    ],
+)
+def test_a_busy_worker_records_only_the_second_try_and_an_error_answer_still_fails(
+    *, load, runner, site, tmp_path, lasting, idle_s, retry, tracing, traces
+):
+    write_files(tmp_path, {"pytest.ini": f"[pytest]\naddopts = --tracing={tracing}"})
+    check = load(TYPING.format(idle_s=idle_s, retry=retry))["it"]
+    assert [runner.run(check).error for _ in range(2)] == [None, None]
+    site.faults["/search"] = answering(503) if lasting else once(answering(503))
+    result = runner.run(check)
+    assert (result.cause, result.status) == (Cause.FAILED, 503)
+    assert [name for name in result.evidence if name.endswith(".zip")] == traces
+    assert (result.evidence_error is None) == (traces == ["try-1/trace.zip"])
+    assert "AssertionError: with " in result.error
+    assert "planted" not in result.error
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("wait", ['member.click("#never")', "while True: pass"])
+def test_a_runner_that_stops_lets_a_running_test_tear_its_fixtures_down(load, runner, site, wait):
+    check = load(f'def test_it(visit, member):\n    with visit.step("start"): ...\n    {wait}')["it"]
+    started = threading.Event()
+    with ThreadPoolExecutor() as threads:
+        running = threads.submit(runner.run, check, on_step=lambda _: started.set())
+        assert started.wait(60)
+        runner.close()
+    assert (running.result().cause, running.result().error) == (Cause.RUNNER_FAULT, "the runner was stopped")
+    assert len(site.find_headers("/logout")) == 1

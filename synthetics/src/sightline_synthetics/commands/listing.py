@@ -35,9 +35,10 @@ def list_checks(directory: Path | None, tags: tuple[str, ...], *, as_json: bool)
     if as_json:
         console.out(dumps(envelope([_describe(check) for check in checks], catalog.findings)), end="")
     else:
+        width = max([16, *(len(check.name) for check in checks)])
         for check in checks:
             every = format_duration(check.every_s, several=True)
-            console.out(f"{check.name:<16} {check.kind:<9} every {every:<5} {check.summary}".rstrip())
+            console.out(f"{check.name:<{width}} {check.kind:<9} every {every:<5} {check.summary}".rstrip())
         console.findings(catalog.findings, catalog.sources)
     if has_errors(catalog.findings):
         return ExitCode.UNANSWERED

@@ -16,7 +16,7 @@ from sightline_synthetics.journeys import diagnosis, failures
 from sightline_synthetics.journeys.browser import BrowserMissingError
 from sightline_synthetics.journeys.capture import capture_evidence
 from sightline_synthetics.journeys.failures import OverBudgetError
-from sightline_synthetics.journeys.messages import Done
+from sightline_synthetics.journeys.messages import NOT_RECORDED, STOPPED, Done
 from sightline_synthetics.journeys.network import Network
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
 from sightline_synthetics.journeys.session import strip_login
@@ -119,6 +119,12 @@ class Attempt:
         """Note that the test has skipped itself."""
         self._end(Failure(kind=Kind.SKIPPED, message=reason))
 
+    def cancel(self) -> None:
+        """Interrupt the journey's code, unless it has ended; for a signal handler."""
+        if not self._seen.ended:
+            self._seen = replace(self._collect(), failure=Failure(kind=Kind.RUNNER, message=STOPPED), ended=True)
+            self._watchdog.cancelled_at = time.monotonic()
+
     def fail(self, error: BaseException) -> None:
         """Find out what an exception of the journey means, unless it has already failed."""
         if self._seen.failure:
@@ -149,8 +155,12 @@ class Attempt:
             self._end(None)
         self._concluded = True
         self.visit.restore_timeouts()
-        if self._gone:
+        if self._watchdog.cancelled_at:
+            self.report()
+        elif self._gone:
             self._done = Done(evidence_error="the browser was gone")
+        elif self._session.paused:
+            self._done = Done(evidence_error=NOT_RECORDED)
         elif self.network.waits and not self.passed:
             places = {"scratch": self._channel.scratch, "directory": self.order.evidence}
             files, error = capture_evidence(self._session, self.network, self._redactor, self._watchdog, **places)

@@ -17,6 +17,9 @@ if TYPE_CHECKING:
     from sightline_core.errors import SightlineError
     from sightline_synthetics.journeys.model import Journey, Suite
 
+STOPPED = "the runner was stopped"
+NOT_RECORDED = "the busy worker did not record the first try; it does with pytest's `--tracing=retain-on-failure`"
+
 
 @dataclass(frozen=True, slots=True)
 class Collect:

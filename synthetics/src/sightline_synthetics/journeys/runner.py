@@ -12,7 +12,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, NoAnswerError, Tls, without_credentials
 from sightline_synthetics.journeys import browser, verdicts
 from sightline_synthetics.journeys.evidence import EvidenceStore
-from sightline_synthetics.journeys.messages import Order
+from sightline_synthetics.journeys.messages import NOT_RECORDED, Order
 from sightline_synthetics.journeys.observations import ErrorAnswer, Kind, Role
 from sightline_synthetics.journeys.tries import JourneyError, Try
 from sightline_synthetics.journeys.workers import Setup, WorkerLostError, WorkerPool
@@ -94,7 +94,7 @@ class JourneyRunner:
             )
             tries = [self._try(journey, order, on_step, fresh=False)]
             may_retry = journey.retry or not tries[0].seen.sent
-            if may_retry and verdicts.needs_second_try(tries[0].seen) and not self._pool.closed:
+            if may_retry and _is_worth_repeating(tries[0]) and not self._pool.closed:
                 second = replace(order, evidence=folder / "try-2", keep_login=False)
                 tries.append(self._try(journey, second, on_step, fresh=True))
             blank = RunResult(
@@ -132,7 +132,9 @@ class JourneyRunner:
     def _conclude(self, blank: RunResult, tries: list[Try], journey: Journey, order: Order) -> RunResult:
         first, last = tries[0], tries[-1]
         cause, seen = verdicts.judge_try(first.seen).cause, first.seen
-        if last is not first:
+        if verdicts.judge_try(last.seen).cause is Cause.FAILED:
+            cause, seen = Cause.FAILED, last.seen
+        elif last is not first and verdicts.needs_second_try(first.seen):
             cause, seen = verdicts.judge_both(first.seen, last.seen)
         judgement = verdicts.judge_try(seen)
         kind = seen.failure.kind if seen.failure else None
@@ -171,6 +173,12 @@ class JourneyRunner:
             browser=last.seen.browser or first.seen.browser,
             requests=deciding.seen.traced,
         )
+
+
+def _is_worth_repeating(first: Try) -> bool:
+    """Whether a second try can change the verdict, or give the evidence that a certain failure lacks."""
+    failed = verdicts.judge_try(first.seen).cause is Cause.FAILED
+    return verdicts.needs_second_try(first.seen) or (failed and first.done.evidence_error == NOT_RECORDED)
 
 
 def _order_steps(steps: list[StepResult], judgement: Judgement | None) -> tuple[StepResult, ...]:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import os
+import re
 from contextlib import ExitStack, suppress
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit
 
-from playwright.sync_api import APIRequest, Browser, BrowserType, Page, sync_playwright
+from playwright.sync_api import APIRequest, Browser, BrowserType, Locator, Page, sync_playwright
 from playwright.sync_api._generated import Tracing
 
 from sightline_core.http_client import Tls, find_origin
@@ -30,6 +31,7 @@ if TYPE_CHECKING:
     from sightline_synthetics.journeys.watchdog import Watchdog
 
 _KNOWN_GOOD_PAGE = "data:text/html,<button onclick=\"this.textContent = 'done'\">start</button>"
+_SECRET_FIELD = re.compile(r"(?i)passw|pwd|secret|token")
 _new_page = Browser.new_page
 
 
@@ -39,6 +41,7 @@ class Session:
     Attributes:
         contexts: the open ones; those of shared fixtures outlive a try.
         recording: for each trace in progress, whether it is Sightline's and not the suite's.
+        paused: whether the next try goes without a trace.
         crash: how a page of this try has crashed, in Chromium's words: `crashed`, `oom`, `killed`, …
     """
 
@@ -48,6 +51,7 @@ class Session:
     def __init__(self, channel: Channel, watchdog: Watchdog) -> None:
         self.contexts: list[BrowserContext] = []
         self.recording: dict[Tracing, bool] = {}
+        self.paused = False
         self.arguments: list[str] = []
         self.version = self.crash = ""
         self._channel, self._watchdog = channel, watchdog
@@ -60,6 +64,8 @@ class Session:
         wrap(Browser, "new_page", self._open)
         wrap(Browser, "close", self._close)
         wrap(APIRequest, "new_context", self._open_client)
+        wrap(Locator, "fill", self._fill)
+        wrap(Page, "fill", self._fill)
         wrap(Tracing, "start", self._start_trace)
         wrap(Tracing, "stop", self._stop_trace)
         wrap(type(sync_playwright()), "__exit__", self._stop_driver)
@@ -164,7 +170,7 @@ class Session:
 
     def _watch(self, context: BrowserContext) -> None:
         self._listeners.enter_context(self._visit.network.watching(context))
-        if context.tracing not in self.recording:
+        if context.tracing not in self.recording and not self.paused:
             with suppress(Exception):  # evidence is optional, and saving it will say what is wrong
                 context.tracing.start(snapshots=True, screenshots=False, title=self._journey.name)
                 self.recording[context.tracing] = True
@@ -172,6 +178,15 @@ class Session:
     def _on_close(self, context: BrowserContext) -> None:
         self.contexts[:] = [other for other in self.contexts if other is not context]
         self.recording.pop(context.tracing, None)
+
+    def _fill(self, fill: Callable[..., None], holder: Locator | Page, *args: Any, **options: Any) -> None:
+        """Without a trace, only the selector tells that a value is a secret."""
+        if self.paused:
+            given = (*args,) if isinstance(holder, Page) else (repr(holder).rpartition(" selector=")[2], *args)
+            named = dict(zip(("selector", "value"), given, strict=False)) | options
+            if _SECRET_FIELD.search(str(named.get("selector"))):
+                self._visit.hide(str(named.get("value")))
+        fill(holder, *args, **options)
 
     def _start_trace(self, start: Callable[..., Any], tracing: Tracing, **options: Any) -> Any:
         if self.recording.get(tracing):  # a context has only one trace, and the suite counts on getting its own

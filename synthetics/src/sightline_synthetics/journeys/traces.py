@@ -33,7 +33,7 @@ _STRUCTURE = frozenset(
     {"type", "class", "method", "phase", "callId", "parentId", "pageId", "frameId", "pageref", "_frameref"}
     | {"_file", "file", "_sha1", "sha1", "startedDateTime", "mimeType"}
 )
-_SHORTEST_PASSWORD = 4
+SHORTEST_PASSWORD = 4
 _SHORTEST_TOKEN = 8
 """Shorter cookies and headers, such as `1` or `en`, are redacted where they stand, but not searched for elsewhere."""
 _LARGEST_BODY = 2**20
@@ -125,7 +125,7 @@ def _find_in(node: Any, key: str) -> Iterator[str]:
             yield from _find_in(item, key)
     elif isinstance(node, dict):
         typed = node.get("__playwright_value_", "")
-        if str(node.get("type", "")).lower() == "password" and len(typed) >= _SHORTEST_PASSWORD:
+        if str(node.get("type", "")).lower() == "password" and len(typed) >= SHORTEST_PASSWORD:
             yield typed
         if _is_secret_pair(node, key):
             forms = {node["value"], node["value"].removeprefix("Bearer ").removeprefix("Basic ")}

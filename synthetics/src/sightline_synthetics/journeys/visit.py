@@ -12,6 +12,7 @@ from playwright.sync_api import expect
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
 from sightline_synthetics.journeys.messages import StepBegan
 from sightline_synthetics.journeys.model import check_budget, list_fixtures
+from sightline_synthetics.journeys.traces import SHORTEST_PASSWORD
 from sightline_synthetics.results import StepResult
 from sightline_synthetics.secret_values import read_secret
 
@@ -69,6 +70,11 @@ class BrowserVisit:
         self.secrets[name] = read_secret(name, os.environ)
         self._redactor.add(self.secrets[name])
         return self.secrets[name]
+
+    def hide(self, typed: str) -> None:
+        """Redact a password from now on."""
+        if len(typed) >= SHORTEST_PASSWORD:
+            self._redactor.add(typed)
 
     def allow_status(self, *statuses: int) -> None:
         """Declare that these HTTP statuses are expected."""

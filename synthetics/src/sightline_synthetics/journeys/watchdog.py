@@ -54,6 +54,8 @@ class Watchdog:
         self.on_stuck: Callable[[Limit], None] = lambda _: None
         self.interrupted = False
         """Whether a call was ever abandoned, after which Playwright's state is unknown."""
+        self.cancelled_at = 0.0
+        """The limits that began before this time are used up."""
         self.last_call = 0.0
         """When the main thread last asked the browser for something other than to wait."""
         self._limits: list[Limit] = []
@@ -94,6 +96,8 @@ class Watchdog:
 
     def compute_left(self, limit: Limit) -> float:
         """Return the seconds that are left of a limit."""
+        if limit.started < self.cancelled_at:
+            return -GRACE_S
         stalled = min(self.stalls.total_s - limit.stalled_before_s, limit.seconds)
         return limit.seconds + stalled - (time.monotonic() - limit.started)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -19,7 +20,7 @@ from typing import TYPE_CHECKING
 import psutil
 
 from sightline_synthetics.journeys.browser import kill_processes
-from sightline_synthetics.journeys.messages import Done, Launched
+from sightline_synthetics.journeys.messages import STOPPED, Done, Launched
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -114,6 +115,14 @@ class WorkerProcess:
                 self._family.append(psutil.Process(message.pid))
         return message
 
+    def stop(self) -> None:
+        """End a try that another thread follows. A test is interrupted first, so that its fixtures are torn down."""
+        if self.setup.suite:
+            self._process.send_signal(signal.SIGUSR2)
+            with suppress(subprocess.TimeoutExpired):
+                self._process.wait(TEARDOWN_S)
+        self.kill()
+
     def kill(self) -> None:
         """Kill the process with its browser, and delete their files; from any thread, any number of times."""
         kill_processes(self._family)
@@ -173,14 +182,19 @@ class WorkerPool:
                 worker.close()
 
     def close(self) -> None:
-        """End all workers; busy ones are killed."""
+        """End all workers, at the same time."""
         with self._lock:
             self.closed = True
             idle, self._idle, busy = self._idle, [], list(self._busy)
-        for worker in busy:
-            worker.kill()
-        for worker in idle:
-            worker.close()
+        threads = [threading.Thread(target=worker.stop if worker in busy else worker.close) for worker in busy + idle]
+        try:
+            for thread in threads:
+                thread.start()
+            for thread in threads:
+                thread.join()
+        finally:  # after a second Ctrl-C
+            for worker in busy + idle:
+                worker.kill()
 
     def _take(self, setup: Setup, *, fresh: bool) -> WorkerProcess:
         with self._lock:
@@ -199,7 +213,7 @@ class WorkerPool:
             return fitting[0]
         with self._lock:
             if self.closed:
-                raise WorkerLostError("the runner was stopped")
+                raise WorkerLostError(STOPPED)
             worker = WorkerProcess(self._environ, setup, self._clock() + MAX_AGE_S)
             self._busy.add(worker)
             return worker

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 import sys
 import time
 from typing import TYPE_CHECKING, Any
@@ -31,6 +32,9 @@ if TYPE_CHECKING:
 
 SETUP_TIMEOUT_S = 120
 TEARDOWN_TIMEOUT_S = 30
+BUSY_AFTER = 5
+IDLE_S = 1.0
+"""Recording costs a quarter of the throughput. It pauses after `BUSY_AFTER` tests have passed without such a break."""
 _GONE = "pytest no longer collects this test; if its parameters are random, give them fixed `ids`"
 
 
@@ -46,6 +50,7 @@ class Execution:
         self._items: dict[str, pytest.Item] | None = None
         self._ran: set[pytest.Item] = set()
         self._has_state = False
+        self._streak, self._ended = 0, 0.0
         self._shared: set[BrowserContext] = set()
         self._left_open: dict[pytest.Item, set[BrowserContext]] = {}
 
@@ -60,6 +65,7 @@ class Execution:
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
         """Replace pytest's loop."""
         self._items = {item.nodeid: item for item in session.items}
+        signal.signal(signal.SIGUSR2, lambda *_: self._worker.attempt and self._worker.attempt.cancel())
         self._worker.serve(self._first, self._run_test)
         _tear_down(session, None)
         return True
@@ -119,6 +125,9 @@ class Execution:
         item = (self._items or {}).get(journey.test.node_id) if journey and journey.test else None
         if journey is None or item is None:
             return attempt.refuse(SightlineError("; ".join(error.message for error in self._session.errors) or _GONE))
+        self._streak = self._streak + 1 if time.monotonic() - self._ended < IDLE_S else 0
+        may_pause = journey.retry and not (self._session.wants_traces or attempt.order.observer)
+        self._worker.session.paused = may_pause and self._streak >= BUSY_AFTER
         try:
             with self._worker.watchdog.limit(TEARDOWN_TIMEOUT_S, "the teardown of the test before does not end"):
                 self._prepare(item)
@@ -135,6 +144,7 @@ class Execution:
         except BaseException as error:  # noqa: BLE001 - the suite's hooks may raise anything
             attempt.fail(error)
             attempt.conclude()
+        self._ended = time.monotonic()
         return attempt.finish(self._find_leaks(item))
 
     def _find_leaks(self, item: pytest.Item) -> set[BrowserContext]:

@@ -28,6 +28,8 @@ _OVERRIDES = {
     **dict.fromkeys(_REPORTS),
     **dict.fromkeys(("tracing", "video", "screenshot"), "off"),
     **dict.fromkeys(("usepdb", "trace", "looponfail", "stepwise", "setuponly", "setupplan", "collectonly"), False),
+    # pytest-randomly would give each run of a test the same "random" user or order.
+    **dict.fromkeys(("randomly_reset_seed", "randomly_reorganize"), False),
     "numprocesses": 0,
     "dist": "no",
     "maxfail": 0,
@@ -49,6 +51,7 @@ class SuiteSession:
     def __init__(self, directory: Path, scratch: Path) -> None:
         self.files = JourneyFiles(directory)
         self.errors: list[Diagnostic] = []
+        self.wants_traces = False
         self._scratch = scratch
         self._loose = read_layout(directory).loose
         self._stack = ExitStack()
@@ -92,6 +95,7 @@ class SuiteSession:
     @pytest.hookimpl(wrapper=True, tryfirst=True)
     def pytest_cmdline_main(self, config: pytest.Config) -> Generator[None, Any, Any]:
         """Override the options, and give the session a cache of its own and no terminal."""
+        self.wants_traces = config.getoption("tracing", "off") != "off"
         vars(config.option).update(_OVERRIDES)
         config._inicache["cache_dir"] = str(self._scratch / "cache")  # noqa: SLF001 - `-o` fails without its plugin
         for file in self._loose:
