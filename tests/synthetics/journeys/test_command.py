@@ -68,7 +68,7 @@ def test_an_unwritable_folder_and_a_broken_file_hide_no_outage(tmp_path, site):
     """The JSON of one run has the released fields."""
     site.faults["/search"] = answering(500)
     (tmp_path / "file").touch()
-    (tmp_path / "wrong.py").write_text("import nothere")
+    (tmp_path / "test_wrong.py").write_text("import nothere")
     process = start(tmp_path, "search", "--target", site.url, "--evidence", "file", "--json", TMPDIR="/nowhere")
     answer = json.loads(process.communicate()[0])
     result = answer["data"]

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from sightline_synthetics.journeys.watchdog import Limit, Watchdog
 
 LOOK_AGAIN_S = 4.0
+_EXPECT = ("to_", "not_to_")
 _OWN_SHARE = 1 / 3
 """If the journey asked the browser nothing in this last share of its budget, it was not polling the page."""
 
@@ -62,6 +63,8 @@ def look_again(failure: Failure, error: BaseException, page: Page, network: Netw
     call = failures.find_call(error)
     if failure.kind is not Kind.WAIT or call is None or not explain_by_runner(failure):
         return failure
+    if not call.method.startswith(_EXPECT) and "locator resolved to" in str(error):
+        return failure  # the action has found its element, and may have left the page by now
     began = time.monotonic()
     if not (network.is_idle_since(began) and _is_responsive(page) and _fails_again(call, page)):
         return failure
@@ -76,7 +79,7 @@ def _is_responsive(page: Page) -> bool:
 
 def _fails_again(call: failures.Call, page: Page) -> bool:
     """Repeat an `expect`; of an action, which must not happen twice, only the search for its element."""
-    if call.method.startswith(("to_", "not_to_")):
+    if call.method.startswith(_EXPECT):
         try:
             getattr(call.receiver, call.method)(**{**call.arguments, "timeout": LOOK_AGAIN_S * 1000})
         except AssertionError:
