@@ -146,7 +146,7 @@ def test_a_suite_passes_again_and_again_and_its_files_stay(load, runner, site, t
     assert [(result.error, result.tries) for result in results] == [(None, 1)] * 12
     assert [step.name for result in results for step in result.steps] == ["open"] * 2
     assert {path for path, headers in site.seen if "traceparent" not in headers} <= {"/news"}  # a third party
-    assert len({headers["traceparent"] for headers in site.find_headers("/home")}) == 3
+    assert len({headers["traceparent"] for headers in site.find_headers("/home")}) == 2  # one for each run
     assert [len(site.find_headers(path)) for path in ("/login", "/logout")] == [1, 1]
     assert [(tmp_path / name).read_text() for name in kept] == ["theirs"] * len(kept)
     assert sum(path.is_file() for path in tmp_path.rglob("*")) == len(kept) + 3
