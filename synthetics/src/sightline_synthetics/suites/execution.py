@@ -65,7 +65,7 @@ class Execution:
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
         """Replace pytest's loop."""
         self._items = {item.nodeid: item for item in session.items}
-        signal.signal(signal.SIGUSR2, lambda *_: self._worker.attempt and self._worker.attempt.cancel())
+        signal.signal(signal.SIGUSR2, lambda *_: self._worker.attempt.cancel() if self._worker.attempt else None)
         self._worker.serve(self._first, self._run_test)
         _tear_down(session, None)
         return True
