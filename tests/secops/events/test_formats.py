@@ -1,5 +1,6 @@
 """Files as people have them, and broken ones."""
 
+import gc
 import gzip
 import json
 import random
@@ -213,10 +214,13 @@ def test_a_finished_file_leaves_nothing_to_the_cycle_collector(tmp_path):
     with pause_collection():
         tracemalloc.start()
         count = sum(1 for _ in read_records([str(tmp_path)]))
-        kept, _ = tracemalloc.get_traced_memory()
+        before, _ = tracemalloc.get_traced_memory()
+        gc.collect()
+        after, _ = tracemalloc.get_traced_memory()
         tracemalloc.stop()
     assert count == 4000
-    assert kept < 1_000_000
+    # Only what the collector frees counts: the interpreter's own tables can grow by a megabyte at any time.
+    assert before - after < 1_000_000
 
 
 @pytest.mark.slow
