@@ -79,7 +79,7 @@ lint: install ## ruff, mypy, import-linter, deptry
 	@$(MAKE) --no-print-directory types
 
 types: install # mypy, strict, on the source
-	@.venv/bin/mypy --no-error-summary $(PACKAGES)
+	@.venv/bin/mypy --num-workers 2 --no-error-summary $(PACKAGES)
 
 format: install ## format the code, and apply the fixes of ruff
 	@.venv/bin/ruff format --quiet $(SOURCES)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 import tomllib
@@ -83,3 +84,14 @@ def test_layers_are_kept_by_type_hints(tmp_path: Path) -> None:
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
     assert f"{len(others)} kept" in done.stdout
+
+
+def test_mypy_reads_the_cdk_modules_in_use():
+    """It would accept any call into a module that it skips."""
+    overrides = PROJECT["tool"]["mypy"]["overrides"]
+    (read,) = [override["module"] for override in overrides if override["follow_imports"] == "normal"]
+    source = "".join(path.read_text() for path in ROOT.glob("platform/eks/src/**/*.py"))
+    lines = "\n".join(re.findall(r"cdk[. ].*", source))
+    used = {f"aws_cdk.{name}" for name in re.findall(r"\b(?!aws_cdk)aws_\w+", lines)}
+    assert "aws_cdk.aws_ec2" in used
+    assert used <= set(read)
