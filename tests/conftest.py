@@ -20,6 +20,8 @@ settings.register_profile("sightline", deadline=None, derandomize=True)
 # For `make test`. CI runs the property tests again with the full number of examples.
 settings.register_profile("quick", settings.get_profile("sightline"), max_examples=20)
 settings.load_profile("sightline")
+# jsonschema imports this if it is installed, which takes seconds. It checks the format `iri`, which no test uses.
+sys.modules["rfc3987_syntax"] = None
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -53,19 +53,24 @@ def test_the_readme_is_short() -> None:
     assert len((ROOT / "README.md").read_text().split()) <= 700
 
 
-def test_codes_and_examples_are_one_set() -> None:
+@pytest.fixture(scope="module")
+def all_codes():
+    return find()
+
+
+def test_codes_and_examples_are_one_set(all_codes) -> None:
     """Every code has its bad and its good example; none has one too many."""
-    codes = sorted(find())
+    codes = sorted(all_codes)
     assert len(codes) > 200
     assert check_pages.codes() == codes
     assert sorted(path.name.partition(".")[0] for path in check_pages.EXAMPLES.iterdir()) == codes
 
 
-def test_no_code_is_declared_twice() -> None:
+def test_no_code_is_declared_twice(all_codes) -> None:
     """Two findings of one code could not be told apart."""
     texts = "".join(path.read_text() for glob in ("*/src/**/*.py", "*/*/src/**/*.py") for path in ROOT.glob(glob))
     declared = re.findall(r"(?:\bCode|^@rule|^@control)\(\s*\"([A-Z]+[0-9]+)\"", texts, re.MULTILINE)
-    assert sorted(declared) == sorted(find())
+    assert sorted(declared) == sorted(all_codes)
 
 
 def test_every_family_of_examples_is_run() -> None:
@@ -75,9 +80,9 @@ def test_every_family_of_examples_is_run() -> None:
     assert run == {code[:-3] for code in check_pages.codes()}
 
 
-def test_the_pages_of_codes_are_what_they_say_of_themselves() -> None:
+def test_the_pages_of_codes_are_what_they_say_of_themselves(all_codes) -> None:
     """docs/checks is written by `make update`."""
-    folder, codes = ROOT / "docs/checks", find().values()
+    folder, codes = ROOT / "docs/checks", all_codes.values()
     hold(folder / "README.md", code_pages.index())
     for family in code_pages.FAMILIES:
         hold(

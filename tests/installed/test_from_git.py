@@ -61,10 +61,10 @@ def machine(tmp_path: Path) -> Machine:
 
 
 def test_the_readme_shows_what_its_commands_print(machine, tmp_path):
-    """The install line as typed in a clone; then, in an empty folder, from `init` to an empty plan."""
+    """The install line in a clone; then, in an empty folder, from `init` to an empty plan."""
     readme = (ROOT / "README.md").read_text()
     (install,) = re.findall(r"^python3 -m venv .*$", readme, re.MULTILINE)
-    done = machine.run(f"cd {machine.clone}; {install}")
+    done = machine.run(f"cd {machine.clone}; {install} --no-compile")  # most modules are never imported
     assert done.returncode == 0, done.stderr
     (machine.folder / "payments.yaml").unlink()
     shown = re.findall(r"^\$ (.*)\n((?:[^$`].*\n)*)", readme, re.MULTILINE)
