@@ -173,6 +173,7 @@ def test_ci_takes_a_package_instead_of_a_build(checkout: Checkout) -> None:
     assert {path.name: path.read_text() for path in checkout.bin.iterdir()} == {"first": "suite==2.0.1\n"}
 
 
+@pytest.mark.slow
 def test_the_smallest_module_is_built_first(checkout: Checkout) -> None:
     """The order is that of order.txt, which lists every module by its seconds."""
     shutil.copytree(checkout.module, checkout.module.with_name("tiny"))
@@ -201,6 +202,7 @@ def test_a_program_of_conda_forge_is_installed_once_or_named(checkout: Checkout)
     assert not list(checkout.cache.glob("sightline/tools/.*"))
 
 
+@pytest.mark.slow
 def test_a_python_program_gets_an_environment_once_or_is_named(checkout: Checkout) -> None:
     """A failure to install it fails nothing. Its hashes are required, and another lock gives another environment."""
     lock, uv = checkout.root / "platform/tools/linter.lock", checkout.root / ".venv/bin/uv"

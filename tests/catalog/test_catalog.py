@@ -49,6 +49,7 @@ def test_every_product_is_there_in_the_shops_order(catalog: Service) -> None:
 WORDS = sorted({word.strip(",.") for each in PRODUCTS for word in f"{each.name} {each.description}".split()})
 
 
+@pytest.mark.slow
 @settings(deadline=None, max_examples=60)
 @given(st.lists(st.sampled_from(WORDS), min_size=1, max_size=3), st.booleans())
 def test_what_is_found_has_every_word(catalog: Service, words: list[str], shout: bool) -> None:  # noqa: FBT001 - drawn

@@ -41,6 +41,7 @@ class _Distribution:
         return None if self._recorded is None else json.dumps(self._recorded)
 
 
+@pytest.mark.slow
 def test_each_module_is_named_with_an_extra_that_brings_it() -> None:
     """The table of extras agrees with pyproject.toml."""
     brought = packages_distributions()

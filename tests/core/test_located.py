@@ -181,6 +181,7 @@ class TestFindings:
         """A tag that the text does not fit is a finding, not a crash."""
         assert _codes(text) == [BAD_VALUE]
 
+    @pytest.mark.slow
     def test_expansion_without_end_is_refused(self) -> None:
         """Nine levels of nine aliases each would be 387 million values."""
         levels = ["l0: &l0 [x, x, x, x, x, x, x, x, x]"]

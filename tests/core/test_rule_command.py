@@ -16,6 +16,7 @@ def run(*arguments: str):
     return CliRunner().invoke(main, arguments, standalone_mode=False)
 
 
+@pytest.mark.slow
 def test_it_prints_title_text_and_fix() -> None:
     """The code can be in lower case."""
     printed = run("slo012").output

@@ -32,6 +32,7 @@ def test_real_monitor_queries_are_valid() -> None:
         assert canonical(again) == canonical(tree)
 
 
+@pytest.mark.slow
 def test_real_metric_queries_are_parsed() -> None:
     """99% of the queries of real dashboards and SLOs are parsed, and printing them does not change them."""
     texts = metric_queries()

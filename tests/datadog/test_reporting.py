@@ -145,6 +145,7 @@ def test_markdown_stays_within_the_limit(
     assert listed + (int(left[1]) if left else 0) == blocks
 
 
+@pytest.mark.slow
 @settings(max_examples=25, deadline=None)
 @given(st.lists(CHANGES, min_size=1, max_size=4), st.lists(FINDINGS, max_size=2))
 def test_user_texts_are_escaped(changes: list[Change], findings: list[Diagnostic]) -> None:

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
+@pytest.mark.slow
 def test_alert_cause_and_recovery(tmp_path: Path) -> None:
     """The whole step and its output: windows, burn rate, page, chain, recovery."""
     backend = Backend(Clock())
@@ -83,6 +84,7 @@ def test_memory_above_the_target_is_reported_and_passes(tmp_path):
     assert "5000.0" in summary.as_text([outcome], {})
 
 
+@pytest.mark.slow
 def test_a_slower_alert_is_not_the_page(tmp_path: Path) -> None:
     """A hard outage may fire the 24 h monitor first: it is named, and the demo keeps waiting for the page."""
     backend = Backend(Clock())
@@ -103,6 +105,7 @@ def test_the_evidence_of_the_monitor_selects_the_traces(tmp_path: Path) -> None:
     assert query == {"service": ["orders"], "error": ["true"], "from": ["1"], "to": ["2"], "limit": ["20"]}
 
 
+@pytest.mark.slow
 def test_a_missing_page_fails_the_step_and_ends_the_fault(tmp_path: Path) -> None:
     """The failed check names the highest burn rate; the fault is ended."""
     backend = Backend(Clock(), pages_after_s=None)
@@ -113,6 +116,7 @@ def test_a_missing_page_fails_the_step_and_ends_the_fault(tmp_path: Path) -> Non
     assert backend.fixed_at is not None
 
 
+@pytest.mark.slow
 def test_a_late_page_is_reported_as_late(tmp_path: Path) -> None:
     """A page after more than three minutes fails the check."""
     with stage(Backend(Clock(), pages_after_s=200), tmp_path) as (context, _):
@@ -120,6 +124,7 @@ def test_a_late_page_is_reported_as_late(tmp_path: Path) -> None:
     assert "the alert fires within 3 min: after 20" in outcome.why_not
 
 
+@pytest.mark.slow
 def test_a_service_without_log_lines_fails_the_check(tmp_path: Path) -> None:
     """The service of the trace that has no log lines is named."""
     with stage(Backend(Clock(), silent=("payments",)), tmp_path) as (context, _):
@@ -127,6 +132,7 @@ def test_a_service_without_log_lines_fails_the_check(tmp_path: Path) -> None:
     assert "every service of the trace has logs in it: none of payments" in outcome.why_not
 
 
+@pytest.mark.slow
 def test_a_monitor_that_does_not_recover_is_named(tmp_path: Path) -> None:
     """It still alerts after the timeout."""
     with stage(Backend(Clock(), recovers_after_s=None), tmp_path) as (context, _):

@@ -53,6 +53,7 @@ def test_any_other_alert_fails_the_step(monitor, tmp_path):
         assert s3_shop.run(context).why_not == "no monitor alerts before the fault: Second"
 
 
+@pytest.mark.slow
 def test_a_latency_alert_is_not_the_alert_of_the_fault(tmp_path):
     with stage(Alerting(Clock()), tmp_path) as (context, _):
         outcome = s5_fault.run(context)

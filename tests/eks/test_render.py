@@ -74,6 +74,7 @@ def test_a_further_environment_is_one_file(tmp_path):
     assert not (tmp_path / "rendered/prod").exists()
 
 
+@pytest.mark.slow
 def test_values_of_the_spec_are_merged_into_ours(tmp_path):
     """Keys beside them stay."""
     addons = {"values": {"karpenter": {"settings": {"batchIdleDuration": "2s"}}}}
@@ -82,6 +83,7 @@ def test_values_of_the_spec_are_merged_into_ours(tmp_path):
     assert (settings["batchIdleDuration"], settings["clusterName"]) == ("2s", "prod")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("company", ["acme", "no"])
 def test_the_starter_specs_need_only_the_operators_keys(company, tmp_path, monkeypatch):
     """The path is that in the repository, wherever the command runs; a name may look like a boolean."""

@@ -55,6 +55,7 @@ def test_active_metrics_are_listed_by_time_host_and_tags(backend, vendor):
     assert backend.send("api", "GET", "/api/v1/metrics?from=0&tag_filter=(a").status == 400
 
 
+@pytest.mark.slow
 def test_services_are_listed_by_environment(tmp_path):
     spans = SpanColumns()
     add_span(spans, service="billing", env="prod", at=time.time())
@@ -67,6 +68,7 @@ def test_services_are_listed_by_environment(tmp_path):
         assert backend.send("api", "GET", "/api/v2/apm/services").status == 400
 
 
+@pytest.mark.slow
 def test_dependencies_are_listed_by_environment_and_time(tmp_path):
     spans, now = SpanColumns(), int(time.time())
     for trace, (callee, env, age) in enumerate([("billing", "prod", 9), ("blog", "qa", 9), ("old", "prod", 7200)]):
@@ -128,6 +130,7 @@ def test_our_metrics_have_their_declared_units():
         assert guess_unit(name) == declared, name
 
 
+@pytest.mark.slow
 def test_a_monitor_has_its_groups_history_and_incident(backend):
     query = "sum(last_10m):sum:invoices.sent{*} by {service}.as_count() > 50"
     created = backend.api("POST", "/api/v1/monitor", {"name": "Many", "type": "query alert", "query": query})
@@ -151,6 +154,7 @@ def test_several_queries_in_one_request_and_top(backend):
     assert [(line["query_index"], line["pointlist"][0][1]) for line in series] == [(1, 97), (2, 7)]
 
 
+@pytest.mark.slow
 def test_a_part_of_a_guarded_alert_is_an_incident_only_with_that_alert(backend):
     def create(**body):
         created = backend.api("POST", "/api/v1/monitor", {"name": "Guarded", **body})["id"]

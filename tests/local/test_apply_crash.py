@@ -115,6 +115,7 @@ def holds_each_once(backend: Running) -> None:
     assert planned.empty, [(each.name, each.fields) for each in planned.changes if each.action is not Action.KEEP]
 
 
+@pytest.mark.slow
 def test_all_of_it_is_made_and_the_next_plan_is_empty(backend: Running) -> None:
     """Each kind as the local backend takes it, defaults and rewrites included."""
     empty(backend)

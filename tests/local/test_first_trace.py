@@ -1,9 +1,12 @@
 """The first trace of a service."""
 
+import pytest
+
 from . import examples
 from .kit import running
 
 
+@pytest.mark.slow
 def test_it_is_found_at_once(tmp_path):
     """Also before the queue has been written."""
     with running(tmp_path) as backend:

@@ -118,6 +118,7 @@ def test_spans_of_any_values_are_refused_or_stored(store: Store, spans: list[dic
     assert store.write_failures[0] == before
 
 
+@pytest.mark.slow
 @FUZZ
 @given(st.dictionaries(TEXTS | st.sampled_from(
     ["timestamp", "date", "level", "status", "message", "service", "dd", "trace_id", "span_id", "dd.trace_id", "env"]
@@ -160,6 +161,7 @@ def test_datagrams_are_counted_whatever_they_are(store: Store, data: bytes) -> N
     assert store.write_failures == (0, "")
 
 
+@pytest.mark.slow
 @FUZZ
 @given(
     value=FLOATS,

@@ -221,6 +221,7 @@ def _names_read(monkeypatch: pytest.MonkeyPatch) -> set[str]:
     return read
 
 
+@pytest.mark.slow
 def test_wrong_methods_and_unknown_paths_have_a_reason(world: World) -> None:
     """405 and 404 in the vendor's form."""
     for app, path in {(app, path) for app, _, path in world.routes}:
@@ -250,6 +251,7 @@ def test_content_types_that_otlp_does_not_know_are_415(world: World) -> None:
         assert (answer.status, has_reason(answer)) == (415, True)
 
 
+@pytest.mark.slow
 def test_fifty_megabytes_are_refused_by_every_route_that_takes_a_body(world: World) -> None:
     """Announced: by their length alone; really sent, in chunks, once they are too many."""
     for app, method, path in world.taking():

@@ -174,6 +174,7 @@ def test_rows_past_their_time_are_deleted(store: Store, clock: Clock) -> None:
     assert total(store, "sum:hits{*}") is None
 
 
+@pytest.mark.slow
 def test_compaction_changes_no_number(tmp_path: Path) -> None:
     """Settled parts are added up, old ones to minutes; sums, percentiles, gauges and pinned seconds stay."""
     clock = Clock(NOW - 3 * DAY)

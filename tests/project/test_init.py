@@ -19,6 +19,7 @@ def read_files():
     return {path: path.read_text() for path in Path().rglob("*") if path.is_file()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", ["", "--service 2024 --service My_API.v2 --env no --env eu/prod"])
 def test_what_it_writes_passes_without_a_warning(cli, options):
     cli(f"init --notify @ops {options}")

@@ -46,6 +46,7 @@ def test_objects_of_three_names_move_without_a_change(cli, backend):
     assert "--project" in cli("plan --out plan.json", 2).text
 
 
+@pytest.mark.slow
 def test_pushing_staging_leaves_prod_untouched(cli, backend):
     write_parts()
     write_project(TWO_ENVIRONMENTS + PARTS)
@@ -62,6 +63,7 @@ def test_pushing_staging_leaves_prod_untouched(cli, backend):
     assert "env:prod" not in str(after)
 
 
+@pytest.mark.slow
 def test_the_push_of_an_area_deletes_only_what_no_part_declares(cli, backend, monkeypatch):
     write_parts()
     write_monitor("old")

@@ -58,6 +58,7 @@ def test_ddtrace_is_told_its_agent_before_it_is_loaded() -> None:
     assert done.stdout.strip() == "http://127.0.0.1:41234", done.stderr
 
 
+@pytest.mark.slow
 def test_a_wrong_mode_ends_with_a_sentence() -> None:
     """A service that cannot start says why in words, without a traceback."""
     code = "from sightline_service.runner import run; run('orders')"

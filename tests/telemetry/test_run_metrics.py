@@ -51,6 +51,7 @@ def dogstatsd(run: Run, name: str) -> Counter[Series]:
     return found
 
 
+@pytest.mark.slow
 def test_the_same_series_in_both_modes(runs: dict[str, Run]) -> None:
     """Counts per series, tag for tag, do not depend on the tracer."""
     assert otel_counts(runs["otel"]) == dogstatsd(runs["ddtrace"], HTTP_REQUESTS.name)

@@ -87,6 +87,7 @@ def test_the_good_company_proves_exactly_the_automated_controls(good):
     assert [name for name, each in assessment.evidence.items() if not each.observation.inputs] == []
 
 
+@pytest.mark.slow
 def test_one_of_two_tools_is_enough_if_the_other_is_switched_off(tmp_path):
     """Static analysis by SARIF proves secure coding without GitHub's code scanning."""
     run = {"tool": {"driver": {"name": "tool"}}, "invocations": [{"endTimeUtc": "2026-06-15T00:00:00Z"}], "results": []}

@@ -54,6 +54,7 @@ def test_a_rule_that_cannot_be_followed_is_refused(rule: str) -> None:
         list(occurrences(rule, 0, "UTC", NOW, NOW + 400 * DAY))
 
 
+@pytest.mark.slow
 def test_a_rule_that_never_comes_is_no_search_without_end() -> None:
     """The thirtieth of February: nothing, at once, where dateutil goes through eight thousand years."""
     assert list(occurrences("FREQ=HOURLY;BYMONTH=2;BYMONTHDAY=30", 0, "UTC", NOW, NOW + DAY)) == []

@@ -25,6 +25,7 @@ def test_every_given_metric_query_prints_back() -> None:
     assert refused == []
 
 
+@pytest.mark.slow
 def test_every_given_monitor_query_prints_back_and_is_recognised() -> None:
     """All of them, of every type; and without its type each is read as one of the same dialect."""
     found = monitor_queries()

@@ -26,6 +26,7 @@ def read_nodes(env):
     return node_class, pool, required
 
 
+@pytest.mark.slow
 def test_the_nodes_are_those_of_the_spec(other):
     """Without an AMI in the spec, that of the table is pinned."""
     node_class, pool, required = read_nodes(other)

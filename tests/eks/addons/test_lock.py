@@ -66,6 +66,7 @@ def test_a_digest_is_added_once_and_reaches_the_values(tmp_path, capsys):
     assert component(fleet.spokes[0], "external-dns").release.values["image"]["tag"] == f"1@{DIGEST}"
 
 
+@pytest.mark.slow
 def test_an_update_replaces_a_digest_and_never_loses_one(tmp_path, capsys):
     """A failed look-up is reported all the same."""
     with ScriptedServer((404, {}, b""), FOUND) as server:
@@ -88,6 +89,7 @@ def test_without_an_answer_an_image_is_unresolved(tmp_path, capsys):
     assert folder.read()[folder.name] == "unresolved"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [["--offline"], ["--env", "hub"]])
 def test_an_image_that_is_not_looked_up_stays_listed(options, tmp_path, capsys):
     """The file is for all environments."""
@@ -98,6 +100,7 @@ def test_an_image_that_is_not_looked_up_stays_listed(options, tmp_path, capsys):
     assert (server.asked, folder.read()) == ([], before)
 
 
+@pytest.mark.slow
 def test_a_broken_lock_file_is_not_overwritten(tmp_path):
     """After a conflict in Git, it still has the digests of both sides."""
     file = write_test_lock(copy_specs(tmp_path)) / "images.lock"

@@ -90,6 +90,7 @@ def test_wrong_arguments_are_errors(capsys, tmp_path, words, said):
     assert said in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_a_patched_value_has_its_place_in_the_patch():
     """Others have theirs in the base."""
     env, _ = read(sample_files("prod"))

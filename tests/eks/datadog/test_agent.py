@@ -89,6 +89,7 @@ def test_each_check_is_for_pods_that_another_component_declares(name):
     assert [each.name for each in checks if (each.pods.namespace, each.pods.labels) not in declared] == []
 
 
+@pytest.mark.slow
 def test_applications_may_send_otlp(tmp_path):
     """Their namespace denies all else."""
     specs = copy_specs(tmp_path, prod={"applications": [{"name": "blog", "path": "apps/blog"}]})

@@ -88,6 +88,7 @@ def test_a_short_trouble_triggers_no_monitor(tmp_path, key):
     run(tmp_path, key, send_from("prod", series), never="ALERT")
 
 
+@pytest.mark.slow
 def test_each_monitor_notifies_and_links_to_a_runbook(tmp_path):
     """The runbook exists, and each query of an SLO counts one environment."""
     hub = yaml.safe_load((SPECS / "hub.yaml").read_text())["hub"] | {"notify": ["@pagerduty-eks", "@ops@acme.com"]}

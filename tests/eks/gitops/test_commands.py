@@ -38,6 +38,7 @@ def folder(tmp_path_factory):
     return specs
 
 
+@pytest.mark.slow
 def test_a_dry_run_prints_the_steps_and_what_would_be_refused(folder):
     """Policies come before pods, and the injector before the agent."""
     code, out, _ = run("bootstrap", folder, "--env", "nonprod", "--dry-run", "--json")
@@ -59,12 +60,14 @@ def test_exactly_one_environment_is_needed(folder, names):
     assert "--env" in err
 
 
+@pytest.mark.slow
 def test_missing_tools_are_named(folder):
     """Both at once."""
     code, _, err = run("bootstrap", folder, "--env", "hub", "--yes")
     assert (code, err.splitlines()[0]) == (2, "error: kubectl and helm not found")
 
 
+@pytest.mark.slow
 def test_a_changed_rendered_file_is_an_obstacle(folder):
     """Argo CD would apply something else than the bootstrap."""
     hub, file = fleet_of(folder).hub, folder / "rendered/hub/kubernetes/argocd/values.yaml"
@@ -77,6 +80,7 @@ def test_a_changed_rendered_file_is_an_obstacle(folder):
     assert obstacle.why == "hub/kubernetes/argocd/values.yaml"
 
 
+@pytest.mark.slow
 def test_unresolved_images_are_listed_for_production(tmp_path):
     """Also those of components that Argo CD installs later."""
     found = {each.message: each.why for each in find_obstacles(environment("prod"), tmp_path, tmp_path)}
@@ -133,6 +137,7 @@ def test_connect_forwards_a_local_port_to_the_endpoint(folder):
     assert '{"host": ["ab12.eks.invalid"], "portNumber": ["443"], "localPortNumber": ["16443"]}' in out
 
 
+@pytest.mark.slow
 def test_an_invalid_output_does_not_reach_a_command(tmp_path):
     """The file is named."""
     write_outputs(copy_specs(tmp_path), "hub", **OUTPUTS | {"AccessHostId": "None"})

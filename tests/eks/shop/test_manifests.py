@@ -80,6 +80,7 @@ def test_the_load_balancer_reaches_only_the_storefront(name, scheme, group, sour
     assert outside == [(source, "shop-storefront")]
 
 
+@pytest.mark.slow
 def test_without_a_host_nothing_reaches_the_shop(tmp_path):
     """There is neither an Ingress nor its flow."""
     part = build(fleet_of(copy_specs(tmp_path, prod={"shop": {}})).select(["prod"])[0])

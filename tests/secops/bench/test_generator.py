@@ -33,7 +33,10 @@ def split(run, events):
 # An odd and an even seed together play all kinds of a set of twenty.
 @pytest.fixture(
     scope="module",
-    params=[("development", 7), ("held-out", 7), ("held-out", 8), ("reserve", 7), ("reserve", 8)],
+    params=[
+        ("development", 7),
+        *(pytest.param((name, seed), marks=pytest.mark.slow) for name in ("held-out", "reserve") for seed in (7, 8)),
+    ],
     ids=str,
 )
 def chosen(request):

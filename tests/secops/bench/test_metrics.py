@@ -43,6 +43,7 @@ def test_agrees_with_scikit_learn(seed):
     assert measure_values(scores, ["a" if each else "" for each in attacks])[:2] == pytest.approx(expected)
 
 
+@pytest.mark.slow
 def test_interval_counts_runs_not_events():
     """The same events are less certain as two attack runs than as forty, and a seed repeats its interval."""
     scores = [np.array([2.0] * 20 + [0.0] * 20 + [1.0] * 60)]

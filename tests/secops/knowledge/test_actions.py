@@ -87,6 +87,7 @@ def test_vault_actions(request_, action):
 SEGMENTS = st.sampled_from(["sys", "auth", "role", "keys", "login", "tune", "config", "data", "", "*", "CHOSEN", "\n"])
 
 
+@pytest.mark.slow
 @settings(max_examples=150, derandomize=True, deadline=None)
 @given(st.lists(SEGMENTS, max_size=7), st.sampled_from(["", "kv", "transit", "approle", "system"]), st.integers(0, 3))
 def test_vault_actions_have_no_chosen_names(segments, kind, depth):

@@ -42,6 +42,7 @@ def list_places(value):
         yield from list_places(value[key])
 
 
+@pytest.mark.slow
 def test_any_value_may_have_any_type():
     """Each value of each example is replaced by values of every other type."""
     for source, action, example, _ in EXAMPLES:

@@ -151,6 +151,7 @@ def test_tls_is_not_given_up_on_the_way(tmp_path, monkeypatch):
     assert plain.asked == []
 
 
+@pytest.mark.slow
 def test_a_private_ca_is_trusted_by_its_variable(tmp_path, monkeypatch):
     """Without it, the error names the variable."""
     authority, context = Authority(tmp_path), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

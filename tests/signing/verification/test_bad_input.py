@@ -154,6 +154,7 @@ def test_only_regular_files_are_read(world, make):
             verify_file(file, policy, now=NOW, bundles=bundles)
 
 
+@pytest.mark.slow
 def test_a_file_is_not_read_into_memory(world):
     """It has 48 MiB; reading a bundle may reserve 16."""
     content = bytes(48 * 1024**2)

@@ -52,6 +52,7 @@ def test_the_log_is_the_whole_record_of_a_run(intake: Intake, path: Path) -> Non
     assert (intake.points, intake.durations, len(intake.events)) == ({}, [], 1)
 
 
+@pytest.mark.slow
 def test_events_tell_changes_of_state_across_restarts(intake: Intake, path: Path, clock: Clock) -> None:
     """Runs without an answer do not push failures out of the last three, and the site's text notifies nobody."""
     causes = {"P": Cause.PASSED, "F": Cause.FAILED, "K": Cause.FLAKY, "R": Cause.RUNNER_FAULT, "S": Cause.SCRIPT_ERROR}

@@ -47,6 +47,7 @@ def test_only_slower_runs_fail(tmp_path: Path, factor: float, code: int) -> None
     assert {compare(tmp_path, report(old), new).code for old, new in pairs} == {code}
 
 
+@pytest.mark.slow
 def test_many_endpoints_share_the_chance_of_a_false_alarm(tmp_path: Path) -> None:
     names = "".join(map(chr, range(0x4E00, 0x4E00 + 400)))
     old, new = (measure(seed, names, 30, factor=10) for seed in (1, 2))

@@ -161,6 +161,7 @@ def test_a_manifest_deletes_nothing_outside_of_its_folder(tmp_path: Path) -> Non
             write(folder, {}, MANIFEST)
 
 
+@pytest.mark.slow
 def test_the_command_writes_and_checks(tmp_path: Path) -> None:
     """`--check` writes nothing: 1 where the folder differs, 0 once it does not; a cluster that is wrong is a no."""
     run, out = CliRunner().invoke, tmp_path / "out"

@@ -119,6 +119,7 @@ def test_every_corruption_is_detected() -> None:
             assert not check(iter([content]), "here", kms=KMS).ok, kind
 
 
+@pytest.mark.slow
 def test_a_large_state_is_never_held() -> None:
     """Reading 48 MB takes less than 2 MB at its peak."""
     block = bytes(2**20)
