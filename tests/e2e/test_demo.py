@@ -10,6 +10,7 @@ import re
 import select
 import signal
 import subprocess
+import sys
 import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -27,16 +28,17 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.e2e
 ROOT = Path(__file__).resolve().parents[2]
+SIGHTLINE = Path(sys.executable).with_name("sightline")
 RUN_WITHIN_S = 1200.0
 
 
 def demo(folder: Path, *arguments: str, **environment: str) -> subprocess.Popen[str]:
     """Start what `make demo` starts, on free ports."""
-    command = [".make/clean-env", ".venv/bin/sightline", "demo", "--free-ports", "--dir", str(folder), *arguments]
+    command = [ROOT / ".make/clean-env", SIGHTLINE, "demo", "--free-ports", "--dir", str(folder), *arguments]
     with (folder.parent / "narration").open("w") as narration:
         return subprocess.Popen(
             command,
-            cwd=ROOT,
+            cwd=folder.parent,
             env={**os.environ, **environment},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
@@ -91,13 +93,19 @@ def foreign(root: int) -> set[str]:
 
 @pytest.mark.timeout(1500)
 @pytest.mark.browser
-@pytest.mark.parametrize("length", ["--quick", pytest.param("--no-quick", marks=pytest.mark.extended)])
-def test_all_steps_pass_and_nothing_leaves_the_machine(length: str, tmp_path: Path) -> None:
+@pytest.mark.extended
+@pytest.mark.parametrize(("length", "telemetry"), [("--quick", "otel"), ("--no-quick", "ddtrace")])
+def test_all_steps_pass_and_nothing_leaves_the_machine(length, telemetry, tmp_path):
+    """CI checks the quick demo with ddtrace, from a wheel: tests/installed/test_demo.py."""
+    check_demo(tmp_path, length, f"--telemetry={telemetry}")
+
+
+def check_demo(tmp_path, length, *arguments):
     """The page fires within three minutes and recovers; the planted accounts receive nothing."""
     folder = tmp_path / "run"
     beyond: set[str] = set()
     with traps() as trapped:
-        process = demo(folder, "--json", length, **trapped.environment)
+        process = demo(folder, "--json", length, *arguments, **trapped.environment)
         try:
             deadline = time.monotonic() + RUN_WITHIN_S
             while process.poll() is None and time.monotonic() < deadline:
@@ -110,6 +118,7 @@ def test_all_steps_pass_and_nothing_leaves_the_machine(length: str, tmp_path: Pa
     result: dict[str, Any] = json.loads(output)["data"]
     assert result["not_held"] == [], f"{narrated(folder)}{result['steps'][-1]}"
     assert process.returncode == 0
+    assert [step["step"] for step in result["steps"] if not step["skipped"]] == [1, 2, 3, 4, 5, 6]
     facts = {name: value for step in result["steps"] for name, value in step["facts"].items()}
     assert facts["paged_after_s"] <= 180
     assert facts["recovery_forecast" if length == "--quick" else "recovered_after_s"] is not None

@@ -11,6 +11,9 @@ from .runs import Run
 Series = frozenset[tuple[str, str]]
 
 
+pytestmark = pytest.mark.slow
+
+
 def otel_counts(run: Run) -> Counter[Series]:
     """The request counts, by attributes with the process's own."""
     return Counter({series: int(value) for series, value in _otel(run, HTTP_REQUESTS.name).items()})
@@ -51,7 +54,6 @@ def dogstatsd(run: Run, name: str) -> Counter[Series]:
     return found
 
 
-@pytest.mark.slow
 def test_the_same_series_in_both_modes(runs: dict[str, Run]) -> None:
     """Counts per series, tag for tag, do not depend on the tracer."""
     assert otel_counts(runs["otel"]) == dogstatsd(runs["ddtrace"], HTTP_REQUESTS.name)
