@@ -1,5 +1,5 @@
 # The same shop in containers: six services from one Dockerfile, PostgreSQL, Redis and the local backend,
-# with SLOs, a dashboard and customers. See docs/compose.md.
+# with SLOs, a dashboard and customers. See docs/start/compose.md.
 #
 #   docker-compose up --build                      the console is at http://127.0.0.1:4280 (key: local), the shop at :4300
 #   docker-compose --env-file services/datadog.env --profile datadog up      to Datadog, by the vendor's agent (set DD_API_KEY)

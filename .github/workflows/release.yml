@@ -1,6 +1,6 @@
 name: release
 # Builds a version tag twice, compares the builds, signs one, and publishes it: the images as
-# ghcr.io/OWNER/sightline-NAME:VERSION, the files as a release on GitHub. See docs/releases.md.
+# ghcr.io/OWNER/sightline-NAME:VERSION, the files as a release on GitHub. See docs/reference/releases.md.
 # No job that builds or scans has a token that can write or sign, and none uses a cache.
 on:
   push:

@@ -1,4 +1,4 @@
-# Your part of Vault's spec (docs/vault-spec.md). The rest follows from the environments: see rendered/hub/vault/cluster.yaml.
+# Your part of Vault's spec (docs/vault/spec.md). The rest follows from the environments: see rendered/hub/vault/cluster.yaml.
 version: sightline/vault-cluster/v1
 nodes: 3
 snapshots: {keep_days: 35, lock_days: 30}

@@ -1,4 +1,4 @@
-# Who may sign the releases of Sightline. See docs/releases.md.
+# Who may sign the releases of Sightline. See docs/reference/releases.md.
 # Replace `your.org` by the owner of the repository on GitHub, in lower case for the images. No account can have that name.
 version: sightline/signing/v1
 signers:

@@ -47,7 +47,7 @@ def test_every_image_is_built_released_and_documented() -> None:
     assert {path.parent.name for path in ROOT.glob("services/*/src")} < set(NAMES)
     (building,) = re.findall(r"\.make/release build .*", (ROOT / ".github/workflows/release.yml").read_text())
     assert "--images" not in building
-    assert [name for name in NAMES if f"`{name}`" not in (ROOT / "docs/images.md").read_text()] == []
+    assert [name for name in NAMES if f"`{name}`" not in (ROOT / "docs/reference/images.md").read_text()] == []
 
 
 @pytest.mark.parametrize("dockerfile", DOCKERFILES, ids=lambda path: path.parent.name)

@@ -96,7 +96,9 @@ def test_the_shop_is_the_default_only_without_a_file(cli):
     assert len(cli("drill list --json").data["drills"]) > 12
     assert "did you mean `redis-down`?" in cli("drill run redis-dwon", 2).text
     assert "use --yes" in cli("drill run", 2).text
-    Path("drills.yaml").write_text(re.search(r"```yaml\n(.*?)```", (ROOT / "docs/drills.md").read_text(), re.DOTALL)[1])
+    Path("drills.yaml").write_text(
+        re.search(r"```yaml\n(.*?)```", (ROOT / "docs/incidents/drills.md").read_text(), re.DOTALL)[1]
+    )
     assert [drill["service"] for drill in cli("drill list --json").data["drills"]] == ["billing"] * 2
     assert "--save needs --shop" in cli("drill run --save a", 2).text
 
@@ -109,7 +111,7 @@ def test_the_shop_has_the_monitors_of_its_drills_a_runbook_for_each_and_a_measur
     file = read_drills(SHOP_DRILLS.read_text(), "shop")[0].value
     for drill in file.drills:
         assert select_monitors(drill, monitors, file.monitor_tags)
-        assert f"| `{drill.name}` |" in (ROOT / "docs/drills.md").read_text()
+        assert f"| `{drill.name}` |" in (ROOT / "docs/incidents/drills.md").read_text()
 
 
 def test_a_project_never_defaults_to_the_shop(cli, monkeypatch):

@@ -13,7 +13,7 @@ from sightline_dashboards.widgets import value
 from tests.console.backend import ROOT, Backend, running, until
 
 pytestmark = pytest.mark.slow
-PAGE = (ROOT / "dashboards/README.md").read_text()
+PAGE = (ROOT / "docs/dashboards/README.md").read_text()
 
 
 @pytest.fixture(scope="module")

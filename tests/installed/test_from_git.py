@@ -19,7 +19,9 @@ from tests.slo.backend import Backend
 ROOT = Path(__file__).resolve().parents[2]
 ADDRESS = "https://git.example.com/sightline"
 SPEC = (ROOT / "slo/specs/shop/payments.yaml").read_text()
-COMMANDS = re.findall(rf"^(?:uv|pip|uvx) [^\[\n]*{ADDRESS}.*$", (ROOT / "docs/install.md").read_text(), re.MULTILINE)
+COMMANDS = re.findall(
+    rf"^(?:uv|pip|uvx) [^\[\n]*{ADDRESS}.*$", (ROOT / "docs/start/install.md").read_text(), re.MULTILINE
+)
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 

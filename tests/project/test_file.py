@@ -88,7 +88,7 @@ def test_nothing_defaults_to_the_shop(cli):
 
 def test_the_examples_of_the_manual_match_the_reader_and_the_schema(cli):
     validator = jsonschema.Draft202012Validator(json.loads(cli("schema").out))
-    texts = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/project.md").read_text(), re.DOTALL)
+    texts = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/start/project.md").read_text(), re.DOTALL)
     assert len(texts) == 2
     for text in (*texts, (ROOT / ".sightline.yaml").read_text()):
         assert read_project(text, Path("sightline.yaml"))[1] == []

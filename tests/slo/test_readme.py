@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from .caller import Caller
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = {"slo/README.md": ("", "Specs")}
+PAGES = {"docs/slo/README.md": ("", "Specs")}
 """The sections with the commands, and with the spec; the first section has no name."""
 EXPECTED = {"validate": 0, "compile": 0, "plan": 1, "push": 0}
 
@@ -59,7 +59,7 @@ def test_the_commands_do_what_they_say(
 @pytest.mark.parametrize("title", ["In CI", "Status", "Deploy freezes", "Import"])
 def test_each_command_of_a_section_takes_its_options(title: str, capsys: pytest.CaptureFixture[str]) -> None:
     """What is shown is what the help of that command lists."""
-    lines = [line for line in section("slo/README.md", title).splitlines() if line.startswith("sightline slo ")]
+    lines = [line for line in section("docs/slo/README.md", title).splitlines() if line.startswith("sightline slo ")]
     assert lines
     for line in lines:
         words = shlex.split(line.partition(">")[0])[1:]
@@ -71,8 +71,8 @@ def test_each_command_of_a_section_takes_its_options(title: str, capsys: pytest.
 
 def test_the_policy_of_the_page_is_one() -> None:
     """It is read without a finding, and freezes a spent budget but for the one that is excepted."""
-    (text,) = re.findall(r"```yaml\n(.*?)```", section("slo/README.md", "Deploy freezes"), re.DOTALL)
-    made, findings = policy.read(text, "slo/README.md")
+    (text,) = re.findall(r"```yaml\n(.*?)```", section("docs/slo/README.md", "Deploy freezes"), re.DOTALL)
+    made, findings = policy.read(text, "docs/slo/README.md")
     assert findings == []
     assert made is not None
     spent = [

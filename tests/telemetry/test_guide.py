@@ -1,4 +1,4 @@
-"""The guide `docs/first-telemetry.md` does what it says: its code runs as it is, and the backend has the results."""
+"""The guide `docs/telemetry/README.md` does what it says: its code runs as it is, and the backend has the results."""
 
 import json
 import os
@@ -15,7 +15,7 @@ from tests.support.service import wait_for
 
 from .scripts import run_script, write_examples
 
-PAGE = (Path(__file__).parents[2] / "docs/first-telemetry.md").read_text()
+PAGE = (Path(__file__).parents[2] / "docs/telemetry/README.md").read_text()
 EXPORTS = dict(re.findall(r"^export (\w+)=(\S+)$", PAGE, re.MULTILINE))
 BOOK = """
 from app import app

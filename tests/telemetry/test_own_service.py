@@ -11,7 +11,7 @@ from tests.support.service import TOKEN, wait_for
 
 from .scripts import write_examples
 
-PAGE = (Path(__file__).parents[2] / "platform/service/README.md").read_text()
+PAGE = (Path(__file__).parents[2] / "docs/telemetry/services.md").read_text()
 
 
 @pytest.mark.extended

@@ -1,4 +1,4 @@
-"""The specs in docs/vault.md have no finding, and the reference has every field."""
+"""The specs in docs/vault/README.md have no finding, and the reference has every field."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from sightline_vault.lint import lint
 from sightline_vault.model import cluster
 from tests.vault.chart.clusters import ROOT
 
-BLOCKS = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs" / "vault.md").read_text(), re.DOTALL)
+BLOCKS = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/vault/README.md").read_text(), re.DOTALL)
 
 
 @pytest.mark.parametrize("addition", ["{}", *BLOCKS[1:]], ids=["alone", "with clients", "with another cluster"])
@@ -25,7 +25,7 @@ def test_the_spec_of_the_guide_has_no_finding(addition):
 
 
 def test_the_reference_has_each_field_with_its_default():
-    page = (ROOT / "docs" / "vault-spec.md").read_text()
+    page = (ROOT / "docs/vault/spec.md").read_text()
     classes = [each for each in vars(cluster).values() if dataclasses.is_dataclass(each)]
     missing = []
     for field in (field for each in classes for field in dataclasses.fields(each)):

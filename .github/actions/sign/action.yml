@@ -1,4 +1,4 @@
-# See docs/signing.md. The job needs `id-token: write`, a checkout with the policy, and a login to the registry.
+# See docs/signing/README.md. The job needs `id-token: write`, a checkout with the policy, and a login to the registry.
 name: Sign with Sightline
 description: Sign images and files as a signing policy requires, and attest their provenance and SBOM
 inputs:

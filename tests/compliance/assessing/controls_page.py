@@ -1,4 +1,4 @@
-"""Generates docs/compliance-controls.md."""
+"""Generates docs/compliance/controls.md."""
 
 from sightline_compliance.discovery import find_checks
 from sightline_compliance.frameworks import load_controls, load_frameworks

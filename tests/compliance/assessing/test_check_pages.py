@@ -11,7 +11,7 @@ from sightline_core.render import render
 from sightline_signing.key_files import generate
 from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
 
-GUIDE = (Path(__file__).parents[3] / "docs/compliance.md").read_text(encoding="utf-8")
+GUIDE = (Path(__file__).parents[3] / "docs/compliance/README.md").read_text(encoding="utf-8")
 
 
 @pytest.fixture

@@ -55,7 +55,7 @@ def test_each_check_has_a_violation_and_known_controls():
 
 def test_the_page_of_controls_has_the_computed_counts():
     """It is generated from the checks."""
-    hold(Path(__file__).parents[3] / "docs/compliance-controls.md", render_page())
+    hold(Path(__file__).parents[3] / "docs/compliance/controls.md", render_page())
 
 
 def run_all(root):

@@ -1,4 +1,4 @@
-"""docs/monitor-semantics.md names tests that exist, and how sure each behaviour is."""
+"""docs/datadog/monitor-semantics.md names tests that exist, and how sure each behaviour is."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 HERE = Path(__file__).parent
-PAGE = HERE.parents[2] / "docs" / "monitor-semantics.md"
+PAGE = HERE.parents[2] / "docs/datadog/monitor-semantics.md"
 STANDINGS = {"recorded", "documented", "assumed"}
 
 

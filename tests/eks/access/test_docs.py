@@ -1,4 +1,4 @@
-"""docs/eks-access.md is true."""
+"""docs/eks/access.md is true."""
 
 import re
 
@@ -10,7 +10,7 @@ from sightline_eks.access.personas import read_builtin_personas
 from sightline_eks.loading import load
 from tests.eks.fleets import SPECS, copy_specs
 
-PAGE = (SPECS.parents[1] / "docs/eks-access.md").read_text()
+PAGE = (SPECS.parents[1] / "docs/eks/access.md").read_text()
 
 
 def test_the_page_lists_all_personas_and_escalations():

@@ -1,4 +1,4 @@
-"""The tables of docs/eks-checks.md are those of the code and of the examples."""
+"""The tables of docs/eks/checks.md are those of the code and of the examples."""
 
 import re
 from pathlib import Path
@@ -7,7 +7,7 @@ from sightline_eks.checks.stock.accepted import ACCEPTED, REPLACED
 from tests.eks.checks.changing import CHANGES, EXAMPLE_CHANGES, RULES
 from tests.support.golden import hold
 
-PAGE = Path(__file__).resolve().parents[3] / "docs/eks-checks.md"
+PAGE = Path(__file__).resolve().parents[3] / "docs/eks/checks.md"
 
 
 def name_tools(change):

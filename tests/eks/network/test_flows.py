@@ -43,7 +43,7 @@ def test_no_pod_reaches_the_instance_metadata_or_another_environment(name):
 @pytest.mark.slow
 def test_an_application_reaches_the_aws_resources_that_it_declares(tmp_path):
     """With the README's example. Its role needs a namespace that exists."""
-    readme = (SPECS.parent / "aws/README.md").read_text()
+    readme = (SPECS.parents[1] / "docs/eks/aws-policies.md").read_text()
     copy_specs(tmp_path, nonprod={"addons": {"needs": ["billing.yaml"]}})
     (tmp_path / "billing.yaml").write_text(readme.split("```yaml\n")[1].split("```")[0])
     assert [each.help for each in load(tmp_path).findings] == ["add it to `applications`"]

@@ -1,4 +1,4 @@
-"""Write `docs/conformance.md` anew from the recordings that are there."""
+"""Write `docs/local/conformance.md` anew from the recordings that are there."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .recordings import recordings
 from .replaying import replay
 from .report import page, scoreboard
 
-PAGE = ROOT / "docs" / "conformance.md"
+PAGE = ROOT / "docs/local/conformance.md"
 
 
 def main() -> int:

@@ -48,7 +48,7 @@ def test_recorded_conversations_replay(held: Held) -> None:
 def test_the_page_is_what_the_recordings_say(held: Held) -> None:
     """The scoreboard and the misses in the documentation are those of these recordings."""
     conversations, outcomes = held
-    written = (ROOT / "docs" / "conformance.md").read_text(encoding="utf-8")
+    written = (ROOT / "docs/local/conformance.md").read_text(encoding="utf-8")
     if fingerprint(conversations) not in written:
-        pytest.skip("optional: docs/conformance.md was written from other recordings")
+        pytest.skip("optional: docs/local/conformance.md was written from other recordings")
     assert written == page(conversations, outcomes)

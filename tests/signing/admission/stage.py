@@ -31,7 +31,7 @@ WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/
 
 def read_apply_command():
     """Return the arguments with which the page tells users to apply the policies."""
-    page = (CHECKOUT / "docs" / "signing-admission.md").read_text().replace("\\\n", "")
+    page = (CHECKOUT / "docs/signing/admission.md").read_text().replace("\\\n", "")
     return next(line for line in page.splitlines() if line.startswith("kubectl apply")).split()[1:]
 
 

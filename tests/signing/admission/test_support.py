@@ -237,4 +237,4 @@ def test_the_page_shows_the_table():
     """It has a column for each version and kind."""
     columns = [cells for kinds in read_table().values() for cells in kinds.values()]
     rows = [f"| {case} | {' | '.join(cells[case] for cells in columns)} |" for case in columns[0]]
-    assert "\n".join(rows) in (CHECKOUT / "docs" / "signing-admission.md").read_text()
+    assert "\n".join(rows) in (CHECKOUT / "docs/signing/admission.md").read_text()

@@ -28,7 +28,7 @@ pytestmark = pytest.mark.timeout(1500)
 
 
 class Operator:
-    """The steps of docs/signing-instance.md."""
+    """The steps of docs/signing/instance.md."""
 
     def __init__(self, folder, stack):
         charts = need_charts()

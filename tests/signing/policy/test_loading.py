@@ -115,7 +115,7 @@ def test_init_writes_no_invalid_policy(tmp_path, monkeypatch, capsys):
 
 def test_the_reference_names_every_field():
     """Those of `instance` are on its own page."""
-    page = (Path(__file__).parents[3] / "docs/signing-policy.md").read_text()
+    page = (Path(__file__).parents[3] / "docs/signing/policy.md").read_text()
     schema = json_schema(PolicySpec, "policy")
     del schema["properties"]["instance"]
 

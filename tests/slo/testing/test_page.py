@@ -19,7 +19,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 @pytest.fixture
 def section() -> str:
-    text = (ROOT / "slo" / "README.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs/slo/README.md").read_text(encoding="utf-8")
     return text.split("\n## Test the alerts\n")[1].split("\n## ")[0]
 
 

@@ -78,7 +78,7 @@ def test_a_broken_file_stops_only_itself(tmp_path: Path) -> None:
 def test_the_shop_and_the_examples_of_the_manual_are_valid() -> None:
     shop = load_probes(ROOT / "synthetics/journeys")
     assert (shop.findings, [probe.address for probe in shop.probes]) == ([], ["", ""])
-    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/probes.md").read_text(), re.DOTALL)
+    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/synthetics/probes.md").read_text(), re.DOTALL)
     results = [read_probes(block if block.startswith("version") else HEAD + block, "", Path()) for block in blocks]
     assert [finding for _, findings in results for finding in findings] == []
     assert {probe.kind for probes, _ in results for probe in probes} == {"http", "tls", "dns", "tcp", "heartbeat"}

@@ -1,4 +1,4 @@
-"""From an empty Kubernetes with kubelets to a Vault cluster with a tested backup, by the commands of docs/vault.md."""
+"""From an empty Kubernetes with kubelets to a Vault cluster with a tested backup, by docs/vault/README.md."""
 
 from __future__ import annotations
 

@@ -42,7 +42,7 @@ def test_a_model_is_judged_by_what_follows_from_it() -> None:
 
 def test_the_smallest_spec_of_the_guide_has_no_findings() -> None:
     """It has all required fields."""
-    guide = (HUB.parents[3] / "docs/vault.md").read_text()
+    guide = (HUB.parents[3] / "docs/vault/README.md").read_text()
     found = judged(guide.split("```yaml\n")[1].split("```")[0].replace("sha256:…", f"sha256:{'0' * 64}"))
     assert found.findings == []
     assert found.estate.models

@@ -27,7 +27,7 @@ def test_the_guides_commands_and_links_hold_by_the_same_rules(monkeypatch: pytes
     """It names other members' commands, so that it is held to them where they are installed."""
     pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
     monkeypatch.chdir(ROOT)
-    guide = {"docs/vault.md": Path("docs/vault.md").read_text(encoding="utf-8")}
+    guide = {"docs/vault/README.md": Path("docs/vault/README.md").read_text(encoding="utf-8")}
     # It is no runbook, so that it has no sections of one.
     assert [each for each in check(guide, Folder()) if each.code != "RUN001"] == []
 

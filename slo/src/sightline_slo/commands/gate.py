@@ -20,7 +20,9 @@ from sightline_slo.commands._status import read_statuses, source_options
 
 @click.command("gate", help=__doc__)
 @source_options
-@click.option("--policy", "policy_file", required=True, metavar="FILE", help="File with the policy; see slo/README.md.")
+@click.option(
+    "--policy", "policy_file", required=True, metavar="FILE", help="File with the policy; see docs/slo/README.md."
+)
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def command(
     specs: tuple[str, ...],

@@ -137,7 +137,9 @@ class LoadSettings:
         """
         kinds = {item.name: str(item.type) for item in fields(self)}
         if name not in kinds:
-            raise SightlineError("unknown setting", where=where, help=suggestion(name, kinds, "see docs/load-tests.md"))
+            raise SightlineError(
+                "unknown setting", where=where, help=suggestion(name, kinds, "see docs/synthetics/load-tests.md")
+            )
         text = _write(value)
         try:
             read = _read(name, kinds[name], text)

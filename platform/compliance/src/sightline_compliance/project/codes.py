@@ -6,13 +6,13 @@ INVALID = Code(
     "CMP001",
     "invalid field of compliance.yaml",
     "A field is unknown or missing, or its value has the wrong type or form. Nothing is assessed with such a file.",
-    fix="Correct the field; docs/compliance.md lists the fields.",
+    fix="Correct the field; docs/compliance/README.md lists the fields.",
 )
 UNKNOWN = Code(
     "CMP002",
     "unknown control or check",
     "The ID of a control begins with its framework, such as `iso27001:A.8.13`, `ssdf:PS.2.1` or `samm:I-SB-1-A`.",
-    fix="Correct the ID; docs/compliance-controls.md lists controls and checks.",
+    fix="Correct the ID; docs/compliance/controls.md lists controls and checks.",
 )
 CONTRADICTION = Code(
     "CMP003",

@@ -113,7 +113,7 @@ def _read_objects(contents: list[Any], file: Path) -> tuple[list[ImportedObject]
             objects += read_exported(content, skipped.append)
     managed, messages = select_importable(with_distinct_keys(resources))
     if managed:
-        messages.append("its tool still manages these objects: read docs/terraform.md before you push them")
+        messages.append("its tool still manages these objects: read docs/datadog/terraform.md before you push them")
     return objects + managed, skipped + messages
 
 

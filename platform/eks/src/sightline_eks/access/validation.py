@@ -49,7 +49,7 @@ def locate(env: Environment) -> Place:
     "invalid access",
     "A grant, persona or waiver names something unknown, personas include each other, a role is of another account, or "
     "break-glass is missing or shares its role.",
-    fix="Follow the help of the finding. `docs/eks-access.md` lists the personas and escalations.",
+    fix="Follow the help of the finding. `docs/eks/access.md` lists the personas and escalations.",
 )
 def check_fields(env: Environment, place: Place) -> Iterator[Finding]:
     """Report the mistakes in grants, personas and waivers."""

@@ -20,7 +20,7 @@ CHECKOV = Code(
     "EKS101",
     "finding of checkov",
     "A resource or an object fails a check of checkov. The message has the check's ID.",
-    fix="Fix what the check names. `docs/eks-checks.md` lists the findings that are accepted, with their reasons.",
+    fix="Fix what the check names. `docs/eks/checks.md` lists the findings that are accepted, with their reasons.",
 )
 BROKEN = Code(
     "EKS200",

@@ -16,7 +16,7 @@ INVALID = Code(
     "EKS001",
     "invalid spec",
     "A spec or the table of versions has an unknown or missing field, or a value of the wrong type.",
-    fix="Fix the field in the message. `docs/eks-spec.md` lists all fields.",
+    fix="Fix the field in the message. `docs/eks/spec.md` lists all fields.",
 )
 DATA = Path(__file__).resolve().parents[1] / "data"
 

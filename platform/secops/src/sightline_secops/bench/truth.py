@@ -17,7 +17,7 @@ LOGS, TRUTH = "logs", "truth.json"
 """The folder and the file of a labelled set."""
 
 _DEFAULTS = Settings()
-_HELP = "see the format in docs/secops-bench.md"
+_HELP = "see the format in docs/secops/bench.md"
 
 
 class Episode(msgspec.Struct, frozen=True):

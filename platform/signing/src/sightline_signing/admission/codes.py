@@ -6,13 +6,13 @@ UNMEASURED = Code(
     "SIG020",
     "this version of Kyverno was not measured",
     "What Kyverno verifies changes from version to version, and it ignores some fields without a word.",
-    fix="Install a version of the table in docs/signing-admission.md, and name it in `admission.kyverno`.",
+    fix="Install a version of the table in docs/signing/admission.md, and name it in `admission.kyverno`.",
 )
 UNSUPPORTED = Code(
     "SIG021",
     "Kyverno cannot verify this evidence",
     "No kind of policy of this version both pins digests and verifies this evidence by these signers.",
-    fix="Sign keyless, or in a form that the table in docs/signing-admission.md lists for this version.",
+    fix="Sign keyless, or in a form that the table in docs/signing/admission.md lists for this version.",
 )
 TIME = Code(
     "SIG022",

@@ -71,7 +71,7 @@ def _render_instance(policy: Policy) -> tuple[dict[str, str], list[Diagnostic]]:
         why = "signatures go to public Sigstore" if is_public else "the file is missing, so only instance/ is rendered"
         code = codes.NOT_USED
         span = policy.document.key_span(("instance",)) if is_public else policy.document.span_of(("sigstore",))
-        fix = "write the trust file with instance/write-trust.sh, as in docs/signing-instance.md"
+        fix = "write the trust file with instance/write-trust.sh, as in docs/signing/instance.md"
         findings.append(Diagnostic(code, Severity.WARNING, code.summary, span, why, fix, url=page(code)))
     return _prefix("instance", render_instance(policy.spec.instance, issuers)), findings
 

@@ -46,7 +46,7 @@ class RefusedError(SightlineError):
     """GitHub responded with an error, such as 403 or 404."""
 
     def __init__(self, status: int, path: str, why: str) -> None:
-        fix = "give the token the permissions in docs/compliance-development.md; GitHub hides what it may not read"
+        fix = "give the token the permissions in docs/compliance/development.md; GitHub hides what it may not read"
         super().__init__(f"GitHub responded with status {status}", where=f"GET {path}", why=why, help=fix)
         self.status = status
 

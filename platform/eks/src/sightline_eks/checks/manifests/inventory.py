@@ -49,7 +49,7 @@ _SECURITY = "pod-security.kubernetes.io"
     "inline suppression",
     "A rendered file suppresses findings of a stock tool. Whoever can make a dangerous change could also hide it, so "
     "the tools are run without these suppressions.",
-    fix="Remove it. `docs/eks-checks.md` lists the findings that are accepted.",
+    fix="Remove it. `docs/eks/checks.md` lists the findings that are accepted.",
 )
 def check_suppressions(env: Rendered) -> Iterator[Finding]:
     """Report those of cfn-lint, checkov and `sightline kube`."""

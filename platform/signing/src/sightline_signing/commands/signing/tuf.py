@@ -33,7 +33,7 @@ def command(folder: Path, policy_file: Path, *, renew: bool, as_json: bool) -> N
     console, now = Console.detect(), datetime.now(UTC)
     policy = require_policy(policy_file, console, as_json=as_json)
     if not (instance := policy.spec.instance) or not policy.trust:
-        fix = "add `instance`, and name its trust file in `sigstore`; see docs/signing-instance.md"
+        fix = "add `instance`, and name its trust file in `sigstore`; see docs/signing/instance.md"
         raise SightlineError("the policy has no private Sigstore", where=str(policy_file), help=fix)
     online_key = open_key(TUF_ONLINE_KEY, instance.region)
     if renew:
