@@ -15,7 +15,7 @@ unexport PYTHONDONTWRITEBYTECODE
 PARALLEL := -n 2 --dist loadfile
 QUICK := $(PY) -m pytest -m "not slow" --hypothesis-profile quick -q -rsfE
 
-.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format types install browser tools lock update bench images release compose-test clean
+.PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format docs types install browser tools lock update bench images release compose-test clean
 
 help: # lists the targets whose comment has two signs
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' Makefile
@@ -84,6 +84,9 @@ types: install # mypy, strict, on the source
 format: install ## format the code, and apply the fixes of ruff
 	@.venv/bin/ruff format --quiet $(SOURCES)
 	@.venv/bin/ruff check --fix --quiet $(SOURCES)
+
+docs: install ## build the manual as a site, strictly (ARGS=serve shows it)
+	@$(PY) .make/docs $(ARGS)
 
 install: .venv/.installed # the virtual environment; the console's bundle, where its source was changed
 	@$(PY) .make/console
