@@ -10,7 +10,8 @@ from click.testing import CliRunner
 from sightline_core.errors import SightlineError
 from sightline_core.rendered import Difference, compare, write
 from sightline_eks.cli import main
-from sightline_eks.render.files import MANIFEST, render_environment, render_kubernetes
+from sightline_eks.render.digests import add_digests
+from sightline_eks.render.files import MANIFEST, SUMMARY, TEMPLATE, render_environment, render_kubernetes
 from tests.eks.fleets import RENDERED, SPECS, component, copy_specs, fleet_of, sample
 from tests.support.golden import UPDATE
 
@@ -21,12 +22,13 @@ def run(*arguments):
 
 def test_the_committed_manifests_are_those_of_the_specs():
     """Run `sightline eks render` after a change. The slow test below covers the templates."""
-    files = {name: text for env in sample().environments for name, text in render_kubernetes(env).items()}
     if UPDATE:
         assert run("render", SPECS).return_value == 0
-    differs = compare(RENDERED, files, MANIFEST)
-    assert (differs.changed, differs.missing) == ((), ())
-    assert [name for name in differs.stale if "/aws/" not in name] == []
+    files = {}
+    for env in sample().environments:
+        template = {f"{env.name}/{TEMPLATE}": (RENDERED / env.name / TEMPLATE).read_text()}
+        files |= add_digests(render_kubernetes(env) | template, f"{env.name}/{SUMMARY}")
+    assert compare(RENDERED, files, MANIFEST) == Difference((), (), ())
 
 
 @pytest.mark.extended

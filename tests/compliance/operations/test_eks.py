@@ -5,8 +5,9 @@ import shutil
 import pytest
 
 from sightline_core.errors import SightlineError
+from sightline_eks.render.digests import add_digests
 from tests.compliance.operations.company.building import build
-from tests.compliance.operations.company.writing import PROD, change_json, replace_text
+from tests.compliance.operations.company.writing import PROD, change_json, render_fleet, replace_text, write
 from tests.compliance.operations.running import NOW, run, write_section
 from tests.eks.fleets import SPECS
 
@@ -29,6 +30,16 @@ def test_a_folder_of_specs_is_compared_with_what_it_rendered(tmp_path):
     assert [each[-8:] for each in run("images-pinned", tmp_path).problems] == ["(EKS210)"] * 3
     stale = run("gitops-deployment", tmp_path).problems
     assert {(each.startswith("operations/rendered/prod/"), each[-8:]) for each in stale} == {(True, "(EKS202)")}
+
+
+def test_an_edit_by_hand_fails_the_check_of_gitops(root):
+    """The evidence names the environments that have no digests."""
+    files = {path: text for path, text in render_fleet().items() if not path.startswith("hub/")}
+    write(root, f"{PROD}/environment.json", add_digests(files, "prod/environment.json")["prod/environment.json"])
+    replace_text(root, TEMPLATE, "iam:PassRole", "iam:GetRole")
+    result = run("gitops-deployment", root)
+    assert [problem[-8:] for problem in result.problems] == ["(EKS208)"]
+    assert result.facts["edits_not_checked"] == ["hub"]
 
 
 def test_a_missing_resource_does_not_pass_for_lack_of_findings(root):

@@ -20,6 +20,7 @@ import yaml
 
 from sightline_core import yaml_text
 from sightline_core.rules import rules_in
+from sightline_eks.checks.edits import check_edits
 from sightline_eks.checks.judging import Options, check_budget, check_by_rules
 from sightline_eks.checks.programs import find_program
 from sightline_eks.checks.reading.files import read_files
@@ -127,6 +128,7 @@ def find_own(change, files):
         ("FLOW",): lambda: sightline.check_flows(env),
         ("KUBE", "PSS"): lambda: sightline.check_objects(env, TODAY),
         ("VLT", "EKS202"): lambda: sightline.check_vault(env, TODAY),
+        ("EKS208", "EKS209"): lambda: check_edits(env),
         ("EKS060",): lambda: check_budget(env, Options(TODAY)),
         ("EKS210", "EKS3"): lambda: check_by_rules(env, TODAY),
     }

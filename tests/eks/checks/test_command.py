@@ -54,18 +54,19 @@ def test_a_tool_that_fails_is_an_error(capsys, tmp_path, monkeypatch):
 
 
 @pytest.mark.slow
-def test_with_digests_production_is_clean(capsys, specs):
-    """A folder of specs says which files are stale; after rendering there is no finding, and a tag alone is one."""
+def test_with_locked_images_production_is_clean(capsys, specs):
+    """A folder of specs says which files are stale; after rendering nothing fails, and a tag alone does."""
     write_test_lock(specs)
     assert "EKS202" in {each["code"] for each in check(capsys, specs, "--env", "prod")[2]}
     for env in fleet_of(specs).select(["hub", "prod"]):
         for path, text in render_kubernetes(env).items():
             (specs / "rendered" / path).write_text(text)
     code, _, findings = check(capsys, specs, "--env", "prod", "--env", "hub", "--strict")
-    assert (code, [each["message"] for each in findings]) == (0, [])
+    # `render_kubernetes` writes no digests of files, and that notice passes --strict.
+    assert (code, [finding["code"] for finding in findings]) == (0, ["EKS209", "EKS209"])
     values = specs / "rendered/prod/kubernetes/vault-injector/values.yaml"
     values.write_text(values.read_text().replace("@sha256:", " # ", 1))
-    (finding,) = check(capsys, specs / "rendered/prod")[2]
+    _, finding = check(capsys, specs / "rendered/prod")[2]
     assert finding["message"] == "`injector.image` of the values of vault-injector has no digest"
 
 

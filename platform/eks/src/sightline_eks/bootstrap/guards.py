@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.files import read_text
 from sightline_core.outputs import shell
 from sightline_core.rendered import compare
 from sightline_eks.assembly import components_of
@@ -13,7 +15,8 @@ from sightline_eks.bootstrap.endpoints import read_endpoint
 from sightline_eks.bootstrap.programs import run
 from sightline_eks.model.argocd import NAMESPACE
 from sightline_eks.model.reading import CA
-from sightline_eks.render.files import MANIFEST, render_kubernetes
+from sightline_eks.render.digests import strip_digests
+from sightline_eks.render.files import MANIFEST, SUMMARY, render_kubernetes
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -34,10 +37,7 @@ _EVERYTHING = {
 
 def find_obstacles(env: Environment, folder: Path, rendered: Path) -> Iterator[SightlineError]:
     """Yield the reasons against a bootstrap that the files show."""
-    differs = compare(rendered, render_kubernetes(env), MANIFEST, only=[env.name])
-    # The stack's files are not among those compared.
-    stale = [name for name in differs.stale if not name.startswith(f"{env.name}/aws/")]
-    if names := [*differs.changed, *differs.missing, *stale]:
+    if names := _list_outdated(env, rendered):
         yield SightlineError(
             "the rendered files are not up to date",
             where=str(rendered),
@@ -59,6 +59,18 @@ def find_obstacles(env: Environment, folder: Path, rendered: Path) -> Iterator[S
     if not env.spec.is_hub and not env.fleet.ca:
         fix = f"first run `sightline eks bootstrap --env {env.fleet.hub.name}`, which writes it; then render"
         yield SightlineError("the certificate of the hub's CA is missing", where=str(folder / CA), help=fix)
+
+
+def _list_outdated(env: Environment, rendered: Path) -> list[str]:
+    """Return the files that differ from the specs. Templates and digests are not compared, as they need the CDK."""
+    files, summary = render_kubernetes(env), f"{env.name}/{SUMMARY}"
+    differs = compare(rendered, files, MANIFEST, only=[env.name])
+    changed = list(differs.changed)
+    with suppress(SightlineError):  # an unreadable summary is out of date
+        if summary in changed and strip_digests(read_text(rendered / summary)) == files[summary]:
+            changed.remove(summary)
+    stale = [name for name in differs.stale if not name.startswith(f"{env.name}/aws/")]
+    return [*changed, *differs.missing, *stale]
 
 
 def doubt_revision(env: Environment, rendered: Path) -> str:

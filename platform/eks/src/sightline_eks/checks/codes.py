@@ -52,6 +52,20 @@ KUBECONFORM = Code(
     "An object does not fit the schema of its kind, or the cluster's version of Kubernetes does not serve its API.",
     fix="Fix the field in the message.",
 )
+EDITED = Code(
+    "EKS208",
+    "rendered file was edited",
+    "A file does not match its digest in `environment.json`: it was edited, merged or reformatted, or it is a shared "
+    "file that `render --env` rewrote for another environment. CRLF line endings do not count as an edit.",
+    fix="Make the change in the specs, and run `sightline eks render`. Helm values belong in `addons.values`.",
+)
+NO_DIGESTS = Code(
+    "EKS209",
+    "edits were not checked",
+    "`environment.json` has no digests, as an earlier release rendered it. All rules still run, but an edit that no "
+    "rule covers is not found. This notice does not fail the check, even with `--strict`.",
+    fix="Run `sightline eks render`.",
+)
 
 
 def report(

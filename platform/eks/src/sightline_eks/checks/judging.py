@@ -13,6 +13,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.rules import rules_in
 from sightline_eks.access.rules import DECLARATION, check_access
 from sightline_eks.checks.codes import NOT_RUN, report
+from sightline_eks.checks.edits import check_edits
 from sightline_eks.checks.manifests.images import list_unresolved
 from sightline_eks.checks.programs import Outcome, ToolError, describe_missing, find_program
 from sightline_eks.checks.reading.rendered import read_rendered
@@ -90,6 +91,7 @@ def judge(folders: Sequence[Files], options: Options) -> Judgement:
         for name, instead in _WITHOUT.items()
     )
     findings = [each for _, found in read for each in found]
+    findings += (finding for env in environments for finding in check_edits(env))
     findings += (each for tool in tools for found in tool.findings for each in found)
     findings += (
         report(NOT_RUN, f"{tool.tool}: {tool.state}: {tool.note}", None)

@@ -12,7 +12,8 @@ from sightline_core.suggest import suggestion
 from sightline_eks.checks.codes import STALE, report
 from sightline_eks.checks.reading.files import find_environments, is_environment, name_environment, read_files
 from sightline_eks.loading import load
-from sightline_eks.render.files import render_kubernetes
+from sightline_eks.render.digests import normalise_newlines, strip_digests
+from sightline_eks.render.files import SUMMARY, render_kubernetes
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -68,8 +69,9 @@ def _compare(files: Files, env: Environment | None) -> Iterator[Diagnostic]:
     if env is None:
         yield report(STALE, f"no spec has the environment `{files.name}` of {files.folder}", None)
         return
-    for path, wanted in render_kubernetes(env).items():
-        text = files.texts.get(path, wanted)
+    for path, rendered in render_kubernetes(env).items():
+        normalise = strip_digests if path == f"{env.name}/{SUMMARY}" else normalise_newlines
+        text, wanted = normalise(files.texts.get(path, rendered)), normalise(rendered)
         if text != wanted:
             lines = text.split("\n")
             pairs = enumerate(zip_longest(lines, wanted.split("\n")), 1)

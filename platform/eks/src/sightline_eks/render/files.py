@@ -1,6 +1,6 @@
 """The files that `sightline eks render` writes.
 
-ENV/environment.json                     what checks need to know about the environment
+ENV/environment.json                     what checks need to know about the environment, and the digests of its files
 ENV/aws/template.json                    the CloudFormation stack
 ENV/kubernetes/COMPONENT/values.yaml     Helm values
 ENV/kubernetes/COMPONENT/manifests/      our own objects, or a Kustomize overlay
@@ -16,6 +16,7 @@ from sightline_core.envelope import dumps
 from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure.replicas import render_replicas
 from sightline_eks.model.component import HEADER
+from sightline_eks.render.digests import add_digests
 from sightline_eks.render.summary import summarise
 
 if TYPE_CHECKING:
@@ -34,11 +35,12 @@ def render_environment(env: Environment) -> dict[str, str]:
     """Return all files of an environment by their path below the rendered folder. This starts the CDK."""
     from sightline_eks.infrastructure.synthesis import render_template
 
-    return {f"{env.name}/{TEMPLATE}": render_template(env), **render_replicas(env), **render_kubernetes(env)}
+    files = {f"{env.name}/{TEMPLATE}": render_template(env), **render_replicas(env), **render_kubernetes(env)}
+    return add_digests(files, f"{env.name}/{SUMMARY}")
 
 
 def render_kubernetes(env: Environment) -> dict[str, str]:
-    """Return all files of an environment but its templates."""
+    """Return all files of an environment but its templates. The summary has no digests, as they cover the templates."""
     files = {f"{env.name}/{SUMMARY}": dumps(summarise(env))}
     for part in components_of(env):
         files |= _render_component(env, part)

@@ -84,8 +84,9 @@ def check_gitops(project: Project) -> Result:
     applications = sum(len(env.of("Application")) for env in environments)
     problems = ["no Application found: name a folder that includes the hub"] * (not applications)
     revisions = {env.summary.name: env.summary.revision for env in environments}
-    clusters = list_eks_clusters(project)
-    return report_subject("gitops-deployment", clusters, problems, applications=applications, revisions=revisions)
+    unchecked = [env.summary.name for env in environments if env.summary.digests is None]
+    facts = {"applications": applications, "revisions": revisions, "edits_not_checked": unchecked}
+    return report_subject("gitops-deployment", list_eks_clusters(project), problems, **facts)
 
 
 @check(

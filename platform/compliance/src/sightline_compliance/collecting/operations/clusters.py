@@ -117,6 +117,7 @@ def _collect_eks(project: Project) -> list[JudgedCluster]:
 
 @lru_cache(maxsize=8)
 def _judge_eks(folder: Path, name: str, read: tuple[Texts, Texts], kubectl: str | None, today: date) -> JudgedCluster:
+    from sightline_eks.checks.edits import check_edits
     from sightline_eks.checks.judging import check_by_rules
     from sightline_eks.checks.reading.files import Files
     from sightline_eks.checks.reading.rendered import read_rendered
@@ -124,7 +125,7 @@ def _judge_eks(folder: Path, name: str, read: tuple[Texts, Texts], kubectl: str 
 
     env, findings = read_rendered(Files(folder, name, dict(read[0]), dict(read[1])), kubectl, None)
     if env:
-        findings += [*check_objects(env, today), *check_flows(env), *check_by_rules(env, today)]
+        findings += [*check_objects(env, today), *check_flows(env), *check_by_rules(env, today), *check_edits(env)]
     require_readable(findings, f"the environment {name}")
     if env is None or env.template is None:
         raise SightlineError(f"cannot examine the environment {name}", help="run `sightline eks check`")

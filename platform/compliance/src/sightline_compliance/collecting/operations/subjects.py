@@ -30,7 +30,7 @@ SUBJECTS = {
     "cluster-logging": ("EKS111",),
     "images-pinned": ("KUBE010", "EKS210", "EKS211"),
     "image-admission": ("EKS070", "EKS071", "EKS243"),
-    "gitops-deployment": ("EKS202", "EKS230", "EKS231", "EKS232", "EKS234"),
+    "gitops-deployment": ("EKS202", "EKS208", "EKS230", "EKS231", "EKS232", "EKS234"),
     "manifest-secrets": ("KUBE022", "EKS033", "EKS215"),
     "secret-injection": ("EKS220", "EKS221", "EKS223"),
     "workload-permissions": ("KUBE014", "KUBE020", "EKS308"),

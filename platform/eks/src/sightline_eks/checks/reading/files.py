@@ -83,8 +83,9 @@ def read_files(folder: Path, name: str) -> Files:
 
 def _list_files(place: Path) -> Iterator[Path]:
     """Yield hidden files, too, as Argo CD reads them. A link to a folder counts as a file."""
-    found = sorted(place.rglob("*")) if place.is_dir() else [place] if place.exists() else []
-    return (each for each in found if each.is_symlink() or not each.is_dir())
+    paths = sorted(place.rglob("*")) if place.is_dir() else [place] if place.exists() else []
+    # The Finder of macOS writes .DS_Store into the folders that it shows.
+    return (path for path in paths if path.is_symlink() or not (path.is_dir() or path.name == ".DS_Store"))
 
 
 def _find_parent(folder: Path) -> Path:

@@ -20,6 +20,7 @@ from sightline_eks.checks.reading.patching import apply_patches
 from sightline_eks.checks.reading.summary import Summary
 from sightline_eks.checks.reading.template import read_template
 from sightline_eks.gitops.sources import DESCRIPTION
+from sightline_eks.render.digests import DIGESTS
 from sightline_eks.render.files import SUMMARY, TEMPLATE
 from sightline_eks.render.summary import SUMMARY_VERSION
 from sightline_kube.manifests import Bundle
@@ -153,7 +154,8 @@ def _read_summary(document: Located, name: str, findings: list[Diagnostic]) -> S
 def _compare_files(files: Files, summary: Summary, declared: Node) -> Iterator[Diagnostic]:
     """Report missing files at the entry of their component, and files that no component has."""
     own = files.name
-    expected = {f"{own}/{each}": declared["name"] for each in (SUMMARY, TEMPLATE, FLOWS)}
+    expected = {path: declared.child(DIGESTS, path) for path in summary.digests or ()}
+    expected |= {f"{own}/{each}": declared["name"] for each in (SUMMARY, TEMPLATE, FLOWS)}
     for name, part in summary.components.items():
         paths = ["values.yaml"] * bool(part.chart) + [f"manifests/{each}" for each in part.manifests]
         paths = [*(f"{own}/kubernetes/{name}/{each}" for each in paths), *part.files]
@@ -161,9 +163,10 @@ def _compare_files(files: Files, summary: Summary, declared: Node) -> Iterator[D
     for path in sorted(expected.keys() - files.texts.keys() - files.unreadable.keys()):
         yield report(BROKEN, f"{files.locate(path)} is missing", expected[path].span)
     for path in sorted(files.texts.keys() - expected.keys()):
-        if PurePosixPath(path).parent == PurePosixPath(own, REPLICAS):
-            continue
         place = PurePosixPath(path)
+        # Only the digests list the templates of replicas.
+        if summary.digests is None and place.parent == PurePosixPath(own, REPLICAS):
+            continue
         # Added manifests are checked like the others. What else Argo CD reads, such as `.argocd-source.yaml`, is not.
         harmless = place.suffix == ".md" or (place.parent.name == "manifests" and not place.name.startswith("."))
         severity = Severity.WARNING if harmless else Severity.ERROR

@@ -16,6 +16,7 @@ UNRESOLVED = "unresolved"
 RelativePath = Annotated[
     str, Pattern(r"(?!(.*/)?\.\.(/|$))[\w.-]+(/[\w.-]+)*", help="write a path below the rendered folder")
 ]
+Digest = Annotated[str, Pattern("sha256:[0-9a-f]{64}", help="run `sightline eks render`")]
 
 
 def name_object(manifest: Manifest) -> str:
@@ -101,6 +102,7 @@ class Summary:
     injected: tuple[str, ...]
     cpu_limit: int
     signing: Signing | None = None
+    digests: Mapping[str, Digest] | None = None
 
     @property
     def is_hub(self) -> bool:

@@ -13,6 +13,7 @@ from sightline_eks.checks.reading.parsing import find_start
 from sightline_eks.checks.reading.rendered import FLOWS
 from sightline_eks.checks.reading.summary import name_object
 from sightline_eks.model.injection import VAULT
+from sightline_eks.render.digests import normalise_newlines
 from sightline_kube import podsecurity
 from sightline_kube.flows.prove import prove_bundle
 from sightline_kube.judging import check_bundle
@@ -90,7 +91,7 @@ def check_vault(env: Rendered, today: dt.date) -> Iterator[Diagnostic]:
         return
     for name, text in read_chart().items():
         path = part.chart + name.removeprefix("chart")
-        if env.files.texts.get(path, text) != text:
+        if normalise_newlines(env.files.texts.get(path, text)) != normalise_newlines(text):
             yield report(STALE, f"{name} is not the file of Vault's chart", find_start(env.files.locate(path)))
     file = values.span.file
     # VLT165 compares with `sightline vault render`, which knows nothing of the fleet.

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_core.plan.changes import Action, Plan
 from sightline_eks.infrastructure.names import name_resource
 from sightline_eks.operations.changes.files import compare_files
+from sightline_eks.render.digests import strip_digests
 from sightline_eks.render.files import SUMMARY
 
 if TYPE_CHECKING:
@@ -56,6 +57,6 @@ def _normalise(env: Environment, other: Environment, files: Mapping[str, str]) -
     def replace_words(text: str) -> str:
         return hashes.sub("", in_ids.sub("Env", pattern.sub(lambda found: words[found[0]], text)))
 
-    summary = json.loads(files[f"{env.name}/{SUMMARY}"])
+    summary = json.loads(strip_digests(files[f"{env.name}/{SUMMARY}"]))
     own = {f"{env.name}/{SUMMARY}": json.dumps({key: summary[key] for key in summary if key not in _OF_THE_FLEET})}
     return {replace_words(path): replace_words(text) for path, text in {**files, **own}.items()}

@@ -15,6 +15,8 @@ from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.diff import ABSENT, FieldChange
 from sightline_eks.operations.changes.templates import ObjectChange, compare_templates, diff_fields
 from sightline_eks.operations.renderings import parse_json
+from sightline_eks.render.digests import strip_digests
+from sightline_eks.render.files import SUMMARY
 from sightline_kube.shapes import dig, mapping
 
 if TYPE_CHECKING:
@@ -48,6 +50,7 @@ def compare_files(before: Mapping[str, str], after: Mapping[str, str], folder: P
     Raises:
         SightlineError: A template is not JSON.
     """
+    before, after = _drop_digests(before), _drop_digests(after)
     changed = sorted(path for path in {*before, *after} if before.get(path) != after.get(path))
     templates = [path for path in changed if _is_template(path)]
     changes: list[ObjectChange] = []
@@ -62,6 +65,11 @@ def compare_files(before: Mapping[str, str], after: Mapping[str, str], folder: P
     )
     changes += [_compare(item, old_items.get(item), new_items.get(item)) for item in new_items | old_items]
     return Plan(tuple(changes))
+
+
+def _drop_digests(files: Mapping[str, str]) -> dict[str, str]:
+    """Return the files without the digests in summaries, which would repeat each change."""
+    return {path: strip_digests(text) if path.partition("/")[2] == SUMMARY else text for path, text in files.items()}
 
 
 def _is_template(path: str) -> bool:
