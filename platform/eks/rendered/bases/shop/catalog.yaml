@@ -65,16 +65,16 @@ spec:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 25
       topologySpreadConstraints:
-      - topologyKey: topology.kubernetes.io/zone
-        maxSkew: 1
+      - maxSkew: 1
+        topologyKey: topology.kubernetes.io/zone
         whenUnsatisfiable: ScheduleAnyway
         labelSelector:
           matchLabels:
             app.kubernetes.io/name: catalog
         matchLabelKeys:
         - pod-template-hash
-      - topologyKey: kubernetes.io/hostname
-        maxSkew: 1
+      - maxSkew: 1
+        topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: ScheduleAnyway
         labelSelector:
           matchLabels:
@@ -150,10 +150,10 @@ spec:
             memory: 256Mi
         securityContext:
           allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
           capabilities:
             drop:
             - ALL
-          readOnlyRootFilesystem: true
         volumeMounts:
         - name: tmp
           mountPath: /tmp

@@ -110,10 +110,10 @@ spec:
             memory: 1Gi
         securityContext:
           allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
           capabilities:
             drop:
             - ALL
-          readOnlyRootFilesystem: true
         volumeMounts:
         - name: data
           mountPath: /var/lib/postgresql/data
@@ -172,10 +172,10 @@ spec:
             memory: 1Gi
         securityContext:
           allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
           capabilities:
             drop:
             - ALL
-          readOnlyRootFilesystem: true
         volumeMounts:
         - name: data
           mountPath: /var/lib/postgresql/data

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_aws import iam
 from sightline_eks.model.component import Flow, Pods
 from sightline_eks.model.peers import HTTPS, Peers
+from sightline_kube.builders import HOSTNAME, ZONE, build_spread_constraint
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
@@ -15,15 +16,6 @@ if TYPE_CHECKING:
 CRD = "apiextensions.k8s.io/CustomResourceDefinition"
 CLUSTER_ROLE = "rbac.authorization.k8s.io/ClusterRole"
 CLUSTER_ROLE_BINDING = "rbac.authorization.k8s.io/ClusterRoleBinding"
-
-RESTRICTED: Json = {
-    "allowPrivilegeEscalation": False,
-    "capabilities": {"drop": ["ALL"]},
-    "readOnlyRootFilesystem": True,
-    "runAsNonRoot": True,
-    "seccompProfile": {"type": "RuntimeDefault"},
-}
-"""The security context of a container that meets the Pod Security Standard `restricted`."""
 
 
 def select_pods(name: str) -> Pods:
@@ -43,18 +35,7 @@ def reserve(*, cpu: str, memory: str, memory_limit: str) -> Json:
 
 def spread(pods: Pods) -> list[Json]:
     """Return constraints that keep replicas on different nodes, and in different zones while these have nodes."""
-    return [
-        {
-            "maxSkew": 1,
-            "topologyKey": key,
-            "whenUnsatisfiable": otherwise,
-            "labelSelector": {"matchLabels": dict(pods.labels)},
-        }
-        for key, otherwise in (
-            ("kubernetes.io/hostname", "DoNotSchedule"),
-            ("topology.kubernetes.io/zone", "ScheduleAnyway"),
-        )
-    ]
+    return [build_spread_constraint(HOSTNAME, pods.labels, required=True), build_spread_constraint(ZONE, pods.labels)]
 
 
 def list_arns(env: Environment, service: str, *resources: str) -> list[str]:

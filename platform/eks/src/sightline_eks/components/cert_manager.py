@@ -8,17 +8,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.argocd import CERT_MANAGER
-from sightline_eks.model.component import (
-    CA_ISSUER,
-    ON_SYSTEM_NODES,
-    Component,
-    Flow,
-    Namespace,
-    Pods,
-    Release,
-    Webhook,
-)
+from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Component, Flow, Namespace, Pods, Release, Webhook
 from sightline_eks.model.peers import HTTPS, Peers
+from sightline_kube.builders import HOSTNAME, build_spread_constraint
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -58,7 +50,6 @@ def build(env: Environment) -> Iterator[Component]:
 
 
 def _build_values(controller: ImageRef, webhook: ImageRef, injector: ImageRef) -> Json:
-    spread = {"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "ScheduleAnyway"}
     return {
         "global": {
             "leaderElection": {"namespace": CERT_MANAGER},
@@ -74,7 +65,7 @@ def _build_values(controller: ImageRef, webhook: ImageRef, injector: ImageRef) -
             "securePort": _WEBHOOK_PORT,
             "timeoutSeconds": 5,
             "podDisruptionBudget": {"enabled": True, "maxUnavailable": 1},
-            "topologySpreadConstraints": [spread | {"labelSelector": {"matchLabels": dict(_WEBHOOK.labels)}}],
+            "topologySpreadConstraints": [build_spread_constraint(HOSTNAME, _WEBHOOK.labels)],
         },
         "cainjector": _build_pod(injector, "256Mi"),
         "startupapicheck": {"enabled": False},

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import Component, Namespace, Pods, Secret, VaultRole
 from sightline_eks.model.injection import SECRETS_FOLDER, build_annotations, build_token_volume, secret_path
+from sightline_kube.builders import CONTAINER_SECURITY, build_object, build_pod_security, build_service_account
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -33,12 +34,10 @@ def build(env: Environment) -> Iterator[Component]:
     """Yield the sample, except in the hub, which has no injector."""
     if env.spec.is_hub:
         return
-    metadata = {"name": NAME, "namespace": NAME, "labels": dict(_PODS.labels)}
-    account = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata}
     spec = {"replicas": 1, "selector": {"matchLabels": dict(_PODS.labels)}, "template": _build_pod(env)}
     objects = (
-        account | {"automountServiceAccountToken": False},
-        {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": spec},
+        build_service_account(NAME, NAME, _PODS.labels),
+        build_object("apps/v1", "Deployment", NAME, NAME, _PODS.labels, spec=spec),
     )
     yield Component(
         NAME,
@@ -64,11 +63,7 @@ def _build_pod(env: Environment) -> Json:
         "command": ["/bin/sh", "-c", _SCRIPT],
         "readinessProbe": has_secret,
         "resources": {"requests": {"cpu": "5m", "memory": "16Mi"}, "limits": {"memory": "32Mi"}},
-        "securityContext": {
-            "allowPrivilegeEscalation": False,
-            "readOnlyRootFilesystem": True,
-            "capabilities": {"drop": ["ALL"]},
-        },
+        "securityContext": CONTAINER_SECURITY,
     }
     return {
         "metadata": {
@@ -79,12 +74,7 @@ def _build_pod(env: Environment) -> Json:
             "serviceAccountName": NAME,
             "automountServiceAccountToken": False,
             "enableServiceLinks": False,
-            "securityContext": {
-                "runAsNonRoot": True,
-                "runAsUser": 65532,
-                "runAsGroup": 65532,
-                "seccompProfile": {"type": "RuntimeDefault"},
-            },
+            "securityContext": build_pod_security(65532),
             "containers": [container],
             "volumes": [build_token_volume()],
         },

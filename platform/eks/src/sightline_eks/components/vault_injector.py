@@ -5,18 +5,10 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING
 
-from sightline_eks.model.component import (
-    INJECTION,
-    ON_SYSTEM_NODES,
-    Component,
-    Flow,
-    Namespace,
-    Pods,
-    Release,
-    Webhook,
-)
+from sightline_eks.model.component import INJECTION, ON_SYSTEM_NODES, Component, Flow, Namespace, Pods, Release, Webhook
 from sightline_eks.model.injection import auth_path, vault_address
 from sightline_eks.model.peers import HTTPS, Peers
+from sightline_kube.builders import CONTAINER_SECURITY, ZONE, build_object, build_pod_security, build_spread_constraint
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -64,36 +56,17 @@ def _build_values(env: Environment) -> Json:
 
 def _configure_pods(env: Environment) -> Json:
     image = env.fleet.image("vault-k8s")
-    spread = {
-        "maxSkew": 1,
-        "topologyKey": "topology.kubernetes.io/zone",
-        "whenUnsatisfiable": "ScheduleAnyway",
-        "labelSelector": {"matchLabels": dict(_PODS.labels)},
-    }
     return {
         "image": {"repository": image.repository, "tag": image.pinned_tag},
         "replicas": 2,
         "podDisruptionBudget": {"maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"},
         # The chart puts each pod on a node of its own, and two system nodes have none for a third.
         "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}},
-        "topologySpreadConstraints": [spread],
+        "topologySpreadConstraints": [build_spread_constraint(ZONE, _PODS.labels)],
         **ON_SYSTEM_NODES,
         "priorityClassName": "system-cluster-critical",
         "resources": {"requests": {"cpu": "25m", "memory": "64Mi"}, "limits": {"memory": "128Mi"}},
-        "securityContext": {
-            "pod": {
-                "runAsNonRoot": True,
-                "runAsUser": 100,
-                "runAsGroup": 1000,
-                "fsGroup": 1000,
-                "seccompProfile": {"type": "RuntimeDefault"},
-            },
-            "container": {
-                "allowPrivilegeEscalation": False,
-                "readOnlyRootFilesystem": True,
-                "capabilities": {"drop": ["ALL"]},
-            },
-        },
+        "securityContext": {"pod": build_pod_security(100, fs_group=1000), "container": CONTAINER_SECURITY},
     }
 
 
@@ -136,21 +109,22 @@ def _configure_agents(env: Environment) -> Json:
 def _build_certificates() -> tuple[Json, ...]:
     """Return a CA and the webhook's certificate. With a self-signed one, each renewal would interrupt the webhook."""
 
-    def build_object(kind: str, name: str, spec: Json) -> Json:
-        metadata = {"name": name, "namespace": NAME}
-        return {"apiVersion": "cert-manager.io/v1", "kind": kind, "metadata": metadata, "spec": spec}
+    def build_resource(kind: str, name: str, spec: Json) -> Json:
+        return build_object("cert-manager.io/v1", kind, name, NAME, spec=spec)
 
     def build_certificate(name: str, issuer: str, rotation: str, spec: Json) -> Json:
         key = {"algorithm": "ECDSA", "size": 256, "rotationPolicy": rotation}
         reference = {"group": "cert-manager.io", "kind": "Issuer", "name": issuer}
-        return build_object("Certificate", name, {"secretName": name, "privateKey": key, "issuerRef": reference} | spec)
+        return build_resource(
+            "Certificate", name, {"secretName": name, "privateKey": key, "issuerRef": reference} | spec
+        )
 
     root, ca = f"{NAME}-self-signed", f"{NAME}-ca"
     leaf = {"dnsNames": [f"{_OBJECTS}-svc.{NAME}.svc"], "usages": ["digital signature", "server auth"]}
     return (
-        build_object("Issuer", root, {"selfSigned": {}}),
+        build_resource("Issuer", root, {"selfSigned": {}}),
         # The CA keeps its key, so that certificates stay valid when it is renewed.
         build_certificate(ca, root, "Never", {"isCA": True, "commonName": ca, "duration": "43800h"}),
-        build_object("Issuer", ca, {"ca": {"secretName": ca}}),
+        build_resource("Issuer", ca, {"ca": {"secretName": ca}}),
         build_certificate(_CERTIFICATE, ca, "Always", {**leaf, "duration": "2160h"}),
     )

@@ -14,6 +14,7 @@ from sightline_aws.needs import AwsNeeds, Bucket, Grant, Key, Role
 from sightline_eks.components import _addon
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release
 from sightline_eks.model.peers import HTTPS, Peers
+from sightline_kube.builders import STANDALONE_CONTAINER_SECURITY
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -27,7 +28,7 @@ _VAULT = "vault"
 """Vault has its own snapshots. Its volumes, restored one by one, would not be a consistent Raft cluster."""
 _LOCK_DAYS = 7
 # The image names its user, which the kubelet cannot verify as not being root.
-_CONTEXT = _addon.RESTRICTED | {"runAsUser": 65532, "runAsGroup": 65532}
+_CONTEXT = STANDALONE_CONTAINER_SECURITY | {"runAsUser": 65532, "runAsGroup": 65532}
 
 
 def build(env: Environment) -> Iterator[Component]:

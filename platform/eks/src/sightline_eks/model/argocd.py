@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_kube import builders
+
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
@@ -47,5 +49,4 @@ def label_for(env: Environment) -> dict[str, str]:
 
 def build_object(version: str, kind: str, name: str, labels: dict[str, str] | None = None, **fields: object) -> Json:
     """Return an object in Argo CD's namespace."""
-    metadata = {"name": name, "namespace": NAMESPACE} | ({"labels": labels} if labels else {})
-    return {"apiVersion": version, "kind": kind, "metadata": metadata, **fields}
+    return builders.build_object(version, kind, name, NAMESPACE, labels, **fields)

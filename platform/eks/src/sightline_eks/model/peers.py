@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cache
-from ipaddress import IPv4Network
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.addresses import API_SERVICE, POD_IDENTITY_AGENT
 from sightline_eks.model.component import Addresses, Pods
+from sightline_kube.network_policies import list_public_networks
 
 if TYPE_CHECKING:
     from sightline_eks.model.addresses import HubService
@@ -19,10 +18,6 @@ APPLICATION_PORT = 8080
 """The port at which load balancers reach the pods of users' applications."""
 HUB_PORTS: dict[HubService, int] = {"vault": 8200, "argocd-agent": 8443}
 """The port of each hub service, at its load balancer and at its pods."""
-NOT_INTERNET = tuple(
-    map(IPv4Network, ("10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16"))
-)
-"""Private networks, and the link-local one with the instance metadata."""
 
 DNS = Pods("dns", "kube-system", {"k8s-app": "kube-dns"})
 POD_IDENTITY = Addresses("pod-identity-agent", (POD_IDENTITY_AGENT,))
@@ -57,7 +52,7 @@ class Peers:
     @property
     def internet(self) -> Addresses:
         """All public addresses."""
-        return Addresses("internet", _list_public_networks())
+        return Addresses("internet", list_public_networks())
 
     def load_balancers(self, *, public: bool) -> Addresses:
         """Return the load balancers of Ingresses as a source."""
@@ -71,13 +66,3 @@ class Peers:
     def hub_service(self, service: HubService) -> Addresses:
         """Return the load balancer of a hub service: a target for the other environments, a source in the hub."""
         return Addresses(f"{service}-load-balancer", self.env.fleet.hub.addresses.addresses_of(service))
-
-
-@cache
-def _list_public_networks() -> tuple[IPv4Network, ...]:
-    networks = [IPv4Network("0.0.0.0/0")]
-    for hole in NOT_INTERNET:
-        networks = [
-            part for each in networks for part in (each.address_exclude(hole) if hole.subnet_of(each) else [each])
-        ]
-    return tuple(sorted(networks))

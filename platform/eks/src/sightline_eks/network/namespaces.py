@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import INJECTION
+from sightline_kube.builders import build_object
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -36,10 +37,9 @@ def build_namespace(env: Environment, namespace: Namespace) -> Iterator[Json]:
 
 
 def _build_limits(env: Environment, namespace: str) -> Iterator[Json]:
-    metadata = {"name": "platform", "namespace": namespace}
     # Traffic comes in through an Ingress.
     hard = {"requests.cpu": str(env.spec.karpenter.cpu_limit), "services.loadbalancers": "0", "services.nodeports": "0"}
-    yield {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": metadata, "spec": {"hard": hard}}
+    yield build_object("v1", "ResourceQuota", "platform", namespace, spec={"hard": hard})
     # The quota refuses containers without a request.
     defaults = {"type": "Container", "defaultRequest": {"cpu": "50m"}}
-    yield {"apiVersion": "v1", "kind": "LimitRange", "metadata": metadata, "spec": {"limits": [defaults]}}
+    yield build_object("v1", "LimitRange", "platform", namespace, spec={"limits": [defaults]})

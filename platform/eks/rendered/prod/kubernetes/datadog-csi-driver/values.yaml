@@ -16,10 +16,10 @@ registrar:
     tag: v2.0.1
   securityContext:
     allowPrivilegeEscalation: false
+    readOnlyRootFilesystem: true
     capabilities:
       drop:
       - ALL
-    readOnlyRootFilesystem: true
 sockets:
   apmHostSocketPath: /var/run/datadog/apm.socket
   dsdHostSocketPath: /var/run/datadog/dsd.socket

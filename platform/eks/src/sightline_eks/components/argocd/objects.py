@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.model.argocd import NAMESPACE, REDIS, REDIS_KEY, build_object
 from sightline_eks.model.component import CA_ISSUER, ON_SYSTEM_NODES, Pods
+from sightline_kube import builders
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -69,14 +70,13 @@ def build_workload(workload: Workload) -> Iterator[Json]:
         {"name": folder, "secret": {"secretName": secret, "defaultMode": 0o440}}
         for folder, secret in workload.certificates.items()
     ]
-    identity = {"runAsNonRoot": True, "runAsUser": _USER, "runAsGroup": _USER, "fsGroup": _USER}
     pod = {
         "serviceAccountName": name,
         "automountServiceAccountToken": workload.uses_api,
         "enableServiceLinks": False,
         "priorityClassName": "system-cluster-critical",
         **ON_SYSTEM_NODES,
-        "securityContext": identity | {"seccompProfile": {"type": "RuntimeDefault"}},
+        "securityContext": builders.build_pod_security(_USER, fs_group=_USER),
         "containers": [_build_container(workload)],
         "volumes": [*secrets, {"name": "checksums", "emptyDir": {"sizeLimit": "1Mi"}}],
     }
@@ -87,7 +87,7 @@ def build_workload(workload: Workload) -> Iterator[Json]:
         "selector": {"matchLabels": selector},
         "template": {"metadata": {"labels": labels}, "spec": pod},
     }
-    yield build_object("v1", "ServiceAccount", name, labels, automountServiceAccountToken=False)
+    yield builders.build_service_account(name, NAMESPACE, labels)
     yield build_object("apps/v1", "Deployment", name, labels, spec=spec)
 
 
@@ -103,11 +103,7 @@ def _build_container(workload: Workload) -> Json:
         "readinessProbe": workload.ready | {"periodSeconds": 10, "timeoutSeconds": 5},
         "livenessProbe": {"exec": {"command": _UNCHANGED.split()}, "periodSeconds": 30, "timeoutSeconds": 5},
         "resources": {"requests": {"cpu": "50m", "memory": "128Mi"}, "limits": {"memory": workload.memory}},
-        "securityContext": {
-            "allowPrivilegeEscalation": False,
-            "readOnlyRootFilesystem": True,
-            "capabilities": {"drop": ["ALL"]},
-        },
+        "securityContext": builders.CONTAINER_SECURITY,
         "volumeMounts": [*mounts, {"name": "checksums", "mountPath": "/run/tls"}],
     }
 
@@ -135,17 +131,10 @@ def build_roles(account: str, cluster_rules: Sequence[Json]) -> Iterator[Json]:
     watched = [build_rule("argoproj.io", "applications applicationsets appprojects", READ)]
     watched += [build_rule("", "namespaces", READ), *cluster_rules]
     subjects = [{"kind": "ServiceAccount", "name": account, "namespace": NAMESPACE}]
-    for kind, scope, rules in (("Role", {"namespace": NAMESPACE}, local), ("ClusterRole", {}, watched)):
-        version, metadata = f"{_RBAC}/v1", {"name": account, **scope}
-        role = {"apiGroup": _RBAC, "kind": kind, "name": account}
-        yield {"apiVersion": version, "kind": kind, "metadata": metadata, "rules": rules}
-        yield {
-            "apiVersion": version,
-            "kind": f"{kind}Binding",
-            "metadata": metadata,
-            "roleRef": role,
-            "subjects": subjects,
-        }
+    for kind, namespace, rules in (("Role", NAMESPACE, local), ("ClusterRole", "", watched)):
+        version, role = f"{_RBAC}/v1", {"apiGroup": _RBAC, "kind": kind, "name": account}
+        yield builders.build_object(version, kind, account, namespace, rules=rules)
+        yield builders.build_object(version, f"{kind}Binding", account, namespace, roleRef=role, subjects=subjects)
 
 
 def build_server_certificate(name: str, *hosts: str) -> Json:

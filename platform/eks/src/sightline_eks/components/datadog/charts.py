@@ -9,6 +9,7 @@ from sightline_eks.components.datadog.agent import ON_ALL_NODES
 from sightline_eks.components.datadog.pods import NAME
 from sightline_eks.components.datadog.sockets import APM_SOCKET, DOGSTATSD_SOCKET
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Namespace, Pods, Release
+from sightline_kube.builders import CONTAINER_SECURITY, STANDALONE_CONTAINER_SECURITY
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
@@ -27,7 +28,7 @@ def build_operator(env: Environment) -> Component:
         "image": _pin(image),
         **ON_SYSTEM_NODES,
         "resources": _addon.reserve(cpu="25m", memory="128Mi", memory_limit="512Mi"),
-        "containerSecurityContext": _addon.RESTRICTED,
+        "containerSecurityContext": STANDALONE_CONTAINER_SECURITY,
         "clusterRole": {"kubeletFineGrainedAuthorization": True},
         "operatorMetricsEnabled": "false",
         "collectOperatorMetrics": False,
@@ -45,15 +46,10 @@ def build_operator(env: Environment) -> Component:
 def build_driver(env: Environment) -> Component:
     """Return the CSI driver, which only mounts the sockets: it downloads no tracing libraries, and has no flows."""
     driver, registrar = env.fleet.image(_DRIVER), env.fleet.image(f"{NAME}-csi-registrar")
-    unprivileged = {
-        "allowPrivilegeEscalation": False,
-        "capabilities": {"drop": ["ALL"]},
-        "readOnlyRootFilesystem": True,
-    }
     values = {
         "image": _pin(driver),
         "driver": {"resources": _addon.reserve(cpu="10m", memory="32Mi", memory_limit="128Mi")},
-        "registrar": {"image": _pin(registrar), "securityContext": unprivileged},
+        "registrar": {"image": _pin(registrar), "securityContext": CONTAINER_SECURITY},
         "sockets": {"apmHostSocketPath": APM_SOCKET, "dsdHostSocketPath": DOGSTATSD_SOCKET},
         "apm": {"enabled": False},
         **ON_ALL_NODES,

@@ -17,6 +17,7 @@ from sightline_eks.model.injection import (
     secret_path,
     vault_address,
 )
+from sightline_kube.builders import build_object
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
@@ -58,5 +59,4 @@ def configure_backend(env: Environment) -> Json:
 
 def build_authority(env: Environment) -> Json:
     """Return the ConfigMap with the CA of Vault's certificate, which is empty until the hub is bootstrapped."""
-    metadata = {"name": _CA, "namespace": NAME}
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {_CA_FILE: env.fleet.ca}}
+    return build_object("v1", "ConfigMap", _CA, NAME, data={_CA_FILE: env.fleet.ca})

@@ -15,6 +15,7 @@ from sightline_eks.components import _addon
 from sightline_eks.components.load_balancer_controller.permissions import list_statements
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release, Webhook
 from sightline_eks.model.peers import HTTPS, Peers
+from sightline_kube.builders import STANDALONE_CONTAINER_SECURITY
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -64,7 +65,7 @@ def _build_values(env: Environment, image: ImageRef) -> Json:
         **ON_SYSTEM_NODES,
         "topologySpreadConstraints": _addon.spread(PODS),
         "resources": _addon.reserve(cpu="50m", memory="128Mi", memory_limit="512Mi"),
-        "securityContext": _addon.RESTRICTED,
+        "securityContext": STANDALONE_CONTAINER_SECURITY,
         "serviceAccount": {"name": NAME},
         "clusterName": env.name,
         "region": env.spec.region,

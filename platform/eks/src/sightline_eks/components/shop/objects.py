@@ -6,17 +6,15 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components.shop.topology import NAMESPACE, find_port, select_pods
 from sightline_eks.model.injection import build_token_volume
+from sightline_kube import builders
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
 
-HARDENED = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}, "readOnlyRootFilesystem": True}
-"""The security context of each container."""
 
-
-def build_metadata(name: str) -> Json:
-    """Return the metadata of an object that belongs to a service or a store."""
-    return {"name": name, "namespace": NAMESPACE, "labels": _list_labels(name)}
+def build_object(api_version: str, kind: str, name: str, spec: Json) -> Json:
+    """Return an object that belongs to a service or a store."""
+    return builders.build_object(api_version, kind, name, NAMESPACE, _list_labels(name), spec=spec)
 
 
 def build_selector(name: str) -> Json:
@@ -26,34 +24,24 @@ def build_selector(name: str) -> Json:
 
 def build_service_account(name: str) -> Json:
     """Return an account without a token for the API server."""
-    metadata = build_metadata(name)
-    return {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata, "automountServiceAccountToken": False}
+    return builders.build_service_account(name, NAMESPACE, _list_labels(name))
 
 
 def build_service(name: str, port_name: str) -> Json:
     """Return the Service in front of the pods."""
     port = {"name": port_name, "port": find_port(name), "targetPort": port_name}
-    spec = {"selector": dict(select_pods(name).labels), "ports": [port]}
-    return {"apiVersion": "v1", "kind": "Service", "metadata": build_metadata(name), "spec": spec}
+    return build_object("v1", "Service", name, {"selector": dict(select_pods(name).labels), "ports": [port]})
 
 
 def build_pod_template(name: str, user: int, spec: Json) -> Json:
     """Return a template for the restricted profile and for the injector, with the further fields of `spec`."""
-    security = {
-        "runAsNonRoot": True,
-        "runAsUser": user,
-        "runAsGroup": user,
-        "fsGroup": user,
-        "fsGroupChangePolicy": "OnRootMismatch",
-        "seccompProfile": {"type": "RuntimeDefault"},
-    }
     # The sockets and tags are in the manifests: Datadog's webhook is skipped whenever it is down.
     labels = _list_labels(name) | {"tags.datadoghq.com/service": name, "admission.datadoghq.com/enabled": "false"}
     common = {
         "serviceAccountName": name,
         "automountServiceAccountToken": False,
         "enableServiceLinks": False,
-        "securityContext": security,
+        "securityContext": builders.build_pod_security(user, fs_group=user, persistent=True),
     }
     return {
         "metadata": {"labels": labels},

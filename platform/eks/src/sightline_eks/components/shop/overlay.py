@@ -10,6 +10,7 @@ from sightline_eks.components.shop.credentials import annotate
 from sightline_eks.components.shop.services import DEREGISTRATION_S
 from sightline_eks.components.shop.stores import CONNECTIONS, count_connections
 from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, POSTGRES, SERVICES, STORE_PORTS, WORKLOADS
+from sightline_kube.builders import build_object
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
@@ -60,12 +61,8 @@ def _build_patch(env: Environment, shop: Shop, name: str) -> Json:
     if name == POSTGRES:
         connections = {"name": CONNECTIONS, "value": str(count_connections(shop.replicas))}
         template["spec"] = {"containers": [{"name": name, "env": [connections]}]}
-    return {
-        "apiVersion": "apps/v1",
-        "kind": "StatefulSet" if name in STORE_PORTS else "Deployment",
-        "metadata": {"name": name, "namespace": NAMESPACE, "labels": tags},
-        "spec": {"template": template},
-    }
+    kind = "StatefulSet" if name in STORE_PORTS else "Deployment"
+    return build_object("apps/v1", kind, name, NAMESPACE, tags, spec={"template": template})
 
 
 def _build_ingress(env: Environment, host: str, *, public: bool) -> Json:
@@ -85,9 +82,7 @@ def _build_ingress(env: Environment, host: str, *, public: bool) -> Json:
     annotations = {f"alb.ingress.kubernetes.io/{name}": value for name, value in settings.items()}
     backend = {"service": {"name": ENTRANCE.name, "port": {"name": "http"}}}
     rule = {"host": host, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
-    return {
-        "apiVersion": "networking.k8s.io/v1",
-        "kind": "Ingress",
-        "metadata": objects.build_metadata(ENTRANCE.name) | {"annotations": annotations},
-        "spec": {"ingressClassName": "alb", "tls": [{"hosts": [host]}], "rules": [rule]},
-    }
+    spec = {"ingressClassName": "alb", "tls": [{"hosts": [host]}], "rules": [rule]}
+    ingress = objects.build_object("networking.k8s.io/v1", "Ingress", ENTRANCE.name, spec)
+    ingress["metadata"]["annotations"] = annotations
+    return ingress

@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING
 from sightline_eks.components.datadog.sockets import SOCKET_MOUNT, SOCKET_VARIABLES, SOCKET_VOLUME
 from sightline_eks.components.shop import objects
 from sightline_eks.components.shop.credentials import list_files
-from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, STORE_PORTS, find_port
+from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, STORE_PORTS, find_port, select_pods
 from sightline_eks.model.injection import SECRETS_FOLDER
+from sightline_kube.builders import CONTAINER_SECURITY, HOSTNAME, ZONE, build_spread_constraint
 
 if TYPE_CHECKING:
     from sightline_eks.components.shop.topology import Service
@@ -24,16 +25,8 @@ _SHUTDOWN_S = 20  # gunicorn waits 5 s for requests; then threads end, and the t
 def build_objects(service: Service) -> tuple[Json, ...]:
     """Return the account, Service, Deployment and disruption budget of a service."""
     name = service.name
-    budget = {
-        "apiVersion": "policy/v1",
-        "kind": "PodDisruptionBudget",
-        "metadata": objects.build_metadata(name),
-        "spec": {
-            "selector": objects.build_selector(name),
-            "maxUnavailable": 1,
-            "unhealthyPodEvictionPolicy": "AlwaysAllow",
-        },
-    }
+    spec = {"selector": objects.build_selector(name), "maxUnavailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"}
+    budget = objects.build_object("policy/v1", "PodDisruptionBudget", name, spec)
     return objects.build_service_account(name), objects.build_service(name, "http"), _build_deployment(service), budget
 
 
@@ -43,38 +36,24 @@ def _build_deployment(service: Service) -> Json:
     drain_s = _PROPAGATION_S + (DEREGISTRATION_S if service == ENTRANCE else 0)
     pod = {
         "terminationGracePeriodSeconds": drain_s + _SHUTDOWN_S,
+        # A preference: Karpenter starts nodes to meet it, and pods still move when a zone is lost.
         "topologySpreadConstraints": [
-            _spread(name, "topology.kubernetes.io/zone"),
-            _spread(name, "kubernetes.io/hostname"),
+            build_spread_constraint(key, select_pods(name).labels) | {"matchLabelKeys": ["pod-template-hash"]}
+            for key in (ZONE, HOSTNAME)
         ],
         "containers": [_build_container(service) | {"lifecycle": {"preStop": {"sleep": {"seconds": drain_s}}}}],
         "volumes": [{"name": "tmp", "emptyDir": {"sizeLimit": "64Mi"}}, SOCKET_VOLUME],
     }
-    return {
-        "apiVersion": "apps/v1",
-        "kind": "Deployment",
-        # No sync wave after the stores: they wait for secrets that a person writes, and Argo CD never retries a sync
-        # that timed out. A service ends if its database is not there, and is started again.
-        "metadata": objects.build_metadata(name),
-        "spec": {
-            "replicas": 2,
-            "revisionHistoryLimit": 3,
-            "selector": objects.build_selector(name),
-            "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}},
-            "template": objects.build_pod_template(name, _USER, pod),
-        },
+    spec = {
+        "replicas": 2,
+        "revisionHistoryLimit": 3,
+        "selector": objects.build_selector(name),
+        "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}},
+        "template": objects.build_pod_template(name, _USER, pod),
     }
-
-
-def _spread(name: str, key: str) -> Json:
-    # A preference: Karpenter starts nodes to meet it, and pods still move when a zone is lost.
-    return {
-        "topologyKey": key,
-        "maxSkew": 1,
-        "whenUnsatisfiable": "ScheduleAnyway",
-        "labelSelector": objects.build_selector(name),
-        "matchLabelKeys": ["pod-template-hash"],
-    }
+    # No sync wave after the stores: they wait for secrets that a person writes, and Argo CD never retries a sync
+    # that timed out. A service ends if its database is not there, and is started again.
+    return objects.build_object("apps/v1", "Deployment", name, spec)
 
 
 def _build_container(service: Service) -> Json:
@@ -86,7 +65,7 @@ def _build_container(service: Service) -> Json:
         "env": _list_variables(service),
         **objects.build_probes(alive=alive, ready=ready),
         "resources": objects.build_resources("100m", "256Mi"),
-        "securityContext": objects.HARDENED,
+        "securityContext": CONTAINER_SECURITY,
         "volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}, SOCKET_MOUNT],  # noqa: S108 - the pod's own volume
     }
 

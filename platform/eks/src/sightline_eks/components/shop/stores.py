@@ -9,6 +9,7 @@ from sightline_eks.components.shop.credentials import REDIS_USERS
 from sightline_eks.components.shop.topology import POSTGRES, REDIS, STORE_PORTS, list_clients
 from sightline_eks.model.component import STORAGE_CLASS
 from sightline_eks.model.injection import SECRETS_FOLDER
+from sightline_kube.builders import CONTAINER_SECURITY, build_object
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
@@ -54,7 +55,7 @@ def build_postgres() -> tuple[Json, ...]:
     common = {
         "image": POSTGRES,
         "resources": objects.build_resources("250m", "1Gi"),
-        "securityContext": objects.HARDENED,
+        "securityContext": CONTAINER_SECURITY,
         "volumeMounts": [
             {"name": "data", "mountPath": _POSTGRES_HOME},
             {"name": "sockets", "mountPath": _POSTGRES_SOCKETS},
@@ -100,7 +101,7 @@ def build_redis() -> tuple[Json, ...]:
         "ports": [{"name": REDIS, "containerPort": STORE_PORTS[REDIS]}],
         **objects.build_probes(alive=ping, ready=ping),
         "resources": objects.build_resources("50m", "512Mi"),
-        "securityContext": objects.HARDENED,
+        "securityContext": CONTAINER_SECURITY,
         "volumeMounts": [{"name": "data", "mountPath": "/data"}],
     }
     return _build_store(REDIS, _REDIS_USER, {"containers": [server]}, "2Gi")
@@ -108,27 +109,18 @@ def build_redis() -> tuple[Json, ...]:
 
 def _build_store(name: str, user: int, pod: Json, size: str) -> tuple[Json, ...]:
     claim = {
-        "apiVersion": "v1",
-        "kind": "PersistentVolumeClaim",
-        "metadata": {"name": "data"},
-        "spec": {
-            "accessModes": ["ReadWriteOncePod"],
-            "storageClassName": STORAGE_CLASS,
-            "resources": {"requests": {"storage": size}},
-        },
+        "accessModes": ["ReadWriteOncePod"],
+        "storageClassName": STORAGE_CLASS,
+        "resources": {"requests": {"storage": size}},
     }
-    stateful_set = {
-        "apiVersion": "apps/v1",
-        "kind": "StatefulSet",
-        "metadata": objects.build_metadata(name),
-        "spec": {
-            "replicas": 1,
-            "serviceName": name,
-            "selector": objects.build_selector(name),
-            "template": objects.build_pod_template(name, user, {"terminationGracePeriodSeconds": 60, **pod}),
-            "volumeClaimTemplates": [claim],
-        },
+    spec = {
+        "replicas": 1,
+        "serviceName": name,
+        "selector": objects.build_selector(name),
+        "template": objects.build_pod_template(name, user, {"terminationGracePeriodSeconds": 60, **pod}),
+        "volumeClaimTemplates": [build_object("v1", "PersistentVolumeClaim", "data", spec=claim)],
     }
+    stateful_set = objects.build_object("apps/v1", "StatefulSet", name, spec)
     return objects.build_service_account(name), objects.build_service(name, name), stateful_set
 
 

@@ -12,6 +12,7 @@ from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, list_tags, na
 from sightline_eks.infrastructure.needs import describe_host, name_account
 from sightline_eks.infrastructure.stack.base import name_role, wait_for
 from sightline_eks.model.component import ON_SYSTEM_NODES
+from sightline_kube.builders import ZONE, build_spread_constraint
 
 if TYPE_CHECKING:
     from aws_cdk import CfnResource
@@ -24,12 +25,7 @@ _CNI = {
     "enableNetworkPolicy": "true",
     "env": {"ENABLE_PREFIX_DELEGATION": "true", "WARM_PREFIX_TARGET": "1"},
 }
-_SPREAD = {
-    "maxSkew": 1,
-    "topologyKey": "topology.kubernetes.io/zone",
-    "whenUnsatisfiable": "ScheduleAnyway",
-    "labelSelector": {"matchLabels": {"k8s-app": "kube-dns"}},
-}
+_SPREAD = build_spread_constraint(ZONE, {"k8s-app": "kube-dns"})
 _DNS = {"replicaCount": 3, "topologySpreadConstraints": [_SPREAD], **ON_SYSTEM_NODES}
 
 

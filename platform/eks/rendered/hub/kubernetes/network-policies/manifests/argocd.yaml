@@ -34,17 +34,17 @@ spec:
     - ipBlock:
         cidr: 10.0.224.69/32
     ports:
-    - protocol: TCP
-      port: 8443
+    - port: 8443
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-server
     ports:
-    - protocol: TCP
-      port: 6379
-    - protocol: TCP
-      port: 9090
+    - port: 6379
+      protocol: TCP
+    - port: 9090
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -56,15 +56,15 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -73,10 +73,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -99,8 +99,8 @@ spec:
         matchLabels:
           agent.datadoghq.com/component: agent
     ports:
-    - protocol: TCP
-      port: 8082
+    - port: 8082
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -112,22 +112,22 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-repo-server
     ports:
-    - protocol: TCP
-      port: 8081
+    - port: 8081
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -136,10 +136,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -163,15 +163,15 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-repo-server
     ports:
-    - protocol: TCP
-      port: 8081
+    - port: 8081
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -180,10 +180,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -203,22 +203,22 @@ spec:
         matchLabels:
           app.kubernetes.io/name: argocd-agent-principal
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-application-controller
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-repo-server
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -228,10 +228,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -251,30 +251,30 @@ spec:
         matchLabels:
           app.kubernetes.io/name: argocd-application-controller
     ports:
-    - protocol: TCP
-      port: 8081
+    - port: 8081
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-applicationset-controller
     ports:
-    - protocol: TCP
-      port: 8081
+    - port: 8081
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-server
     ports:
-    - protocol: TCP
-      port: 8081
+    - port: 8081
+      protocol: TCP
   egress:
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -283,10 +283,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -297,8 +297,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -322,24 +322,24 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-agent-principal
     ports:
-    - protocol: TCP
-      port: 6379
-    - protocol: TCP
-      port: 9090
+    - port: 6379
+      protocol: TCP
+    - port: 9090
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-repo-server
     ports:
-    - protocol: TCP
-      port: 8081
+    - port: 8081
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -348,7 +348,7 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP

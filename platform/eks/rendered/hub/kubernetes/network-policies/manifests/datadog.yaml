@@ -36,8 +36,8 @@ spec:
           app.kubernetes.io/instance: vault
           component: drill
     ports:
-    - protocol: UDP
-      port: 8125
+    - port: 8125
+      protocol: UDP
   - from:
     - namespaceSelector:
         matchLabels:
@@ -48,8 +48,8 @@ spec:
           app.kubernetes.io/instance: vault
           component: kms-probe
     ports:
-    - protocol: UDP
-      port: 8125
+    - port: 8125
+      protocol: UDP
   - from:
     - namespaceSelector:
         matchLabels:
@@ -60,8 +60,8 @@ spec:
           app.kubernetes.io/instance: vault
           component: server
     ports:
-    - protocol: UDP
-      port: 8125
+    - port: 8125
+      protocol: UDP
   - from:
     - namespaceSelector:
         matchLabels:
@@ -72,8 +72,8 @@ spec:
           app.kubernetes.io/instance: vault
           component: snapshot
     ports:
-    - protocol: UDP
-      port: 8125
+    - port: 8125
+      protocol: UDP
   egress:
   - to:
     - ipBlock:
@@ -85,8 +85,8 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -95,8 +95,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: argocd-application-controller
     ports:
-    - protocol: TCP
-      port: 8082
+    - port: 8082
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -105,17 +105,17 @@ spec:
         matchLabels:
           app.kubernetes.io/name: cert-manager
     ports:
-    - protocol: TCP
-      port: 9402
+    - port: 9402
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5000
-    - protocol: TCP
-      port: 5005
+    - port: 5000
+      protocol: TCP
+    - port: 5005
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -124,12 +124,12 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
-    - protocol: TCP
-      port: 9153
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
+    - port: 9153
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -140,8 +140,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -150,8 +150,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: karpenter
     ports:
-    - protocol: TCP
-      port: 8080
+    - port: 8080
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -160,8 +160,8 @@ spec:
         matchLabels:
           app.kubernetes.io/component: admission-controller
     ports:
-    - protocol: TCP
-      port: 8000
+    - port: 8000
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.0.0/18
@@ -170,10 +170,10 @@ spec:
     - ipBlock:
         cidr: 10.0.128.0/18
     ports:
-    - protocol: TCP
-      port: 10250
-    - protocol: TCP
-      port: 61678
+    - port: 10250
+      protocol: TCP
+    - port: 61678
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -184,8 +184,8 @@ spec:
           app.kubernetes.io/instance: vault
           component: server
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -194,8 +194,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: velero
     ports:
-    - protocol: TCP
-      port: 8085
+    - port: 8085
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -218,31 +218,31 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 8000
+    - port: 8000
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: agent
     ports:
-    - protocol: TCP
-      port: 5000
-    - protocol: TCP
-      port: 5005
+    - port: 5000
+      protocol: TCP
+    - port: 5005
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-checks-runner
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -254,22 +254,22 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-checks-runner
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -278,10 +278,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -292,8 +292,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -304,8 +304,8 @@ spec:
           app.kubernetes.io/instance: vault
           component: server
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -325,8 +325,8 @@ spec:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -338,15 +338,15 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -355,10 +355,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -369,8 +369,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -381,8 +381,8 @@ spec:
           app.kubernetes.io/instance: vault
           component: server
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -406,8 +406,8 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -416,7 +416,7 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP

@@ -34,8 +34,8 @@ spec:
         matchLabels:
           agent.datadoghq.com/component: agent
     ports:
-    - protocol: TCP
-      port: 8080
+    - port: 8080
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -47,8 +47,8 @@ spec:
     - ipBlock:
         cidr: 10.0.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -57,10 +57,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -71,14 +71,14 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.208.0/23
@@ -87,5 +87,5 @@ spec:
     - ipBlock:
         cidr: 10.0.212.0/23
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP

@@ -35,8 +35,8 @@ spec:
     - ipBlock:
         cidr: 10.1.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -45,10 +45,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -59,11 +59,11 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP

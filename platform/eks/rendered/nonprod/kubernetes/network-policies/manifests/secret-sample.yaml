@@ -33,10 +33,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -45,5 +45,5 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP

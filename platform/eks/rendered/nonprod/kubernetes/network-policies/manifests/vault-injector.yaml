@@ -34,8 +34,8 @@ spec:
     - ipBlock:
         cidr: 10.1.216.64/27
     ports:
-    - protocol: TCP
-      port: 8080
+    - port: 8080
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -47,8 +47,8 @@ spec:
     - ipBlock:
         cidr: 10.1.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -57,7 +57,7 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP

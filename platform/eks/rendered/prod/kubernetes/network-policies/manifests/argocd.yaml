@@ -35,8 +35,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.5/32
@@ -45,15 +45,15 @@ spec:
     - ipBlock:
         cidr: 10.0.224.69/32
     ports:
-    - protocol: TCP
-      port: 8443
+    - port: 8443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -62,10 +62,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -88,8 +88,8 @@ spec:
         matchLabels:
           agent.datadoghq.com/component: agent
     ports:
-    - protocol: TCP
-      port: 8082
+    - port: 8082
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -101,22 +101,22 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-repo-server
     ports:
-    - protocol: TCP
-      port: 8081
+    - port: 8081
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -125,10 +125,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -148,22 +148,22 @@ spec:
         matchLabels:
           app.kubernetes.io/name: argocd-agent-agent
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-application-controller
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-repo-server
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - from:
     - namespaceSelector:
         matchLabels:
@@ -172,8 +172,8 @@ spec:
         matchLabels:
           agent.datadoghq.com/component: agent
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -183,10 +183,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -206,16 +206,16 @@ spec:
         matchLabels:
           app.kubernetes.io/name: argocd-application-controller
     ports:
-    - protocol: TCP
-      port: 8081
+    - port: 8081
+      protocol: TCP
   egress:
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: argocd-redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -224,10 +224,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -238,5 +238,5 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP

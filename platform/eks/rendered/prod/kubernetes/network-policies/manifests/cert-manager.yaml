@@ -34,8 +34,8 @@ spec:
         matchLabels:
           agent.datadoghq.com/component: agent
     ports:
-    - protocol: TCP
-      port: 9402
+    - port: 9402
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -47,8 +47,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -57,10 +57,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -84,8 +84,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -94,10 +94,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -120,8 +120,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 10260
+    - port: 10260
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -133,8 +133,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -143,7 +143,7 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP

@@ -35,8 +35,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -45,8 +45,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: argocd-application-controller
     ports:
-    - protocol: TCP
-      port: 8082
+    - port: 8082
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -55,8 +55,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: argocd-redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -65,17 +65,17 @@ spec:
         matchLabels:
           app.kubernetes.io/name: cert-manager
     ports:
-    - protocol: TCP
-      port: 9402
+    - port: 9402
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5000
-    - protocol: TCP
-      port: 5005
+    - port: 5000
+      protocol: TCP
+    - port: 5005
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -84,12 +84,12 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
-    - protocol: TCP
-      port: 9153
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
+    - port: 9153
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -100,8 +100,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -110,8 +110,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: karpenter
     ports:
-    - protocol: TCP
-      port: 8080
+    - port: 8080
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -120,8 +120,8 @@ spec:
         matchLabels:
           app.kubernetes.io/component: admission-controller
     ports:
-    - protocol: TCP
-      port: 8000
+    - port: 8000
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.2.0.0/18
@@ -130,10 +130,10 @@ spec:
     - ipBlock:
         cidr: 10.2.128.0/18
     ports:
-    - protocol: TCP
-      port: 10250
-    - protocol: TCP
-      port: 61678
+    - port: 10250
+      protocol: TCP
+    - port: 61678
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -142,8 +142,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -152,8 +152,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: velero
     ports:
-    - protocol: TCP
-      port: 8085
+    - port: 8085
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -176,31 +176,31 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 8000
+    - port: 8000
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: agent
     ports:
-    - protocol: TCP
-      port: 5000
-    - protocol: TCP
-      port: 5005
+    - port: 5000
+      protocol: TCP
+    - port: 5005
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-checks-runner
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -212,22 +212,22 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-checks-runner
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -236,10 +236,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -250,8 +250,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -260,8 +260,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -281,8 +281,8 @@ spec:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -294,15 +294,15 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           agent.datadoghq.com/component: cluster-agent
     ports:
-    - protocol: TCP
-      port: 5005
+    - port: 5005
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -311,10 +311,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -325,8 +325,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -335,8 +335,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -360,8 +360,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -370,7 +370,7 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP

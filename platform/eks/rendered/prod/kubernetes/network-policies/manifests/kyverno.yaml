@@ -34,8 +34,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 9443
+    - port: 9443
+      protocol: TCP
   - from:
     - namespaceSelector:
         matchLabels:
@@ -44,8 +44,8 @@ spec:
         matchLabels:
           agent.datadoghq.com/component: agent
     ports:
-    - protocol: TCP
-      port: 8000
+    - port: 8000
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -57,8 +57,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -67,10 +67,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -81,8 +81,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.2.208.0/23
@@ -91,8 +91,8 @@ spec:
     - ipBlock:
         cidr: 10.2.212.0/23
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -116,8 +116,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -126,10 +126,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 0.0.0.0/0
@@ -140,8 +140,8 @@ spec:
         - 172.16.0.0/12
         - 192.168.0.0/16
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.2.208.0/23
@@ -150,5 +150,5 @@ spec:
     - ipBlock:
         cidr: 10.2.212.0/23
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP

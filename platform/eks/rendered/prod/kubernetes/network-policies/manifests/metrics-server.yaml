@@ -34,8 +34,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 10250
+    - port: 10250
+      protocol: TCP
   egress:
   - to:
     - ipBlock:
@@ -47,8 +47,8 @@ spec:
     - ipBlock:
         cidr: 10.2.216.64/27
     ports:
-    - protocol: TCP
-      port: 443
+    - port: 443
+      protocol: TCP
   - to:
     - namespaceSelector:
         matchLabels:
@@ -57,10 +57,10 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 10.2.0.0/18
@@ -69,5 +69,5 @@ spec:
     - ipBlock:
         cidr: 10.2.128.0/18
     ports:
-    - protocol: TCP
-      port: 10250
+    - port: 10250
+      protocol: TCP

@@ -31,15 +31,15 @@ spec:
         matchLabels:
           app.kubernetes.io/name: orders
     ports:
-    - protocol: TCP
-      port: 4302
+    - port: 4302
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: storefront
     ports:
-    - protocol: TCP
-      port: 4302
+    - port: 4302
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -49,37 +49,37 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: catalog
     ports:
-    - protocol: TCP
-      port: 4301
+    - port: 4301
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: postgres
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -88,8 +88,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -109,15 +109,15 @@ spec:
         matchLabels:
           app.kubernetes.io/name: cart
     ports:
-    - protocol: TCP
-      port: 4301
+    - port: 4301
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: storefront
     ports:
-    - protocol: TCP
-      port: 4301
+    - port: 4301
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -127,23 +127,23 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: postgres
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -152,8 +152,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -175,30 +175,30 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: postgres
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -207,8 +207,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -228,8 +228,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: storefront
     ports:
-    - protocol: TCP
-      port: 4303
+    - port: 4303
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -239,44 +239,44 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: cart
     ports:
-    - protocol: TCP
-      port: 4302
+    - port: 4302
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: payments
     ports:
-    - protocol: TCP
-      port: 4304
+    - port: 4304
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: postgres
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: redis
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -285,8 +285,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -306,8 +306,8 @@ spec:
         matchLabels:
           app.kubernetes.io/name: orders
     ports:
-    - protocol: TCP
-      port: 4304
+    - port: 4304
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -317,23 +317,23 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: postgres
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -342,8 +342,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -363,36 +363,36 @@ spec:
         matchLabels:
           app.kubernetes.io/name: cart
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: catalog
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: fulfilment
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: orders
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: payments
     ports:
-    - protocol: TCP
-      port: 5432
+    - port: 5432
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -402,16 +402,16 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -420,8 +420,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -441,22 +441,22 @@ spec:
         matchLabels:
           app.kubernetes.io/name: cart
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: fulfilment
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   - from:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: orders
     ports:
-    - protocol: TCP
-      port: 6379
+    - port: 6379
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -466,16 +466,16 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -484,8 +484,8 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -508,8 +508,8 @@ spec:
     - ipBlock:
         cidr: 10.2.196.0/23
     ports:
-    - protocol: TCP
-      port: 4300
+    - port: 4300
+      protocol: TCP
   egress:
   - to:
     - namespaceSelector:
@@ -519,37 +519,37 @@ spec:
         matchLabels:
           k8s-app: kube-dns
     ports:
-    - protocol: TCP
-      port: 53
-    - protocol: UDP
-      port: 53
+    - port: 53
+      protocol: TCP
+    - port: 53
+      protocol: UDP
   - to:
     - ipBlock:
         cidr: 169.254.170.23/32
     ports:
-    - protocol: TCP
-      port: 80
+    - port: 80
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: cart
     ports:
-    - protocol: TCP
-      port: 4302
+    - port: 4302
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: catalog
     ports:
-    - protocol: TCP
-      port: 4301
+    - port: 4301
+      protocol: TCP
   - to:
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: orders
     ports:
-    - protocol: TCP
-      port: 4303
+    - port: 4303
+      protocol: TCP
   - to:
     - ipBlock:
         cidr: 10.0.224.4/32
@@ -558,5 +558,5 @@ spec:
     - ipBlock:
         cidr: 10.0.224.68/32
     ports:
-    - protocol: TCP
-      port: 8200
+    - port: 8200
+      protocol: TCP
