@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import http.server
 import socket
-import threading
 import time
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Self, cast
+from typing import TYPE_CHECKING, Self
+
+from tests.support.socket_server import RawHandler, serve_handler
 
 if TYPE_CHECKING:
     import ssl
@@ -35,37 +35,24 @@ class ScriptedServer:
         self.asked: list[tuple[str, str, dict[str, str], bytes]] = []
         self.connections = 0
         self.delay_s = 0.0
-        self._server = _Server(("127.0.0.1", 0), _Handler)
-        self._server.script = self
-        if tls:
-            self._server.socket = tls.wrap_socket(self._server.socket, server_side=True)
-        self.url = f"http{'s' if tls else ''}://127.0.0.1:{self._server.server_port}"
+        self._server = serve_handler(type("Handler", (_Handler,), {"script": self}), tls)
 
     def __enter__(self) -> Self:
-        self._thread = threading.Thread(target=self._server.serve_forever, kwargs={"poll_interval": 0.02})
-        self._thread.start()
+        self.url = self._server.__enter__()
         return self
 
-    def __exit__(self, *_arguments: object) -> None:
-        self._server.shutdown()
-        self._server.server_close()
-        self._thread.join()
+    def __exit__(self, *error: object) -> None:
+        self._server.__exit__(*error)
 
 
-class _Server(http.server.ThreadingHTTPServer):
-    daemon_threads = True
-    script: ScriptedServer
+class _Handler(RawHandler):
+    """Not a `MockServer`: it keeps connections alive and counts them."""
 
-    def handle_error(self, *_arguments: object) -> None:
-        """A client that hangs up is part of some tests."""
-
-
-class _Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    script: ScriptedServer
 
     def setup(self) -> None:
         super().setup()
-        self.script = cast("_Server", self.server).script
         self.script.connections += 1
 
     def __getattr__(self, name: str) -> Callable[[], None]:
@@ -74,7 +61,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         raise AttributeError(name)
 
     def _answer(self) -> None:
-        body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
+        body = self.read_body()
         headers = {name.lower(): value for name, value in self.headers.items()}
         self.script.asked.append((self.command, self.path, headers, body))
         answers = self.script.answers
@@ -92,5 +79,3 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             time.sleep(self.script.delay_s)
             self.wfile.write(piece)
             self.wfile.flush()
-
-    def log_message(self, *_arguments: object) -> None: ...

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import itertools
 import socket
-import ssl
 import subprocess
 import sys
 import threading
@@ -24,6 +23,7 @@ from sightline_core.http_client import (
     require_encryption,
     without_credentials,
 )
+from tests.support.socket_server import create_tls
 
 from .http_server import ScriptedServer, refusing
 
@@ -210,10 +210,7 @@ def test_a_certificate_is_checked_against_the_authority_and_the_name(tmp_path: P
 
     authority, stranger = (Authority(tmp_path / name) for name in ("ours", "theirs"))
     certificate, key = authority.issue("shop", ["shop.internal"])
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(certificate, key)
-    context.load_verify_locations(authority.ca)
-    context.verify_mode = ssl.CERT_REQUIRED
+    context = create_tls((certificate, key), authority.ca)
     named = Tls(ca_file=authority.ca, server_name="shop.internal", certificate=certificate, key=key)
     with ScriptedServer(FINE, tls=context) as server:
         assert HttpClient(tls=named).request("GET", server.url).text == "fine"

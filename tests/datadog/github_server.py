@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 import re
-import threading
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, Self
 from urllib.parse import parse_qs, urlsplit
+
+from tests.support.mock_server import MockServer, json_response, raw_path
 
 BOT = "github-actions[bot]"
 LONGEST = 65_536
@@ -27,37 +27,19 @@ class GitHubServer:
     ids: int = 100
 
     def __enter__(self) -> Self:
-        github = self
-
-        class Handler(BaseHTTPRequestHandler):
-            def _any(self) -> None:
-                raw = self.rfile.read(int(self.headers.get("content-length") or 0))
-                github.log.append((self.command, self.path))
-                status, body, headers = github.answer(
-                    self.command, self.path, json.loads(raw or b"null"), self.headers.get("authorization", "")
-                )
-                content = b"" if status == 204 else json.dumps(body).encode()
-                self.send_response(status)
-                for name, value in {"Content-Length": str(len(content)), **headers}.items():
-                    self.send_header(name, value)
-                self.end_headers()
-                self.wfile.write(content)
-
-            do_GET = do_POST = do_PATCH = do_DELETE = _any  # noqa: N815 - the base class's names
-
-            def log_message(self, *_arguments: object) -> None: ...
-
-        self._server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self._server.daemon_threads = True
-        self._thread = threading.Thread(target=self._server.serve_forever, kwargs={"poll_interval": 0.02})
-        self._thread.start()
-        self.address = f"http://127.0.0.1:{self._server.server_port}"
+        self._server = MockServer(self._respond)
+        self._server.start()
+        self.address = self._server.url
         return self
 
-    def __exit__(self, *_error: object) -> None:
-        self._server.shutdown()
-        self._server.server_close()
-        self._thread.join()
+    def __exit__(self, *error: object) -> None:
+        self._server.__exit__(*error)
+
+    def _respond(self, request):
+        path, authorization = raw_path(request), request.headers.get("authorization", "")
+        self.log.append((request.method, path))
+        status, body, headers = self.answer(request.method, path, json.loads(request.data or b"null"), authorization)
+        return json_response(body, status, headers)
 
     @property
     def environ(self) -> dict[str, str]:

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import http.server
-import json
 import socket
 import threading
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any
 
 import pytest
+from werkzeug import Response
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import RetryPolicy
@@ -17,9 +16,7 @@ from sightline_datadog.settings import LOCAL, Target, resolve
 from sightline_datadog.sync.remote import list_entries
 from sightline_datadog.transport import ClientTransport
 from tests.core.http_server import refusing
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+from tests.support.mock_server import MockServer, json_response, raw_path
 
 
 @pytest.mark.parametrize(
@@ -60,37 +57,10 @@ def test_keys_are_not_in_the_repr() -> None:
     assert "secret" not in repr(Target("https://x", "secret-api", "secret-app"))
 
 
-class _Handler(http.server.BaseHTTPRequestHandler):
-    answers: ClassVar[list[tuple[int, dict[str, str], Any]]] = []
-    seen: ClassVar[list[tuple[str, str, dict[str, str], Any]]] = []
-
-    def _any(self) -> None:
-        length = int(self.headers.get("content-length") or 0)
-        body = json.loads(self.rfile.read(length)) if length else None
-        self.seen.append((self.command, self.path, {k.lower(): v for k, v in self.headers.items()}, body))
-        status, headers, answer = self.answers.pop(0)
-        text = answer if isinstance(answer, bytes) else json.dumps(answer).encode()
-        self.send_response(status)
-        for name, value in {"content-type": "application/json", "content-length": str(len(text)), **headers}.items():
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(text)
-
-    do_GET = do_POST = do_PUT = do_DELETE = _any  # noqa: N815 - the base class's names
-
-    def log_message(self, *_arguments: object) -> None: ...
-
-
 @pytest.fixture
-def server() -> Iterator[str]:
-    _Handler.answers, _Handler.seen = [], []
-    made = http.server.ThreadingHTTPServer(("127.0.0.1", 0), _Handler)
-    thread = threading.Thread(target=made.serve_forever, kwargs={"poll_interval": 0.02})
-    thread.start()
-    yield f"http://127.0.0.1:{made.server_port}"
-    made.shutdown()
-    made.server_close()
-    thread.join()
+def server():
+    with MockServer() as server:
+        yield server
 
 
 def transport(url: str, waits: list[float]) -> ClientTransport:
@@ -99,48 +69,51 @@ def transport(url: str, waits: list[float]) -> ClientTransport:
     )
 
 
-def test_a_request_of_the_official_client(server: str) -> None:
+def test_a_request_of_the_official_client(server: MockServer) -> None:
     """The body is sent unchanged, with both keys and the user agent of the client."""
-    _Handler.answers = [(200, {}, {"data": [1]})]
+    server.enqueue(json_response({"data": [1]}))
     body = {"name": "x", "an_unknown_key": {"kept": True}}
-    answer = transport(server, []).request("POST", "/api/v1/slo", query=[("a", "b")], body=body)
+    answer = transport(server.url, []).request("POST", "/api/v1/slo", query=[("a", "b")], body=body)
     assert answer.body == {"data": [1]}
-    ((method, path, headers, sent),) = _Handler.seen
-    assert (method, path, sent) == ("POST", "/api/v1/slo?a=b", body)
+    (request,) = server.requests
+    headers = request.headers
+    assert (request.method, raw_path(request), request.json) == ("POST", "/api/v1/slo?a=b", body)
     assert (headers["dd-api-key"], headers["dd-application-key"]) == ("the-api-key", "the-app-key")
     assert headers["x-datadog-managed-by"] == "iac"
     assert "datadog-api-client-python" in headers["user-agent"]
 
 
 @pytest.mark.parametrize(("reset", "waited"), [("2", 2.0), ("2.5", 2.5), ("", 1.0), ("86400", 90.0)])
-def test_rate_limits_are_waited_for(server: str, reset: str, waited: float) -> None:
+def test_rate_limits_are_waited_for(server: MockServer, reset: str, waited: float) -> None:
     """After a 429, the next attempt waits as long as the header says, but at most 90 seconds."""
-    _Handler.answers = [(429, {"X-RateLimit-Reset": reset}, {"errors": ["Rate limited"]}), (200, {}, {"ok": 1})]
+    server.enqueue(
+        json_response({"errors": ["Rate limited"]}, 429, {"X-RateLimit-Reset": reset}), json_response({"ok": 1})
+    )
     waits: list[float] = []
-    assert transport(server, waits).request("POST", "/api/v1/slo", body={}).ok
+    assert transport(server.url, waits).request("POST", "/api/v1/slo", body={}).ok
     assert waits == [waited]
 
 
-def test_only_idempotent_requests_are_repeated(server: str) -> None:
+def test_only_idempotent_requests_are_repeated(server: MockServer) -> None:
     """After a 502 the object may exist, so sending the create again could make a duplicate."""
     waits: list[float] = []
     for method in ("GET", "PUT", "DELETE"):
-        _Handler.answers = [(502, {}, {}), (512, {}, {}), (200, {}, {"ok": 1})]
-        assert transport(server, waits).request(method, "/api/v1/slo").ok
+        server.enqueue(json_response({}, 502), json_response({}, 512), json_response({"ok": 1}))
+        assert transport(server.url, waits).request(method, "/api/v1/slo").ok
     assert waits == [1.0, 2.0] * 3
     waits.clear()
-    _Handler.answers = [(502, {}, {"errors": ["bad gateway"]})]
-    answer = transport(server, waits).request("POST", "/api/v1/slo", body={})
+    server.enqueue(json_response({"errors": ["bad gateway"]}, 502))
+    answer = transport(server.url, waits).request("POST", "/api/v1/slo", body={})
     assert (answer.status, answer.errors) == (502, "bad gateway")
     assert waits == []
 
 
-def test_an_exhausted_limit_delays_the_next_request(server: str) -> None:
+def test_an_exhausted_limit_delays_the_next_request(server: MockServer) -> None:
     """Only requests with the same limit wait."""
     waits: list[float] = []
     spent = {"X-RateLimit-Remaining": "0", "X-RateLimit-Reset": "7", "X-RateLimit-Name": "slos"}
-    _Handler.answers = [(200, spent, {}), (200, {}, {}), (200, {}, {})]
-    sent = transport(server, waits)
+    server.enqueue(json_response({}, 200, spent), json_response({}), json_response({}))
+    sent = transport(server.url, waits)
     for path in ("/api/v1/slo", "/api/v1/monitor", "/api/v1/slo"):
         assert sent.request("GET", path).ok
     assert [round(each) for each in waits] == [7]
@@ -154,18 +127,18 @@ def test_an_exhausted_limit_delays_the_next_request(server: str) -> None:
         ({"other": 1}, "status 400"),
     ],
 )
-def test_error_messages_of_datadog(server: str, body: Any, words: str) -> None:
+def test_error_messages_of_datadog(server: MockServer, body: Any, words: str) -> None:
     """Both formats of error bodies become one line."""
-    _Handler.answers = [(400, {}, body)]
-    assert transport(server, []).request("POST", "/api/v1/slo", body={}).errors.startswith(words)
+    server.enqueue(json_response(body, 400))
+    assert transport(server.url, []).request("POST", "/api/v1/slo", body={}).errors.startswith(words)
 
 
 @pytest.mark.parametrize("body", [b"", b"null", b"[" * 100_000, b"<html>", b'{"data": 5}', b"[1, []]", b'"\xff"'])
-def test_an_unexpected_answer_is_not_an_empty_list(server: str, body: bytes) -> None:
+def test_an_unexpected_answer_is_not_an_empty_list(server: MockServer, body: bytes) -> None:
     """Otherwise the plan would create every object again."""
-    _Handler.answers = [(200, {}, body)]
+    server.enqueue(Response(body, content_type="application/json"))
     with pytest.raises(SightlineError) as caught:
-        list(list_entries(transport(server, []), Kind.MONITOR))
+        list(list_entries(transport(server.url, []), Kind.MONITOR))
     assert caught.value.why == "unexpected answer, not Datadog's"
 
 
@@ -176,12 +149,12 @@ def test_a_refused_connection_is_an_error_with_help() -> None:
     assert "sightline local serve" in caught.value.help
 
 
-def test_redirects_are_not_followed(server: str) -> None:
+def test_redirects_are_not_followed(server: MockServer) -> None:
     """urllib3 would send the keys to the new address."""
-    _Handler.answers = [(307, {"location": f"{server}/elsewhere"}, {}), (200, {}, {"never": "asked"})]
-    answer = transport(server, []).request("POST", "/api/v1/slo", body={})
-    assert (answer.status, answer.headers["location"]) == (307, f"{server}/elsewhere")
-    assert [path for _, path, _, _ in _Handler.seen] == ["/api/v1/slo"]
+    server.enqueue(json_response({}, 307, {"location": f"{server.url}/elsewhere"}), json_response({"never": "asked"}))
+    answer = transport(server.url, []).request("POST", "/api/v1/slo", body={})
+    assert (answer.status, answer.headers["location"]) == (307, f"{server.url}/elsewhere")
+    assert [raw_path(request) for request in server.requests] == ["/api/v1/slo"]
 
 
 def test_a_timeout_is_an_error_with_help() -> None:

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import io
-import json
-import threading
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
+
+from werkzeug import Response
 
 from sightline_core.console import Console
 from sightline_demo.context import LOCAL, RunContext
@@ -17,6 +16,7 @@ from sightline_demo.interrupt import Interrupt
 from sightline_demo.options import Options
 from sightline_demo.ports import DEFAULTS, Ports
 from sightline_demo.supervisor import Completed, Supervisor
+from tests.support.mock_server import MockServer, json_response, raw_path
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -148,31 +148,14 @@ class Backend:
 def stage(backend: Backend, folder: Path) -> Iterator[tuple[RunContext, io.StringIO]]:
     """Serve the mock; yield a context that uses it, and the output."""
 
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            if self.command == "GET" and backend.trouble:
-                if backend.trouble.pop(0) == "busy":
-                    self.send_error(503)
-                else:
-                    self.rfile.read()  # until the client gives up
-                return
-            parts = urlsplit(self.path)
-            found = backend.answer(self.command, parts.path, parse_qs(parts.query))
-            self.rfile.read(int(self.headers.get("content-length") or 0))
-            body = json.dumps({"errors": ["not found"]} if found is None else found).encode()
-            self.send_response(404 if found is None else 200)
-            self.send_header("content-length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-
-        def do_PUT(self) -> None:
-            self.do_GET()
-
-        def do_DELETE(self) -> None:
-            self.do_GET()
-
-        def log_message(self, *_: object) -> None:
-            """Stay quiet."""
+    def respond(request):
+        if request.method == "GET" and backend.trouble:
+            if backend.trouble.pop(0) != "busy":
+                request.environ["werkzeug.socket"].recv(1)  # until the client gives up
+            return Response(status=503)
+        parts = urlsplit(raw_path(request))
+        body = backend.answer(request.method, parts.path, parse_qs(parts.query))
+        return json_response({"errors": ["not found"]}, 404) if body is None else json_response(body)
 
     class Commands(Supervisor):
         def run(self, command, *arguments, **named):
@@ -180,28 +163,21 @@ def stage(backend: Backend, folder: Path) -> Iterator[tuple[RunContext, io.Strin
                 return Completed(*backend.investigation)
             return super().run(command, *arguments, **named)
 
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02})
-    thread.start()
     output = io.StringIO()
     waiting = Waiting(backend.clock)
-    context = RunContext(
-        options=Options(
-            telemetry="otel", fault=True, at_least_s=0, stay=False, free_ports=True, seed=1, rate=2.0, folder=folder
-        ),
-        console=Console(io.StringIO(), output),
-        supervisor=Commands("test", waiting),
-        interrupt=waiting,
-        ports=Ports(dict.fromkeys(DEFAULTS, server.server_port), ()),
-        env={},
-        admin_token="admin",
-        traffic_key="key",
-        clock=backend.clock,
-        wall=backend.clock,
-    )
-    try:
+    with MockServer(respond) as server:
+        context = RunContext(
+            options=Options(
+                telemetry="otel", fault=True, at_least_s=0, stay=False, free_ports=True, seed=1, rate=2.0, folder=folder
+            ),
+            console=Console(io.StringIO(), output),
+            supervisor=Commands("test", waiting),
+            interrupt=waiting,
+            ports=Ports(dict.fromkeys(DEFAULTS, server.port), ()),
+            env={},
+            admin_token="admin",
+            traffic_key="key",
+            clock=backend.clock,
+            wall=backend.clock,
+        )
         yield context, output
-    finally:
-        server.shutdown()
-        server.server_close()
-        thread.join()

@@ -14,8 +14,6 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.slo.backend import Backend
-
 ROOT = Path(__file__).resolve().parents[2]
 ADDRESS = "https://git.example.com/sightline"
 SPEC = (ROOT / "slo/specs/shop/payments.yaml").read_text()
@@ -72,6 +70,8 @@ def test_the_readme_shows_what_its_commands_print(machine, tmp_path):
     shown = re.findall(r"^\$ (.*)\n((?:[^$`].*\n)*)", readme, re.MULTILINE)
     assert [line.split()[1] for line, _ in shown] == ["init", "check", "plan"]
     steps = [*shown, ("sightline push --yes", "created dashboard"), ("sightline plan", "0 to delete, 6 unchanged")]
+    from tests.slo.backend import Backend  # needs pytest-httpserver, which an extra alone does not bring
+
     backend = Backend.start(tmp_path / "data")
     try:
         for (line, output), code in zip(steps, (0, 0, 1, 0, 0), strict=True):

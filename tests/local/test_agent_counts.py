@@ -7,14 +7,13 @@ import base64
 import json
 import os
 import subprocess
-import threading
 import time
-from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest as Request
+from werkzeug import Response
 
 from sightline_core.cli import run
 from sightline_local.intake.agent_counts import AgentCounts
@@ -25,6 +24,7 @@ from sightline_telemetry.kpi_otlp import OtlpKpiTransport
 from sightline_telemetry.meters.dogstatsd import DogstatsdMeter
 from sightline_telemetry.meters.otel import OtelMeter
 from sightline_telemetry.settings import Settings
+from tests.support.mock_server import MockServer
 
 from .kit import Clock, query, total, until
 
@@ -39,19 +39,15 @@ def receiver():
     """Keeps the bodies that it accepts; `statuses` are its next answers."""
     bodies, statuses = [], []
 
-    class Handler(BaseHTTPRequestHandler):
-        def do_POST(self):
-            body = self.rfile.read(int(self.headers["content-length"]))
-            if not statuses:
-                bodies.append(body)
-            self.send_response_only(statuses.pop(0) if statuses else 200)
-            self.end_headers()
+    def respond(request):
+        if statuses:
+            return Response(status=statuses.pop(0))
+        bodies.append(request.data)
+        return Response()
 
-    with HTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        settings = Settings("shop", otlp_url=f"http://127.0.0.1:{server.server_port}", metrics_interval_s=600)
+    with MockServer(respond, method="POST") as server:
+        settings = Settings("shop", otlp_url=server.url, metrics_interval_s=600)
         yield SimpleNamespace(bodies=bodies, statuses=statuses, settings=settings)
-        server.shutdown()
 
 
 @pytest.fixture

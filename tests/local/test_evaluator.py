@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import json
 import sqlite3
-import threading
-from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -18,6 +16,7 @@ from sightline_local.evaluator.loop import Evaluator, Runs
 from sightline_local.evaluator.message import Notification
 from sightline_local.evaluator.webhook import Webhook
 from tests.core.http_server import refusing
+from tests.support.socket_server import RawHandler, serve_handler
 
 from . import examples
 from .kit import NOW, until
@@ -281,32 +280,6 @@ def test_what_an_older_backend_remembers_is_taken_over(tmp_path: Path) -> None:
     Database(path).close()
 
 
-class Hook:
-    """A web server that remembers what it was sent and answers as it is told, first things first."""
-
-    def __init__(self, answers: list[bytes]) -> None:
-        got: list[dict[str, Any]] = []
-        self.got = got
-
-        class Handler(BaseHTTPRequestHandler):
-            def do_POST(self) -> None:
-                got.append(json.loads(self.rfile.read(int(self.headers["content-length"]))))
-                self.wfile.write(answers.pop(0) if answers else b"HTTP/1.1 204 No Content\r\n\r\n")
-
-            def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 - its name there
-                """Say nothing."""
-
-        self.server = HTTPServer(("127.0.0.1", 0), Handler)
-        self.thread = threading.Thread(target=self.server.serve_forever)
-        self.thread.start()
-        self.url = f"http://127.0.0.1:{self.server.server_port}/"
-
-    def close(self) -> None:
-        self.server.shutdown()
-        self.thread.join()
-        self.server.server_close()
-
-
 def told(number: int) -> Notification:
     from sightline_datadog.evaluate.states import State
 
@@ -319,15 +292,24 @@ def told(number: int) -> Notification:
 @pytest.mark.slow
 def test_a_webhook_is_told_in_order_and_again_where_it_failed(world: World) -> None:
     """A 500, an answer that is no HTTP, then success: each notification arrives, none is lost in silence."""
-    hook = Hook([b"HTTP/1.1 500 No\r\n\r\n", b"what?\r\n\r\n"])
-    webhook = Webhook(hook.url, world.group_states, pause=lambda _: None)
-    for number in (1, 2):
-        webhook(told(number))
-    until(lambda: len(hook.got) == 4)
-    webhook.stop()
-    hook.close()
-    assert [each["alert_id"] for each in hook.got] == ["1", "1", "1", "2"]
-    assert hook.got[-1] | {"date": 0} == {
+    failures = [b"HTTP/1.1 500 No\r\n\r\n", b"what?\r\n\r\n"]
+    received = []
+
+    class Handler(RawHandler):
+        """Not a `MockServer`: one response is not HTTP."""
+
+        def do_POST(self) -> None:
+            received.append(json.loads(self.read_body()))
+            self.wfile.write(failures.pop(0) if failures else b"HTTP/1.1 204 No Content\r\n\r\n")
+
+    with serve_handler(Handler) as url:
+        webhook = Webhook(url, world.group_states, pause=lambda _: None)
+        for number in (1, 2):
+            webhook(told(number))
+        until(lambda: len(received) == 4)
+        webhook.stop()
+    assert [each["alert_id"] for each in received] == ["1", "1", "1", "2"]
+    assert received[-1] | {"date": 0} == {
         "alert_id": "2", "alert_transition": "Triggered", "alert_type": "error", "title": "title 2", "body": "text",
         "date": 0, "from": "OK", "to": "ALERT", "reason": "because", "tags": ["team:shop"], "alert_scope": "host:a",
         "handles": ["@here"],

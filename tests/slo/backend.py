@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import http.client
-import http.server
 import json
 import subprocess
 import sys
-import threading
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple, Self
 from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
+
+from tests.support.mock_server import MockServer, json_response, raw_path
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -82,41 +82,24 @@ class Proxy:
     log: list[tuple[str, str]] = field(default_factory=list)
 
     def __enter__(self) -> Self:
-        proxy = self
-
-        class Handler(http.server.BaseHTTPRequestHandler):
-            def _any(self) -> None:
-                body = self.rfile.read(int(self.headers.get("content-length") or 0))
-                proxy.log.append((self.command, self.path.partition("?")[0]))
-                number = sum(method in WRITES for method, _ in proxy.log)
-                said = proxy.before(number, self.command, self.path)
-                if said is None:
-                    status, content = proxy.pass_on(self.command, self.path, body)
-                    if self.command in WRITES:
-                        proxy.after(number)
-                    said = Said(status, json.loads(content or b"null"), {})
-                text = json.dumps(said.body).encode()
-                self.send_response(said.status)
-                for name, value in {"Content-Length": str(len(text)), **said.headers}.items():
-                    self.send_header(name, value)
-                self.end_headers()
-                self.wfile.write(text)
-
-            do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = _any  # noqa: N815 - the base class's names
-
-            def log_message(self, *_arguments: object) -> None: ...
-
-        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self._server.daemon_threads = True
-        self._thread = threading.Thread(target=self._server.serve_forever, kwargs={"poll_interval": 0.02})
-        self._thread.start()
-        self.address = f"http://127.0.0.1:{self._server.server_port}"
+        self._server = MockServer(self._respond)
+        self._server.start()
+        self.address = self._server.url
         return self
 
-    def __exit__(self, *_error: object) -> None:
-        self._server.shutdown()
-        self._server.server_close()
-        self._thread.join()
+    def __exit__(self, *error: object) -> None:
+        self._server.__exit__(*error)
+
+    def _respond(self, request):
+        self.log.append((request.method, raw_path(request).partition("?")[0]))
+        number = sum(method in WRITES for method, _ in self.log)
+        said = self.before(number, request.method, raw_path(request))
+        if said is None:
+            status, content = self.pass_on(request.method, raw_path(request), request.data)
+            if request.method in WRITES:
+                self.after(number)
+            said = Said(status, json.loads(content or b"null"), {})
+        return json_response(said.body, said.status, said.headers)
 
     def pass_on(self, method: str, path: str, body: bytes) -> tuple[int, bytes]:
         """Ask the backend itself."""

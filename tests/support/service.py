@@ -8,7 +8,6 @@ import threading
 from collections import Counter
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -16,6 +15,7 @@ from flask.testing import FlaskClient
 from sqlalchemy import create_engine, text
 
 from sightline_service.settings import ServiceSettings
+from tests.support.socket_server import RawHandler, serve_handler
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -165,14 +165,13 @@ def peer(answer: Callable[[Asked], Reply]) -> Iterator[Peer]:
     """Serve on a free port; status 0 closes the connection without an answer."""
     made = Peer(answer)
 
-    class Handler(BaseHTTPRequestHandler):
+    class Handler(RawHandler):
+        """Not a `MockServer`: it keeps connections alive, and drops them."""
+
         protocol_version = "HTTP/1.1"
 
-        def log_message(self, *_: object) -> None:
-            """Say nothing."""
-
         def _serve(self) -> None:
-            body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
+            body = self.read_body()
             headers = {key.lower(): value for key, value in self.headers.items()}
             asked = Asked(self.command, self.path, headers, json.loads(body) if body else None)
             made.asked.append(asked)
@@ -181,31 +180,12 @@ def peer(answer: Callable[[Asked], Reply]) -> Iterator[Peer]:
                 self.close_connection = True
                 return
             data = b"" if reply is None else reply if isinstance(reply, bytes) else json.dumps(reply).encode()
-            self.send_response(status)
-            self.send_header("Content-Type", "application/json")
-            self.send_header("Content-Length", str(len(data)))
-            self.end_headers()
-            self.wfile.write(data)
+            self.respond(status, data, {"Content-Type": "application/json"})
 
-        do_GET = do_POST = do_DELETE = _serve  # noqa: N815 - the base class's spelling
+        do_GET = do_POST = do_DELETE = _serve
 
-    class Server(ThreadingHTTPServer):
-        daemon_threads = True
-        block_on_close = False
-
-        def handle_error(self, *_: object) -> None:
-            """A client that went away is what some tests are about."""
-
-    server = Server(("127.0.0.1", 0), Handler)
-    made.url = f"http://127.0.0.1:{server.server_address[1]}"
-    thread = threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True)
-    thread.start()
-    try:
+    with serve_handler(Handler) as made.url:
         yield made
-    finally:
-        server.shutdown()
-        thread.join()
-        server.server_close()
 
 
 BAD_BODIES: dict[str, dict[str, Any]] = {

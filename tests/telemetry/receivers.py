@@ -7,11 +7,12 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
+
+from tests.support.socket_server import RawHandler, serve_handler
 
 from .msgpack_reader import unpack
 
@@ -77,7 +78,9 @@ def receiver() -> Iterator[Receiver]:  # noqa: C901 - one handler with a branch 
     """An agent, an OTLP endpoint, a DogStatsD port and a peer service in one."""
     state = Receiver("")
 
-    class Handler(BaseHTTPRequestHandler):
+    class Handler(RawHandler):
+        """Not a `MockServer`: exporters keep their connections alive, also across a fork."""
+
         protocol_version = "HTTP/1.1"
 
         def do_POST(self) -> None:
@@ -85,7 +88,7 @@ def receiver() -> Iterator[Receiver]:  # noqa: C901 - one handler with a branch 
             state.bodies.append((self.path, body))
             self._answer(b"{}" if "/v0." in self.path else b"")
 
-        do_PUT = do_POST  # noqa: N815 - the standard library's spelling
+        do_PUT = do_POST
 
         def do_GET(self) -> None:
             if self.path.startswith("/peer"):
@@ -109,22 +112,12 @@ def receiver() -> Iterator[Receiver]:  # noqa: C901 - one handler with a branch 
                 self.rfile.readline()
                 body = b"".join(parts)
             else:
-                body = self.rfile.read(int(self.headers.get("content-length") or 0))
+                body = self.read_body()
             return gzip.decompress(body) if self.headers.get("content-encoding") == "gzip" else body
 
         def _answer(self, body: bytes) -> None:
-            self.send_response(state.status)
-            self.send_header("content-type", "application/json")
-            self.send_header("content-length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
+            self.respond(state.status, body, {"Content-Type": "application/json"})
 
-        def log_message(self, *_: Any) -> None:
-            return
-
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-    server.daemon_threads = True
-    state.url = f"http://127.0.0.1:{server.server_port}"
     udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     udp.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 22)
     udp.bind(("127.0.0.1", 0))
@@ -134,18 +127,15 @@ def receiver() -> Iterator[Receiver]:  # noqa: C901 - one handler with a branch 
         while data := udp.recv(65535):
             state.datagrams.append(data)
 
-    threads = [threading.Thread(target=server.serve_forever, args=(0.02,)), threading.Thread(target=listen)]
-    for thread in threads:
-        thread.start()
+    thread = threading.Thread(target=listen)
+    thread.start()
     try:
-        yield state
+        with serve_handler(Handler) as state.url:
+            yield state
     finally:
-        server.shutdown()
-        server.server_close()
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sender:
             sender.sendto(b"", udp.getsockname())
-        for thread in threads:
-            thread.join()
+        thread.join()
         udp.close()
 
 

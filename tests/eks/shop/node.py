@@ -7,9 +7,7 @@ import socket
 import socketserver
 import subprocess
 import sys
-import threading
 from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -18,8 +16,10 @@ import redis
 
 from sightline_service.redis import executable
 from tests.eks.shop.rendering import fill, list_templates
+from tests.support.mock_server import MockServer, json_response
 from tests.support.servers import ports
 from tests.support.service import wait_for
+from tests.support.socket_server import run_server
 
 _LABEL = re.compile(r"metadata\.labels\['(.+)'\]")
 
@@ -139,33 +139,17 @@ def listen_as_agent(folder):
     """Give what arrives at the sockets for traces and for DogStatsD, by socket."""
     received = {"apm": [], "dsd": []}
 
-    class Traces(BaseHTTPRequestHandler):
-        def do_PUT(self):
-            received["apm"].append(self.rfile.read(int(self.headers.get("content-length") or 0)))
-            self.send_response(200)
-            self.send_header("content-length", "2")
-            self.end_headers()
-            self.wfile.write(b"{}")
-
-        do_GET = do_POST = do_PUT  # noqa: N815 - the standard library's spelling
-
-        def log_message(self, *_):
-            return
+    def receive_traces(request):
+        received["apm"].append(request.data)
+        return json_response({})
 
     class Metrics(socketserver.BaseRequestHandler):
         def handle(self):
             received["dsd"] += self.request[0].decode().splitlines()
 
     folder.mkdir()
-    servers = (
-        socketserver.ThreadingUnixStreamServer(str(folder / "apm.socket"), Traces),
-        socketserver.UnixDatagramServer(str(folder / "dsd.socket"), Metrics),
-    )
-    for server in servers:
-        threading.Thread(target=server.serve_forever, args=(0.05,)).start()
-    try:
+    with (
+        MockServer(receive_traces, host=f"unix://{folder}/apm.socket"),
+        run_server(socketserver.UnixDatagramServer(str(folder / "dsd.socket"), Metrics)),
+    ):
         yield received
-    finally:
-        for server in servers:
-            server.shutdown()
-            server.server_close()

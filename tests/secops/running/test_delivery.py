@@ -1,10 +1,9 @@
 """The outbox, against a server of the test that fails on request."""
 
 import json
-import threading
 from contextlib import closing
 from dataclasses import asdict, replace
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from http.server import HTTPServer
 
 import pytest
 
@@ -20,28 +19,25 @@ from sightline_secops.running.outbox import HISTORY_S, Item, Outbox
 from sightline_secops.running.state import open_state
 from sightline_secops.running.text import describe_finding
 from tests.secops.running.kit import START, incident
+from tests.support.socket_server import RawHandler, run_server
 
 LOGS, NOTICES, QUEUE = "/api/v2/logs", "/api/v1/events", "/api/local/v1/security/incidents"
 
 
-class Handler(BaseHTTPRequestHandler):
+class Handler(RawHandler):
+    """Not a `MockServer`: it loses responses."""
+
     def do_POST(self):
         world = self.server.world
-        body = json.loads(self.rfile.read(int(self.headers["content-length"])))
+        body = json.loads(self.read_body())
         status = world.answer(body)
         if status in {202, None}:
             world.taken.append((self.path, body, self.headers["dd-api-key"]))
         if status:
-            self.send_response(status)
-            self.end_headers()
+            self.respond(status)
 
     def do_GET(self):
-        self.send_response(200)
-        self.end_headers()
-        self.wfile.write(json.dumps(self.server.world.feedback).encode())
-
-    def log_message(self, *_):
-        pass
+        self.respond(200, json.dumps(self.server.world.feedback).encode())
 
 
 class World:
@@ -75,11 +71,9 @@ class World:
 
 @pytest.fixture
 def world(tmp_path):
-    with HTTPServer(("127.0.0.1", 0), Handler) as server, open_state(tmp_path, create=True) as state:
+    with run_server(HTTPServer(("127.0.0.1", 0), Handler)) as server, open_state(tmp_path, create=True) as state:
         server.world = World(state, f"http://127.0.0.1:{server.server_port}")
-        threading.Thread(target=server.serve_forever, args=(0.005,), daemon=True).start()
         yield server.world
-        server.shutdown()
 
 
 def test_only_a_rise_in_urgency_notifies(world):

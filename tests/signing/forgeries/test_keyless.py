@@ -135,6 +135,7 @@ def sign_with_copied_certificate(s, authority=None):
     """A certificate with all that the owner's says, but the forger's key; the log gets no entry for it."""
     forger, honest = KeyHolder(), s.sign()
     model = x509.load_der_x509_certificate(base64.b64decode(read(honest, CERTIFICATE)))
+    # Not trustme, which cannot copy extensions.
     builder = x509.CertificateBuilder(
         model.issuer,
         model.subject,

@@ -9,8 +9,7 @@ import shutil
 from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
-from threading import Thread
+from http.server import SimpleHTTPRequestHandler
 
 import pytest
 
@@ -23,6 +22,7 @@ from tests.support.servers.kube_apiserver import kube_apiserver
 from tests.support.servers.kyverno import kyverno
 from tests.support.servers.registry import registry
 from tests.support.servers.tuf_mirror import TufMirror
+from tests.support.socket_server import serve_handler
 
 pytestmark = pytest.mark.timeout(1500)
 
@@ -196,18 +196,16 @@ def check_tuf(operator, stack):
         "sightline signing tuf mirror --renew"
     )
     handler = partial(SimpleHTTPRequestHandler, directory=operator.folder / "mirror")
-    server = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), handler))
-    Thread(target=server.serve_forever, daemon=True).start()
-    stack.callback(server.shutdown)
+    url = stack.enter_context(serve_handler(handler))
     operator.shell(
         'cosign initialize --mirror "$URL" --root tuf/1.root.json\n'
         "for file in old new; do cosign verify-blob $file.whl --bundle $file.whl.sigstore.json --use-signed-timestamps"
         " --certificate-identity https://github.com/acme/shop/.github/workflows/release.yml@refs/heads/main"
         " --certificate-oidc-issuer https://token.actions.githubusercontent.com; done\n"
         'sightline signing trust --mirror "$URL" --root tuf/1.root.json --check',
-        URL=f"http://127.0.0.1:{server.server_port}",
+        URL=url,
     )
-    return TufMirror(f"http://127.0.0.1:{server.server_port}", operator.folder / "tuf/1.root.json")
+    return TufMirror(url, operator.folder / "tuf/1.root.json")
 
 
 def check_admission(operator, tuf, stack):

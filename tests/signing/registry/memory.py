@@ -6,13 +6,12 @@ import itertools
 import json
 import secrets
 import socketserver
-import threading
 import time
-from contextlib import contextmanager, suppress
-from http.server import BaseHTTPRequestHandler
+from contextlib import contextmanager
 
 from sightline_signing.registry.manifests import INDEX, compute_digest
 from sightline_signing.registry.references import parse_image
+from tests.support.socket_server import RawHandler, run_server
 
 BUNDLE = "application/vnd.dev.sigstore.bundle.v0.3+json"
 EMPTY = "application/vnd.oci.empty.v1+json"
@@ -50,7 +49,6 @@ class MemoryRegistry(socketserver.ThreadingTCPServer):
     Referrers are listed by the API or, without `api`, under the fallback tag as cosign writes it.
     """
 
-    daemon_threads = True
     request_queue_size = 32
 
     def __init__(self):
@@ -130,22 +128,18 @@ def name_tag(image, suffix=""):
 @contextmanager
 def serve_registry():
     """Serve an empty registry."""
-    with MemoryRegistry() as made:
-        threading.Thread(target=made.serve_forever, args=(0.005,), daemon=True).start()
+    with run_server(MemoryRegistry()) as made:
         try:
             yield made
         finally:
             made.closed = True
-            made.shutdown()
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _Handler(RawHandler):
+    """Not a `MockServer`: it keeps connections alive, and sends broken and endless responses."""
+
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
-
-    def handle(self):
-        with suppress(ConnectionError):
-            super().handle()
 
     def do_GET(self):
         self.server.asked.append((self.path, self.headers.get("Authorization")))
@@ -153,15 +147,8 @@ class _Handler(BaseHTTPRequestHandler):
         answer = answer(self) if callable(answer) else answer
         if isinstance(answer, tuple):
             status, headers, body = answer
-            self.send_response(status)
-            for name, value in {"Content-Length": len(body), **headers}.items():
-                self.send_header(name, value)
-            self.end_headers()
-            self.wfile.write(body)
+            self.respond(status, body, headers)
             return
         self.close_connection = True
         for piece in itertools.takewhile(lambda _: not self.server.closed, answer):
             self.wfile.write(piece)
-
-    def log_message(self, *_arguments):
-        pass

@@ -3,7 +3,6 @@
 import base64
 import hashlib
 import json
-import ssl
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
@@ -14,6 +13,7 @@ from sightline_signing.registry.logins import Login, find_login
 from sightline_signing.registry.references import DOCKER_HUB, parse_image
 from tests.core.http_server import ScriptedServer
 from tests.support.servers.tls import Authority
+from tests.support.socket_server import create_tls
 
 INDEX = b'{"schemaVersion": 2, "manifests": []}'
 DIGEST = f"sha256:{hashlib.sha256(INDEX).hexdigest()}"
@@ -139,8 +139,8 @@ def test_a_wrong_answer_gives_a_reason_and_no_digest(answers, message, tmp_path)
 
 def test_tls_is_not_given_up_on_the_way(tmp_path, monkeypatch):
     """A server with TLS cannot send the client to one without."""
-    authority, context = Authority(tmp_path), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(*authority.issue("registry", ["127.0.0.1"]))
+    authority = Authority(tmp_path)
+    context = create_tls(authority.issue("registry", ["127.0.0.1"]))
     monkeypatch.setenv("SSL_CERT_FILE", str(authority.ca))
     with (
         ScriptedServer(TOKEN) as plain,
@@ -154,8 +154,8 @@ def test_tls_is_not_given_up_on_the_way(tmp_path, monkeypatch):
 @pytest.mark.slow
 def test_a_private_ca_is_trusted_by_its_variable(tmp_path, monkeypatch):
     """Without it, the error names the variable."""
-    authority, context = Authority(tmp_path), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(*authority.issue("registry", ["127.0.0.1"]))
+    authority = Authority(tmp_path)
+    context = create_tls(authority.issue("registry", ["127.0.0.1"]))
     with ScriptedServer(FOUND, tls=context) as secure, ScriptedServer((307, {"Location": secure.url}, b"")) as server:
         assert "SSL_CERT_FILE" in ask(server, configure(tmp_path)).help
         monkeypatch.setenv("SSL_CERT_FILE", str(authority.ca))

@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 import json
-import threading
 from datetime import UTC, datetime, timedelta
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 from securesystemslib.signer import CryptoSigner
 from tuf.api.metadata import Metadata, MetaFile, Root, Snapshot, TargetFile, Targets, Timestamp
+from werkzeug import Response
 
 from sightline_signing.cosign import trust_files
 from sightline_signing.policy.loading import load_policy
 from tests.signing.sign.tokens import GITHUB
+from tests.support.mock_server import MockServer
 
 ROOT = {"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}
 SERVICES = {"mediaType": "application/vnd.dev.sigstore.signingconfig.v0.2+json"}
@@ -58,20 +58,12 @@ def repository(user):
     made.publish({"trusted_root.json": ROOT, "signing_config.v0.2.json": SERVICES})
     user.write("root.json", made.root)
 
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self):
-            self.send_response(200 if self.path in made.files else 404)
-            self.end_headers()
-            self.wfile.write(made.files.get(self.path, b""))
+    def respond(request):
+        return Response(made.files[request.path]) if request.path in made.files else Response(status=404)
 
-        def log_message(self, *_):
-            pass
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        made.url = f"http://127.0.0.1:{server.server_port}"
+    with MockServer(respond, method="GET") as server:
+        made.url = server.url
         yield made
-        server.shutdown()
 
 
 def test_an_instance_is_pinned_and_its_drift_is_found(user, repository):

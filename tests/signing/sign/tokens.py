@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import base64
 import json
-import threading
 from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from sightline_signing.policy.model import GITHUB_ISSUER
+from tests.support.mock_server import MockServer, json_response, raw_path
 
 BEARER = "planted-request-token-1234"
 GITHUB = {"github": {"repository": "acme/shop", "workflow": "release.yml", "ref": "refs/heads/main"}}
@@ -30,21 +29,12 @@ def make_github_token(ref="refs/heads/main", repository="acme/shop", **claims):
 def github_endpoint(issue):
     """Serve the tokens that `issue` returns, to the job's bearer and for Sigstore only; give the job's variables."""
 
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self):
-            asked = (self.path, self.headers["Authorization"])
-            allowed = asked == ("/token?api-version=2.0&audience=sigstore", f"Bearer {BEARER}")
-            self.send_response(200 if allowed else 403)
-            self.end_headers()
-            self.wfile.write(json.dumps({"value": issue()} if allowed else {"refused": asked}).encode())
+    def respond(request):
+        asked = (raw_path(request), request.headers.get("Authorization"))
+        if asked != ("/token?api-version=2.0&audience=sigstore", f"Bearer {BEARER}"):
+            return json_response({"refused": asked}, 403)
+        return json_response({"value": issue()})
 
-        def log_message(self, *_):
-            pass
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        try:
-            url = f"http://127.0.0.1:{server.server_port}/token?api-version=2.0"
-            yield {"ACTIONS_ID_TOKEN_REQUEST_URL": url, "ACTIONS_ID_TOKEN_REQUEST_TOKEN": BEARER}
-        finally:
-            server.shutdown()
+    with MockServer(respond, method="GET") as server:
+        url = server.url_for("/token?api-version=2.0")
+        yield {"ACTIONS_ID_TOKEN_REQUEST_URL": url, "ACTIONS_ID_TOKEN_REQUEST_TOKEN": BEARER}

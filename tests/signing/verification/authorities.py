@@ -59,6 +59,7 @@ def _name(text):
 
 
 def _begin(name, key, issuer_key, start, end, *, is_ca=False):
+    # Not trustme: callers add Sigstore's extensions.
     usage = x509.KeyUsage(not is_ca, *[False] * 4, is_ca, is_ca, *[False] * 2)
     builder = x509.CertificateBuilder(_name("root"), _name(name), key.public_key(), 1 + is_ca, start, end)
     identifier = x509.AuthorityKeyIdentifier.from_issuer_public_key(issuer_key.public_key())

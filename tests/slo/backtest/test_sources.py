@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import http.server
 import json
-import threading
 import time
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
-from urllib.parse import parse_qs
 
 import duckdb
 import numpy as np
@@ -23,9 +20,10 @@ from sightline_slo.backtesting.sources.prometheus import Prometheus
 from sightline_slo.backtesting.tables import parse_number
 from tests.core.http_server import refusing
 from tests.slo.alarming import APART, NOON, slo
+from tests.support.mock_server import MockServer, json_response
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Sequence
     from pathlib import Path
 
     from sightline_slo.backtesting.sources import Source
@@ -193,56 +191,34 @@ def test_a_saved_answer_of_query_range_is_a_history(tmp_path: Path) -> None:
     assert (made.start, made.bad.tolist(), made.total.tolist()) == (NOON, [1, 0], [10, 20])
 
 
-class RangeServer(http.server.BaseHTTPRequestHandler):
-    """Answers `query_range` as Prometheus' documentation says, with a rate that the query's name chooses."""
-
-    asked: list[dict[str, str]] = []  # noqa: RUF012 - filled by the server's threads, read by the test
-
-    def do_POST(self) -> None:
-        """Answer a range."""
-        body = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        fields = {key: value[0] for key, value in parse_qs(body).items()}
-        self.asked.append(fields)
-        start, end, step = (int(fields[each]) for each in ("start", "end", "step"))
-        per_minute = 3 if "failed" in fields["query"] else 600
-        values = [[second, str(per_minute / 60)] for second in range(start, end + 1, step)]
-        self._say({"status": "success", "data": {"resultType": "matrix", "result": [{"metric": {}, "values": values}]}})
-
-    def _say(self, answer: object) -> None:
-        text = json.dumps(answer).encode()
-        self.send_response(200)
-        self.send_header("Content-Length", str(len(text)))
-        self.end_headers()
-        self.wfile.write(text)
-
-    def log_message(self, *_arguments: object) -> None: ...
+def query_range(request):
+    """Answer as Prometheus' documentation says, with a rate that the query's name chooses."""
+    start, end, step = (int(request.form[name]) for name in ("start", "end", "step"))
+    per_minute = 3 if "failed" in request.form["query"] else 600
+    values = [[second, str(per_minute / 60)] for second in range(start, end + 1, step)]
+    data = {"resultType": "matrix", "result": [{"metric": {}, "values": values}]}
+    return json_response({"status": "success", "data": data})
 
 
 @pytest.fixture
-def prometheus() -> Iterator[str]:
-    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), RangeServer)
-    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02})
-    thread.start()
-    RangeServer.asked.clear()
-    yield f"http://127.0.0.1:{server.server_port}"
-    server.shutdown()
-    server.server_close()
-    thread.join()
+def prometheus():
+    with MockServer(query_range, method="POST") as server:
+        yield server
 
 
-def test_prometheus_is_asked_for_every_minute_in_answers_that_it_gives(prometheus: str) -> None:
+def test_prometheus_is_asked_for_every_minute_in_answers_that_it_gives(prometheus: MockServer) -> None:
     """Ten days are 14,400 points: two questions a query, for the rates of the SLI's own queries."""
-    source = Prometheus(prometheus, NOON, NOON + 10 * 86400)
+    source = Prometheus(prometheus.url, NOON, NOON + 10 * 86400)
     made = read(source, prometheus=APART)
     assert len(made.total) == 14_400
     assert np.allclose(made.total, 600)
     assert np.allclose(made.bad, 3)
-    assert len(RangeServer.asked) == 4
-    assert {each["query"] for each in RangeServer.asked} == {
+    assert len(prometheus.requests) == 4
+    assert {request.form["query"] for request in prometheus.requests} == {
         'sum(rate(failed{job="pay"}[2m]))',
         'sum(rate(tried{job="pay"}[2m]))',
     }
-    assert RangeServer.asked[0]["start"] == str(NOON + 60), "a minute's events are known at its end"
+    assert prometheus.requests[0].form["start"] == str(NOON + 60), "a minute's events are known at its end"
 
 
 def test_a_prometheus_that_does_not_answer_is_said() -> None:

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import http.server
 import json
-import threading
 import time
-from typing import TYPE_CHECKING, ClassVar
-from urllib.parse import parse_qs
+from typing import TYPE_CHECKING
 
 import pytest
+from werkzeug import Response
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
@@ -18,11 +16,11 @@ from sightline_slo.compile import compile_specs
 from sightline_slo.status import prometheus
 from sightline_slo.status.model import State
 from sightline_slo.status.prometheus_api import PrometheusApi
+from tests.support.mock_server import MockServer, json_response
 
 from .prometheus import serving
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
     from pathlib import Path
 
 NOW = int(time.time()) // 60 * 60
@@ -94,58 +92,30 @@ def test_our_own_rules_record_what_is_read() -> None:
     assert {rule["labels"]["severity"] for rule in rules if "alert" in rule} == {"page", "ticket"}
 
 
-class _Stub(http.server.BaseHTTPRequestHandler):
-    """Says what a test wants said: refusals that no healthy Prometheus gives."""
-
-    answers: ClassVar[list[tuple[int, bytes]]] = []
-    asked: ClassVar[list[dict[str, list[str]]]] = []
-    tokens: ClassVar[list[str | None]] = []
-
-    def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers.get("content-length") or 0))
-        self.asked.append(parse_qs(body.decode()))
-        self.tokens.append(self.headers.get("authorization"))
-        status, answer = self.answers.pop(0)
-        self.send_response(status)
-        if status == 302:
-            self.send_header("Location", "http://127.0.0.1:9/elsewhere")
-        self.send_header("Content-Length", str(len(answer)))
-        self.end_headers()
-        self.wfile.write(answer)
-
-    def log_message(self, *_arguments: object) -> None: ...
-
-
 @pytest.fixture
-def stub() -> Iterator[str]:
-    for each in (_Stub.answers, _Stub.asked, _Stub.tokens):
-        each.clear()
-    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), _Stub)
-    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02})
-    thread.start()
-    yield f"http://127.0.0.1:{server.server_port}"
-    server.shutdown()
-    server.server_close()
-    thread.join()
+def stub():
+    """A server for responses that no healthy Prometheus gives."""
+    with MockServer(method="POST") as server:
+        yield server
 
 
-def vector(*series: tuple[dict[str, str], str]) -> tuple[int, bytes]:
+def vector(*series: tuple[dict[str, str], str]) -> Response:
     found = [{"metric": metric, "value": [NOW, value]} for metric, value in series]
-    return 200, json.dumps({"status": "success", "data": {"resultType": "vector", "result": found}}).encode()
+    return json_response({"status": "success", "data": {"resultType": "vector", "result": found}})
 
 
 def named(name: str, **labels: str) -> dict[str, str]:
     return {"__name__": name, "sloth_id": "a-b", "sloth_service": "a", "sloth_slo": "b", **labels}
 
 
-def test_what_nobody_recorded_is_no_data(stub: str) -> None:
+def test_what_nobody_recorded_is_no_data(stub: MockServer) -> None:
     """An objective alone is an SLO without data; a series of somebody else is none; nothing at all is nothing."""
-    _Stub.answers[:] = [vector((named(prometheus.OBJECTIVE), "0.99"), ({"__name__": "x"}, "1")), vector()]
-    (found,) = prometheus.read(PrometheusApi(stub), NOW, history=False).values()
+    stub.enqueue(vector((named(prometheus.OBJECTIVE), "0.99"), ({"__name__": "x"}, "1")), vector())
+    (found,) = prometheus.read(PrometheusApi(stub.url), NOW, history=False).values()
     assert (found.state, found.budget_remaining, found.burn_rate, found.period_s) == (State.NO_DATA, None, None, 0)
-    assert len(_Stub.asked) == 2
-    _Stub.answers[:] = [vector(), vector()]
-    assert prometheus.read(PrometheusApi(stub), NOW, history=True) == {}
+    assert len(stub.requests) == 2
+    stub.enqueue(vector(), vector())
+    assert prometheus.read(PrometheusApi(stub.url), NOW, history=True) == {}
 
 
 @pytest.mark.parametrize(
@@ -160,28 +130,29 @@ def test_what_nobody_recorded_is_no_data(stub: str) -> None:
         ((200, b'{"status":"error","error":"x","data":{"result":[]}}'), "x"),
     ],
 )
-def test_a_refusal_is_told_with_its_reason(stub: str, answer: tuple[int, bytes], words: str) -> None:
+def test_a_refusal_is_told_with_its_reason(stub: MockServer, answer: tuple[int, bytes], words: str) -> None:
     """Whatever comes back, it is an error of the environment that says what and where."""
-    _Stub.answers[:] = [answer]
+    status, body = answer
+    stub.enqueue(Response(body, status, {"Location": stub.url_for("/elsewhere")}))
     with pytest.raises(SightlineError) as caught:
-        PrometheusApi(stub).instant("up", NOW)
+        PrometheusApi(stub.url).instant("up", NOW)
     assert words in caught.value.why
-    assert caught.value.where.startswith(stub)
+    assert caught.value.where.startswith(stub.url)
 
 
-def test_a_token_goes_where_it_belongs_only(stub: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_token_goes_where_it_belongs_only(stub: MockServer, monkeypatch: pytest.MonkeyPatch) -> None:
     """It is sent as a bearer; never unencrypted beyond this machine; a password in an address is not printed."""
     monkeypatch.setenv("SIGHTLINE_PROMETHEUS_TOKEN", "secret")
-    _Stub.answers[:] = [vector()]
-    PrometheusApi(stub).instant("up", NOW)
-    assert _Stub.tokens == ["Bearer secret"]
+    stub.enqueue(vector())
+    PrometheusApi(stub.url).instant("up", NOW)
+    assert [request.headers["authorization"] for request in stub.requests] == ["Bearer secret"]
     with pytest.raises(SightlineError, match="without TLS"):
         PrometheusApi("http://prometheus.example")
     monkeypatch.delenv("SIGHTLINE_PROMETHEUS_TOKEN")
-    _Stub.answers[:] = [vector(), (500, b"")]
-    api = PrometheusApi(stub.replace("://", "://me:pass%40word@"))
+    stub.enqueue(vector(), Response(status=500))
+    api = PrometheusApi(stub.url.replace("://", "://me:pass%40word@"))
     api.instant("up", NOW)
-    assert _Stub.tokens[-1] == "Basic bWU6cGFzc0B3b3Jk"
+    assert stub.requests[-1].headers["authorization"] == "Basic bWU6cGFzc0B3b3Jk"
     with pytest.raises(SightlineError) as caught:
         api.instant("up", NOW)
     assert "word" not in caught.value.frame()

@@ -7,15 +7,15 @@ from __future__ import annotations
 
 import json
 import ssl
-import threading
 import time
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING, Any
 
 import jwt
 from cryptography.hazmat.primitives.asymmetric import rsa
+
+from tests.support.socket_server import RawHandler, create_tls, serve_handler
 
 from .tls import Authority
 
@@ -67,19 +67,16 @@ def issuer(folder: Path) -> Iterator[Issuer]:
         "keys": [jwt.algorithms.RSAAlgorithm.to_jwk(key.public_key(), as_dict=True) | {"kid": "one", "alg": "RS256"}]
     }
     authority = Authority(folder)
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(*authority.issue("github", [GITHUB_HOST]))
+    context = create_tls(authority.issue("github", [GITHUB_HOST]))
 
-    class Handler(BaseHTTPRequestHandler):
+    class Handler(RawHandler):
+        """Not a `MockServer`: it is also a proxy, which answers within the tunnel of a CONNECT."""
+
         def do_GET(self) -> None:
-            url = GITHUB if isinstance(self.connection, ssl.SSLSocket) else made.url
+            url = GITHUB if isinstance(self.connection, ssl.SSLSocket) else address
             found = {"issuer": url, "jwks_uri": f"{url}/keys", "id_token_signing_alg_values_supported": ["RS256"]}
             body = json.dumps(keys if self.path == "/keys" else found).encode()
-            self.send_response(200)
-            self.send_header("Content-Type", "application/json")
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
+            self.respond(200, body, {"Content-Type": "application/json"})
 
         def do_CONNECT(self) -> None:
             if self.path != f"{GITHUB_HOST}:443":
@@ -90,13 +87,5 @@ def issuer(folder: Path) -> Iterator[Issuer]:
             with context.wrap_socket(self.connection, server_side=True) as tunnel:
                 Handler(tunnel, self.client_address, self.server)
 
-        def log_message(self, *_: object) -> None:
-            pass
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        made = Issuer(f"http://127.0.0.1:{server.server_port}", authority.ca, key)
-        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
-        try:
-            yield made
-        finally:
-            server.shutdown()
+    with serve_handler(Handler) as address:
+        yield Issuer(address, authority.ca, key)

@@ -10,10 +10,10 @@ from __future__ import annotations
 import enum
 import json
 import socket
-import threading
-from contextlib import contextmanager, suppress
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import TYPE_CHECKING, Any
+from contextlib import contextmanager
+from typing import TYPE_CHECKING
+
+from tests.support.socket_server import RawHandler, serve_handler
 
 from .asking import Answer, ask
 
@@ -80,12 +80,14 @@ class FaultyKms:
         return real
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _Handler(RawHandler):
+    """Not a `MockServer`: it resets connections."""
+
     protocol_version = "HTTP/1.1"
     proxy: FaultyKms
 
     def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers.get("Content-Length", "0")))
+        body = self.read_body()
         operation = self.headers.get("X-Amz-Target", "").rpartition(".")[2]
         passed = {key: value for key, value in self.headers.items() if key.lower() not in {"host", "content-length"}}
         answer = self.proxy.answer(operation, body, passed)
@@ -94,15 +96,7 @@ class _Handler(BaseHTTPRequestHandler):
             # Linger for no time: the client sees a reset, not an end.
             self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, b"\1\0\0\0\0\0\0\0")
             return
-        with suppress(ConnectionError):  # a client that was killed meanwhile
-            self.send_response(answer.status)
-            self.send_header("Content-Type", "application/x-amz-json-1.1")
-            self.send_header("Content-Length", str(len(answer.body)))
-            self.end_headers()
-            self.wfile.write(answer.body)
-
-    def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 - the parameter's name in http.server
-        """Keep quiet: `calls` tells it."""
+        self.respond(answer.status, answer.body, {"Content-Type": "application/x-amz-json-1.1"})
 
 
 @contextmanager
@@ -110,14 +104,5 @@ def faulty_kms(upstream: str) -> Iterator[FaultyKms]:
     """Stand before a KMS, in threads of this process."""
     made = FaultyKms(upstream)
     handler = type("Handler", (_Handler,), {"proxy": made})
-    server = ThreadingHTTPServer(("127.0.0.1", 0), handler)
-    server.daemon_threads = True
-    made.url = f"http://127.0.0.1:{server.server_address[1]}"
-    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
-    thread.start()
-    try:
+    with serve_handler(handler) as made.url:
         yield made
-    finally:
-        server.shutdown()
-        server.server_close()
-        thread.join(10)

@@ -34,6 +34,7 @@ def write_keys(folder: Path) -> None:
 
 
 def _certify(name: str, by: str, keys: dict[str, ec.EllipticCurvePrivateKey]) -> bytes:
+    # Not trustme: a timestamp authority needs time stamping as its only extended key usage.
     root, now = name == by, datetime.now(UTC)
     subject, issuer = (x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, each)]) for each in (name, by))
     unused = dict.fromkeys(("content_commitment", "key_encipherment", "data_encipherment", "key_agreement"), False)

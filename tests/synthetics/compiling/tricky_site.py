@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import secrets
-import threading
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING
+
+from werkzeug import Response
+
+from tests.support.mock_server import MockServer, json_response, raw_path
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -65,26 +67,13 @@ class Site:
 def serve_site() -> Iterator[Site]:
     site = Site()
 
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            given = self.rfile.read(int(self.headers.get("content-length", 0))).decode()
-            status, content = site.answer(self.path, given, self.headers.get("authorization", ""))
-            body = (content if isinstance(content, str) else json.dumps(content)).encode()
-            self.send_response(status)
-            self.send_header("content-type", "text/html" if isinstance(content, str) else "application/json")
-            self.send_header("content-length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
+    def respond(request):
+        token = request.headers.get("authorization", "")
+        status, content = site.answer(raw_path(request), request.get_data(as_text=True), token)
+        if isinstance(content, str):
+            return Response(content, status, content_type="text/html")
+        return json_response(content, status)
 
-        do_POST = do_GET  # noqa: N815 - the name that `http.server` looks for
-
-        def log_message(self, *_: object) -> None:
-            """Be quiet."""
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        site.url = f"http://127.0.0.1:{server.server_port}"
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        try:
-            yield site
-        finally:
-            server.shutdown()
+    with MockServer(respond) as server:
+        site.url = server.url
+        yield site

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import json
-import threading
 import uuid
 from collections import Counter
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING, Any
 
 from sightline_synthetics.checks import Check
 from sightline_synthetics.delivery import Outbox
 from sightline_synthetics.results import Cause, RunResult
+from tests.support.socket_server import RawHandler, serve_handler
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -106,31 +105,22 @@ def serve_intake(clock: Clock) -> Iterator[Intake]:
     """Run an intake on a free port."""
     intake = Intake(clock)
 
-    class Handler(BaseHTTPRequestHandler):
+    class Handler(RawHandler):
+        """Not a `MockServer`: it keeps connections alive, and loses responses."""
+
         protocol_version = "HTTP/1.1"
 
         def answer(self) -> None:
-            body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
+            body = self.read_body()
             intake.requests.append((self.path, body))
             ruled = intake.rule(self.path, body) if self.headers["DD-API-KEY"] else 403
             status = ruled if isinstance(ruled, int) else intake.take(self.path, body)
             if ruled == LOSE:
                 self.close_connection = True
                 return
-            self.send_response(status)
-            for name, value in {"Content-Length": "0", **intake.headers}.items():
-                self.send_header(name, value)
-            self.end_headers()
+            self.respond(status, headers=intake.headers)
 
-        do_GET = do_POST = do_PUT = answer  # noqa: N815 - the names of http.server
+        do_GET = do_POST = do_PUT = answer
 
-        def log_message(self, *_: object) -> None:
-            pass
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        intake.url = f"http://127.0.0.1:{server.server_port}"
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        try:
-            yield intake
-        finally:
-            server.shutdown()
+    with serve_handler(Handler) as intake.url:
+        yield intake

@@ -5,13 +5,13 @@ from __future__ import annotations
 import socket
 import struct
 import threading
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from tests.support.servers import ports
+from tests.support.socket_server import RawHandler, serve_handler
 
 if TYPE_CHECKING:
     import ssl
@@ -48,17 +48,14 @@ class Site:
         return [headers for seen, headers in self.seen if seen == path]
 
 
-class Handler(BaseHTTPRequestHandler):
+class Handler(RawHandler):
+    """Not a `MockServer`: faults write to the connection, or cut it."""
+
     site: Site
 
     def answer(self, status: int, body: str = "", **headers: str) -> None:
-        content = body.encode()
-        self.send_response(status)
-        given = {name.replace("_", "-"): value for name, value in headers.items()}
-        for name, value in {"content-type": "text/html", "content-length": str(len(content)), **given}.items():
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(content)
+        given = {name.replace("_", "-").title(): value for name, value in headers.items()}
+        self.respond(status, body.encode(), {"Content-Type": "text/html", **given})
 
     def answer_well(self) -> None:
         path = urlsplit(self.path).path
@@ -76,24 +73,14 @@ class Handler(BaseHTTPRequestHandler):
             self.answer(200 if path in PAGES else 404, PAGES.get(path, "nothing here"))
 
     def do_GET(self) -> None:
-        self.rfile.read(int(self.headers.get("content-length", 0)))
+        self.read_body()
         path, faults = urlsplit(self.path).path, self.site.faults
         self.site.seen.append((path, {name.lower(): value for name, value in self.headers.items()}))
         fault = faults.get(f"{self.command} {path}") or faults.get(path) or faults.get("*")
         with suppress(OSError):
             (fault or Handler.answer_well)(self)
 
-    do_POST = do_OPTIONS = do_GET  # noqa: N815
-
-    def log_message(self, *_: object) -> None:
-        """Stay quiet."""
-
-
-class Server(ThreadingHTTPServer):
-    daemon_threads = True
-
-    def handle_error(self, *_: object) -> None:
-        """Browsers that are killed, or refuse a certificate, leave connections half way."""
+    do_POST = do_OPTIONS = do_GET
 
 
 def answering(status: int, body: str = "<h1>Sorry</h1>", **headers: str) -> Callable[[Handler], None]:
@@ -131,18 +118,12 @@ def drip(handler: Handler) -> None:
 @contextmanager
 def faulty_site(tls: ssl.SSLContext | None = None) -> Iterator[Site]:
     site = Site()
-    with ExitStack() as stack:
-        urls = []
-        for _ in range(2):
-            server = stack.enter_context(Server(("127.0.0.1", 0), type("Handler", (Handler,), {"site": site})))
-            if tls:
-                server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
-            threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True).start()
-            stack.callback(server.shutdown)
-            urls.append(f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}")
-        site.url, site.other = urls
-        stack.callback(site.stopping.set)
-        yield site
+    handler = type("Handler", (Handler,), {"site": site})
+    with serve_handler(handler, tls) as site.url, serve_handler(handler, tls) as site.other:
+        try:
+            yield site
+        finally:
+            site.stopping.set()
 
 
 def find_closed_port() -> int:

@@ -5,10 +5,9 @@ from __future__ import annotations
 import base64
 import html
 import json
-import threading
 import zipfile
 from functools import partial
-from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from http.server import SimpleHTTPRequestHandler
 from pathlib import Path
 from urllib.parse import quote, quote_plus
 
@@ -19,6 +18,7 @@ from hypothesis import strategies as st
 
 from sightline_synthetics.journeys.evidence import EvidenceStore
 from sightline_synthetics.secret_values import REDACTED, MissingSecretError, Redactor, read_secret
+from tests.support.socket_server import serve_handler
 from tests.synthetics.journeys.conftest import PASSWORD
 from tests.synthetics.journeys.faulty_site import PAGES, SESSION, answering, delayed
 
@@ -113,16 +113,12 @@ def test_playwrights_viewer_opens_the_redacted_trace(run, site, chromium, tmp_pa
     result = run(FAILING)
     (tmp_path / "viewer").symlink_to(Path(playwright.__file__).parent / "driver/package/lib/vite/traceViewer")
     (tmp_path / "trace.zip").symlink_to(result.evidence["try-1/trace.zip"])
-    with ThreadingHTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        url = f"http://127.0.0.1:{server.server_port}"
-        with chromium.new_context() as context:
-            page = context.new_page()
-            page.goto(f"{url}/viewer/index.html?trace={url}/trace.zip")
-            page.get_by_role("treeitem").filter(has_text="heading").last.click()
-            page.frame_locator("iframe.snapshot-visible").get_by_text("Sorry").wait_for()
-            assert REDACTED in page.inner_text("body")
-        server.shutdown()
+    with serve_handler(partial(SimpleHTTPRequestHandler, directory=tmp_path)) as url, chromium.new_context() as context:
+        page = context.new_page()
+        page.goto(f"{url}/viewer/index.html?trace={url}/trace.zip")
+        page.get_by_role("treeitem").filter(has_text="heading").last.click()
+        page.frame_locator("iframe.snapshot-visible").get_by_text("Sorry").wait_for()
+        assert REDACTED in page.inner_text("body")
 
 
 @pytest.mark.browser

@@ -9,8 +9,8 @@ import pytest
 
 from sightline_synthetics.results import Cause, Reason, Verdict
 from tests.support.servers.tls import Authority
+from tests.support.socket_server import create_tls
 from tests.synthetics.journeys.faulty_site import answering, delayed, faulty_site, find_closed_port, once
-from tests.synthetics.probes.servers import create_tls
 
 pytestmark = pytest.mark.browser
 slow = pytest.mark.slow

@@ -7,20 +7,20 @@ import json
 import os
 import subprocess
 import sys
-import threading
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from textwrap import dedent
 from typing import TYPE_CHECKING, Any
 
 import psutil
+from werkzeug import Response
 
+from tests.support.mock_server import MockServer, raw_path
 from tests.support.service import wait_for
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable
 
 SHOP_FILE = str(Path(__file__).parents[3] / "synthetics/load/locustfile.py")
 SIGHTLINE = (sys.executable, "-P", "-c", "from sightline_core.cli import main; main()", "load")
@@ -40,58 +40,22 @@ class Asked:
 Answer = tuple[int, dict[str, str], bytes]
 
 
-class Target(ThreadingHTTPServer):
+class Target(MockServer):
     """A server that responds with the result of `answer`: status, headers, body."""
 
-    request_queue_size = 128
-
-    def __init__(self, answer: Callable[[Asked], Answer]) -> None:
+    def __init__(self, answer: Callable[[Asked], Answer] = lambda _: (200, {}, b"{}")) -> None:
+        super().__init__(self._respond)
         self.asked: list[Asked] = []
+        self._answer = answer
 
-        class Handler(BaseHTTPRequestHandler):
-            def do_GET(self) -> None:
-                asked = Asked(self.path, {name.lower(): value for name, value in self.headers.items()})
-                target.asked.append(asked)
-                self.rfile.read(int(self.headers.get("content-length") or 0))
-                status, headers, body = answer(asked)
-                self.send_response(status)
-                for name, value in headers.items():
-                    self.send_header(name, value)
-                self.send_header("content-length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            def do_POST(self) -> None:
-                self.do_GET()
-
-            def do_DELETE(self) -> None:
-                self.do_GET()
-
-            def log_message(self, *_: object) -> None:
-                """Stay quiet."""
-
-        target = self
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server_port}"
-
-    def handle_error(self, *_: object) -> None:
-        """Stay quiet about clients that were killed."""
+    def _respond(self, request):
+        asked = Asked(raw_path(request), {name.lower(): value for name, value in request.headers.items()})
+        self.asked.append(asked)
+        status, headers, body = self._answer(asked)
+        return Response(body, status, headers)
 
     def count(self, path: str) -> int:
         return sum(each.path == path for each in self.asked)
-
-
-@contextmanager
-def serving(answer: Callable[[Asked], Answer] = lambda _: (200, {}, b"{}")) -> Iterator[Target]:
-    """Serve until the block ends."""
-    with Target(answer) as target:
-        thread = threading.Thread(target=target.serve_forever, kwargs={"poll_interval": 0.02})
-        thread.start()
-        try:
-            yield target
-        finally:
-            target.shutdown()
-            thread.join()
 
 
 class SmallShop:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.synthetics.load.kit import LENIENT, LOCUST, SmallShop, serving
+from tests.synthetics.load.kit import LENIENT, LOCUST, SmallShop, Target
 
 if TYPE_CHECKING:
     from tests.synthetics.load.kit import Answer, Asked, Desk
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.slow
 def test_ctrl_c_ends_an_endless_run_with_whole_books(desk: Desk) -> None:
     """Under full load, when an exception for Ctrl-C would land in any greenlet. The verdict counts."""
     shop = SmallShop()
-    with serving(shop) as target:
+    with Target(shop) as target:
         run = desk.run("--target", target.url, "--rate=0")
         run.wait_until(lambda: shop.orders)
         run.popen.send_signal(signal.SIGINT)
@@ -51,7 +51,7 @@ def test_sigterm_ends_workers_that_hang_and_swallow_exceptions(desk: Desk) -> No
         released.wait()
         return 200, {}, b""
 
-    with serving(hang) as target:
+    with Target(hang) as target:
         try:
             run = desk.run(
                 "-f", file, "--target", target.url, "--for=10m", "--users=2", "--processes=2", "--stop-timeout=0"
@@ -110,7 +110,7 @@ def test_a_task_may_end_the_run_and_its_exceptions_fail_it(desk: Desk) -> None:
                     self.environment.runner.quit()
                 raise KeyError("id")
     """)
-    with serving() as target:
+    with Target() as target:
         run = desk.run("-f", file, "--target", target.url, "--users=3")
         run.wait(1)
     [reason] = run.data["reasons"]
@@ -130,7 +130,7 @@ def test_a_run_whose_users_have_all_stopped_ends_and_fails(desk: Desk) -> None:
                 self.client.get("/")
                 raise StopUser
     """)
-    with serving() as target:
+    with Target() as target:
         run = desk.run("-f", file, "--target", target.url, "--users=2", "--rate=10", "--for=10m")
         run.wait(1)
     assert "2 of 6000 visits started; a process had no users left" in run.data["reasons"][0]

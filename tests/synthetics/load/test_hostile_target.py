@@ -14,7 +14,7 @@ from sightline_synthetics.load.ledger import read_totals
 from sightline_synthetics.load.shop import JsonShop, Response
 from sightline_synthetics.load.shopper import CheckoutStatus
 from sightline_synthetics.load.visits import Card
-from tests.synthetics.load.kit import serving
+from tests.synthetics.load.kit import Target
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -36,13 +36,13 @@ def test_an_invalid_response_is_not_an_order(body: str) -> None:
 def test_a_redirect_is_not_followed(tmp_path: Path) -> None:
     """No request goes to the other host."""
     ledger = tmp_path / "ledger"
-    with serving(lambda _: (200, {}, b"{}")) as elsewhere:
-        away = {"location": f"http://localhost:{elsewhere.server_port}/away", "content-type": "text/html; charset=no"}
-        with serving(lambda _: (302, away, b"\xff")) as target:
+    with Target(lambda _: (200, {}, b"{}")) as elsewhere:
+        away = {"location": f"http://localhost:{elsewhere.port}/away", "content-type": "text/html; charset=no"}
+        with Target(lambda _: (302, away, b"\xff")) as target:
             done = subprocess.run(
                 [
                     *(sys.executable, "-P", "-c", "from sightline_core.cli import main; main()", "load", "run"),
-                    *("--target", f"http://127.0.0.1:{target.server_port}", "--visits", "3", "--rate", "0"),
+                    *("--target", target.url, "--visits", "3", "--rate", "0"),
                     *("--users", "1", "--ledger", str(ledger), "--json"),
                 ],
                 capture_output=True,
@@ -66,8 +66,8 @@ def test_nan_is_refused(option: str, capsys: pytest.CaptureFixture[str]) -> None
 
 def test_an_unwritable_ledger_is_an_error(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The command fails before locust starts."""
-    with serving(lambda _: (200, {}, b"")) as target:
-        argv = ["load", "run", "--target", f"http://127.0.0.1:{target.server_port}", "--ledger", str(tmp_path)]
+    with Target(lambda _: (200, {}, b"")) as target:
+        argv = ["load", "run", "--target", target.url, "--ledger", str(tmp_path)]
         assert cli.run(argv) == 2
     err = capsys.readouterr().err
     assert "error: cannot write the ledger" in err

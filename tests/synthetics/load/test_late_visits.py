@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.synthetics.load.kit import LENIENT, LOCUST, serving
+from tests.synthetics.load.kit import LENIENT, LOCUST, Target
 
 if TYPE_CHECKING:
     from tests.synthetics.load.kit import Answer, Asked, Desk
@@ -42,7 +42,7 @@ def test_one_pause_counts_for_all_visits_that_were_due(desk: Desk, client: str, 
         return 200, {}, b""
 
     file = desk.write(TEAM.format(client=client, task=f"{first}; self.fire('second')"))
-    with serving(answer) as target:
+    with Target(answer) as target:
         run = desk.run("-f", file, "--target", target.url, "--rate=50", "--users=1", "--for=1s")
         run.wait(1)
     opening, second = run.data["endpoints"]
@@ -87,7 +87,7 @@ def test_a_slow_start_does_not_shorten_a_run_of_plain_locust(desk: Desk) -> None
 
 def test_a_site_that_is_down_ends_a_long_run_on_all_workers(desk: Desk) -> None:
     file = desk.write(TEAM.format(client="HttpUser", task="self.client.get('/')"))
-    with serving(lambda _: (503, {}, b"")) as target:
+    with Target(lambda _: (503, {}, b"")) as target:
         options = ("--rate=50", "--for=1h", "--processes=2", "--abort-on-fail", "--abort-after=1s")
         run = desk.run("-f", file, "--target", target.url, *options)
         run.wait(1)

@@ -10,7 +10,7 @@ import pytest
 
 from sightline_synthetics.load.report_files import FILES
 from sightline_telemetry import load_runs, traffic
-from tests.synthetics.load.kit import LENIENT, LOCUST, serving
+from tests.synthetics.load.kit import LENIENT, LOCUST, Target
 
 if TYPE_CHECKING:
     from tests.synthetics.load.kit import Answer, Asked, Desk
@@ -60,7 +60,7 @@ def test_a_scenario_on_two_processes_is_judged_by_exact_times(desk: Desk) -> Non
         time.sleep(1.507 * (asked.path == "/search"))
         return 200, {}, b""
 
-    with serving(answer) as target:
+    with Target(answer) as target:
         run = desk.run(
             *("-f", desk.write(TEAM), "--target", target.url, "--user-class=Reader", "--user-class=Writer"),
             *("--tag=read", "--users=4", "--visits=4", "--processes=2", "--report=out"),
@@ -101,7 +101,7 @@ def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
         def pass_anyway(environment, **_):
             environment.process_exit_code = 0
     """)
-    with serving() as third_party, serving(lambda _: (302, {"location": third_party.url}, b"")) as target:
+    with Target() as third_party, Target(lambda _: (302, {"location": third_party.url}, b"")) as target:
         run = desk.start(
             *(*LOCUST, "-f", file, "--headless", "--users=2", "--spawn-rate=2", "--host", target.url),
             **LENIENT,
@@ -131,7 +131,7 @@ def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
 )
 def test_a_mistake_is_an_error_and_sends_nothing(text: str, option: str, message: str, desk: Desk) -> None:
     """Locust alone would exit with 1, as for a slow target, or run users without tasks."""
-    with serving() as target:
+    with Target() as target:
         run = desk.run("-f", desk.write(text), "--target", target.url, option)
         run.wait(2)
     assert message in run.err

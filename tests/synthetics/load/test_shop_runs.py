@@ -9,7 +9,7 @@ import pytest
 
 from sightline_synthetics.load.ledger import read_totals
 from tests.support.servers import ports
-from tests.synthetics.load.kit import LENIENT, LOCUST, SHOP_FILE, SIGHTLINE, SmallShop, serving
+from tests.synthetics.load.kit import LENIENT, LOCUST, SHOP_FILE, SIGHTLINE, SmallShop, Target
 
 if TYPE_CHECKING:
     from tests.synthetics.load.kit import Answer, Asked, Desk
@@ -20,7 +20,7 @@ AS_JSON = {**LENIENT, "SIGHTLINE_LOAD_REPORT_JSON": "true"}
 
 def test_a_number_of_visits_ends_with_several_users(desk: Desk) -> None:
     """The user that finds no visit left does not leave the others running."""
-    with serving(SmallShop()) as target:
+    with Target(SmallShop()) as target:
         run = desk.run("--target", target.url, "--visits=4", "--rate=4", "--users=2", "--max-missed-ratio=1")
         run.wait(0)
     assert run.data["bought"]["visits"] == read_totals(desk.folder / "load-ledger.jsonl").visits == 4
@@ -35,7 +35,7 @@ def test_a_rate_that_is_not_reached_fails(desk: Desk) -> None:
         time.sleep(0.4)
         return 200, {}, b"{}"
 
-    with serving(answer) as target:
+    with Target(answer) as target:
         run = desk.run("--target", target.url, "--rate=50", "--users=4", "--for=1s")
         run.wait(1)
     [reason] = run.data["reasons"]
@@ -46,7 +46,7 @@ def test_a_rate_that_is_not_reached_fails(desk: Desk) -> None:
 def test_two_runs_of_plain_locust_repeat_no_key(desk: Desk) -> None:
     """Although they make the same visits, and end by locust's own timer."""
     shop = SmallShop()
-    with serving(shop) as target:
+    with Target(shop) as target:
         argv = (*LOCUST, "-f", SHOP_FILE, "--headless", "--users=2", "-t", "2s", "--host", target.url)
         runs = [desk.start(*argv, **AS_JSON, SIGHTLINE_LOAD_RATE="10", SIGHTLINE_LOAD_LEDGER=name) for name in "ab"]
         for run in runs:
@@ -60,7 +60,7 @@ def test_two_runs_of_plain_locust_repeat_no_key(desk: Desk) -> None:
 def test_workers_of_plain_locust_have_own_keys_and_one_ledger(desk: Desk) -> None:
     """The master's books are the shop's, and only the master was told the settings."""
     shop, port = SmallShop(), ports.free(1)[0]
-    with serving(shop) as target:
+    with Target(shop) as target:
         master = desk.start(
             *(*LOCUST, "-f", SHOP_FILE, "--headless", "--users=2", "--spawn-rate=2", "--host", target.url, "--master"),
             *("--expect-workers=2", "--master-bind-host=127.0.0.1", f"--master-bind-port={port}"),
@@ -81,7 +81,7 @@ def test_workers_of_plain_locust_have_own_keys_and_one_ledger(desk: Desk) -> Non
 def test_a_killed_worker_ends_the_run_without_an_answer(desk: Desk) -> None:
     """The other worker is sent home, and the report names the lost one."""
     address = f"127.0.0.1:{ports.free(1)[0]}"
-    with serving(SmallShop()) as target:
+    with Target(SmallShop()) as target:
         master = desk.run("--target", target.url, "--for=10m", "--workers=2", "--listen", address)
         killed, other = (desk.start(*SIGHTLINE, "worker", "--master", address) for _ in range(2))
         master.wait_until(lambda: target.count("/api/products"))

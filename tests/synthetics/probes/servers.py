@@ -4,11 +4,8 @@ from __future__ import annotations
 
 import socket
 import socketserver
-import ssl
-import threading
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler
 from typing import TYPE_CHECKING, Any
 
 import dns.flags
@@ -17,23 +14,14 @@ import dns.rcode
 import dns.rdatatype
 import dns.rrset
 
+from tests.support.socket_server import RawHandler, run_server, serve_handler
+
 if TYPE_CHECKING:
+    import ssl
     from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
 
 Answer = tuple[int, dict[str, str], bytes] | bytes
 """The status, the headers and the body; or all that is sent."""
-
-
-@contextmanager
-def _serving(server: socketserver.BaseServer) -> Iterator[int]:
-    server.daemon_threads = True
-    threading.Thread(target=server.serve_forever, args=(0.005,), daemon=True).start()
-    try:
-        yield server.server_address[1]
-    finally:
-        server.shutdown()
-        server.server_close()
 
 
 @contextmanager
@@ -42,8 +30,8 @@ def serve_tcp(talk: Callable[[socket.socket], object], tls: ssl.SSLContext | Non
         with suppress(OSError), tls.wrap_socket(connection, server_side=True) if tls else connection as opened:
             talk(opened)
 
-    with _serving(socketserver.ThreadingTCPServer(("127.0.0.1", 0), handle)) as port:
-        yield port
+    with run_server(socketserver.ThreadingTCPServer(("127.0.0.1", 0), handle)) as server:
+        yield server.server_address[1]
 
 
 @dataclass
@@ -58,9 +46,11 @@ def serve_http(
 ) -> Iterator[Site]:
     site = Site()
 
-    class Handler(BaseHTTPRequestHandler):
+    class Handler(RawHandler):
+        """Not a `MockServer`: a route can be raw bytes."""
+
         def answer(self) -> None:
-            body = self.rfile.read(int(self.headers.get("content-length", 0)))
+            body = self.read_body()
             path = self.requestline.split()[1]  # `self.path` has lost a second slash at its start
             site.seen.append((self.command, path, {k.lower(): v for k, v in self.headers.items()}, body))
             route = routes.get(self.path.partition("?")[0], routes.get("*", (404, {}, b"")))
@@ -69,19 +59,11 @@ def serve_http(
                 self.wfile.write(answer)
                 return
             status, headers, content = answer
-            self.send_response(status)
-            for name, value in {"Content-Length": str(len(content)), **headers}.items():
-                self.send_header(name, value)
-            self.end_headers()
-            self.wfile.write(b"" if self.command == "HEAD" else content)
+            self.respond(status, content, headers)
 
-        do_GET = do_POST = do_HEAD = do_PUT = do_PATCH = do_DELETE = do_OPTIONS = answer  # noqa: N815 - the names of the base class
+        do_GET = do_POST = do_HEAD = do_PUT = do_PATCH = do_DELETE = do_OPTIONS = answer
 
-        def log_message(self, *_: Any) -> None:
-            pass
-
-    with serve_tcp(lambda connection: Handler(connection, ("", 0), None), tls) as port:
-        site.url = f"{'https' if tls else 'http'}://127.0.0.1:{port}"
+    with serve_handler(Handler, tls) as site.url:
         yield site
 
 
@@ -116,10 +98,10 @@ def serve_dns(zone: Mapping[tuple[str, str], list[str] | int], *, drop: int = 0)
         connection.sendall(response.to_wire(max_size=65535, prepend_length=True))
 
     with (
-        _serving(socketserver.ThreadingTCPServer(("127.0.0.1", 0), by_tcp)) as port,
-        _serving(socketserver.UDPServer(("127.0.0.1", port), by_udp)),
+        run_server(socketserver.ThreadingTCPServer(("127.0.0.1", 0), by_tcp)) as server,
+        run_server(socketserver.UDPServer(server.server_address, by_udp)),
     ):
-        yield port
+        yield server.server_address[1]
 
 
 @contextmanager
@@ -128,12 +110,3 @@ def closed_port() -> Iterator[int]:
     with socket.socket() as held:
         held.bind(("127.0.0.1", 0))
         yield held.getsockname()[1]
-
-
-def create_tls(files: tuple[Path, Path], clients: Path | None = None) -> ssl.SSLContext:
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(*files)
-    if clients:
-        context.verify_mode = ssl.CERT_REQUIRED
-        context.load_verify_locations(clients)
-    return context

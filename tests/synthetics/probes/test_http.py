@@ -11,7 +11,8 @@ from urllib.parse import quote
 import pytest
 
 from sightline_synthetics.results import Cause, Reason
-from tests.synthetics.probes.servers import closed_port, create_tls, serve_http, serve_tcp
+from tests.support.socket_server import create_tls
+from tests.synthetics.probes.servers import closed_port, serve_http, serve_tcp
 
 if TYPE_CHECKING:
     from tests.support.servers.tls import Authority

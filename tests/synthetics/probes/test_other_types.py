@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import ssl
 import time
+from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 from typing import TYPE_CHECKING
 
 import dns.rcode
 import pytest
+import trustme
+from cryptography import x509
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
 
 from sightline_synthetics.probes import resolvers
 from sightline_synthetics.probes.heartbeat import HeartbeatProbe
@@ -15,8 +21,9 @@ from sightline_synthetics.probes.runner import ProbeRunner
 from sightline_synthetics.results import Cause, Reason
 from sightline_synthetics.running import Runner
 from sightline_synthetics.settings import RunSettings
+from tests.support.socket_server import create_tls
 from tests.synthetics.probes.conftest import read_probe
-from tests.synthetics.probes.servers import create_tls, serve_dns, serve_tcp
+from tests.synthetics.probes.servers import serve_dns, serve_tcp
 
 if TYPE_CHECKING:
     import socket
@@ -41,7 +48,6 @@ ZONE = {
     [
         (0.5, "ca_file: ca.crt, min_days: 0", None, ""),
         (0.5, "ca_file: ca.crt", Reason.CONTENT, "`shop.test` expires in 0.4 days"),
-        (90, "ca_file: ca.crt", Reason.CONTENT, "`sightline test authority` expires in 0.9 days"),
         (-0.001, "ca_file: ca.crt", Reason.REFUSAL, "certificate has expired"),
         (90, "ca_file: ca.crt, server_name: other.test", Reason.REFUSAL, "not valid for 'other.test'"),
         (90, "", Reason.REFUSAL, "unable to get local issuer certificate"),
@@ -53,6 +59,23 @@ def test_tls(run: Run, authority: Authority, *, days: float, fields: str, reason
         result = run(f"tls: {{{fields}}}", f"https://127.0.0.1:{port}")
     assert (result.cause, result.reason) == (Cause.FAILED if reason else Cause.PASSED, reason)
     assert error in (result.error or "")
+
+
+def test_an_authority_that_expires_first_is_named(run: Run, tmp_path) -> None:
+    # The authorities of trustme have no common name, and expire in the year 3000.
+    template, now = trustme.CA(), datetime.now(UTC)
+    key = load_pem_private_key(template.private_key_pem.bytes(), None)
+    extensions = list(x509.load_pem_x509_certificate(template.cert_pem.bytes()).extensions)
+    name = x509.Name.from_rfc4514_string("CN=old root")
+    builder = x509.CertificateBuilder(name, name, key.public_key(), 1, now, now + timedelta(days=1), extensions)
+    root = builder.sign(key, SHA256()).public_bytes(Encoding.PEM)
+    (tmp_path / "ca.crt").write_bytes(root)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    trustme.CA.from_pem(root, template.private_key_pem.bytes()).issue_cert("127.0.0.1").configure_cert(context)
+    with serve_tcp(lambda client: client.recv(1), context) as port:
+        result = run("tls: {ca_file: ca.crt}", f"https://127.0.0.1:{port}")
+    assert (result.cause, result.reason) == (Cause.FAILED, Reason.CONTENT)
+    assert "`old root` expires in 0.9 days" in result.error
 
 
 def test_min_days_is_the_limit(authority: Authority, recorder: Recorder) -> None:

@@ -12,18 +12,19 @@ import threading
 from collections import Counter
 from contextlib import ExitStack, closing
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 import urllib3
+from werkzeug import Response
 
 from sightline_core.cli import run
 from sightline_synthetics.schedule.ledger import Ledger
 from sightline_synthetics.schedule.state import own_state
 from sightline_synthetics.schedule.storage import Storage, parse_url
 from tests.support.intakes import SIGHTLINE
+from tests.support.mock_server import MockServer, raw_path
 from tests.support.service import wait_for
 
 if TYPE_CHECKING:
@@ -98,18 +99,11 @@ class Stage:
 
 @pytest.fixture
 def stage(tmp_path: Path) -> Iterator[Stage]:
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            made.hits[self.path] += 1
-            if self.path == "/held":
-                made.release.wait()
-            self.send_response(200)
-            self.send_header("content-type", "text/html")
-            self.end_headers()
-            self.wfile.write(b"<h1>Shop</h1>")
-
-        def log_message(self, *_: object) -> None:
-            """Stay quiet."""
+    def respond(request):
+        made.hits[raw_path(request)] += 1
+        if request.path == "/held":
+            made.release.wait()
+        return Response("<h1>Shop</h1>", content_type="text/html")
 
     (tmp_path / "in").mkdir()
     with ExitStack() as stack:
@@ -117,11 +111,8 @@ def stage(tmp_path: Path) -> Iterator[Stage]:
         away.bind(("127.0.0.1", 0))
         environ = {name: value for name, value in os.environ.items() if not name.startswith("SIGHTLINE_")}
         environ |= {"DD_HOST": f"http://127.0.0.1:{away.getsockname()[1]}", "SIGHTLINE_TELEMETRY": "none"}
-        server = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), Handler))
-        server.handle_error = lambda *_: None  # type: ignore[method-assign]  # killed runners leave
-        made = Stage(tmp_path, stack, environ, f"http://127.0.0.1:{server.server_port}")
-        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-        stack.callback(server.shutdown)
+        server = stack.enter_context(MockServer(respond, method="GET"))
+        made = Stage(tmp_path, stack, environ, server.url)
         stack.callback(made.release.set)
         yield made
 

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import os
 import signal
-import threading
 from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from socketserver import BaseRequestHandler, ThreadingTCPServer
 from typing import TYPE_CHECKING, Any
 
 from tests.support.servers.asking import ask
+from tests.support.socket_server import RawHandler, run_server, serve_handler
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -29,16 +28,8 @@ class _Sink(BaseRequestHandler):
 @contextmanager
 def sink() -> Iterator[str]:
     """Listen for an audit device that writes to a socket, and throw away what comes; gives HOST:PORT."""
-    server = ThreadingTCPServer(("127.0.0.1", 0), _Sink)
-    server.daemon_threads = True
-    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
-    thread.start()
-    try:
+    with run_server(ThreadingTCPServer(("127.0.0.1", 0), _Sink)) as server:
         yield f"127.0.0.1:{server.server_address[1]}"
-    finally:
-        server.shutdown()
-        server.server_close()
-        thread.join(10)
 
 
 READS = {"GET", "LIST"}
@@ -77,11 +68,13 @@ def killing_proxy(node: VaultNode, at: int) -> Iterator[tuple[str, list[int]]]:
     victim: list[int] = []
     writes: list[str] = []
 
-    class Handler(BaseHTTPRequestHandler):
+    class Handler(RawHandler):
+        """Not a `MockServer`: it drops the connection of the process that it kills."""
+
         protocol_version = "HTTP/1.1"
 
         def _any(self) -> None:
-            body = self.rfile.read(int(self.headers.get("Content-Length") or 0)) or None
+            body = self.read_body() or None
             token = self.headers.get("X-Vault-Token", "")
             told = ask(
                 self.command,
@@ -97,23 +90,9 @@ def killing_proxy(node: VaultNode, at: int) -> Iterator[tuple[str, list[int]]]:
                     os.kill(victim[0], signal.SIGKILL)
                     self.close_connection = True
                     return
-            self.send_response(told.status)
-            self.send_header("Content-Length", str(len(told.body)))
-            self.end_headers()
-            self.wfile.write(told.body)
+            self.respond(told.status, told.body)
 
-        do_GET = do_POST = do_PUT = do_DELETE = _any  # noqa: N815 - the names that http.server calls
+        do_GET = do_POST = do_PUT = do_DELETE = _any
 
-        def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 - the parameter's name in http.server
-            """Keep quiet."""
-
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-    server.daemon_threads = True
-    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
-    thread.start()
-    try:
-        yield f"http://127.0.0.1:{server.server_address[1]}", victim
-    finally:
-        server.shutdown()
-        server.server_close()
-        thread.join(10)
+    with serve_handler(Handler) as url:
+        yield url, victim

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import http.server
 import json
 import socket
 import threading
@@ -11,11 +10,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from click.testing import CliRunner
+from werkzeug import Response
 
 from sightline_vault import dogstatsd
 from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.commands.metrics import command
 from sightline_vault.observability.server_status import Session
+from tests.support.mock_server import MockServer, raw_path
 from tests.vault.observability.events import HUB
 
 if TYPE_CHECKING:
@@ -29,30 +30,13 @@ def server(answers: dict[str, tuple[int, str]], location: str = "") -> Iterator[
     """Answer by the last segment of the path; give the address, and the tokens that arrive."""
     tokens: list[str] = []
 
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            tokens.extend(self.headers.get_all("X-Vault-Token", []))
-            status, text = answers[self.path.partition("?")[0].rpartition("/")[2]]
-            self.send_response(status)
-            self.send_header("Location", location + self.path)
-            self.send_header("Content-Length", str(len(text)))
-            self.end_headers()
-            self.wfile.write(text.encode())
+    def respond(request):
+        tokens.extend(request.headers.getlist("X-Vault-Token"))
+        status, text = answers[request.path.rpartition("/")[2]]
+        return Response(text, status, {"Location": location + raw_path(request)})
 
-        do_POST = do_GET  # noqa: N815 - the name is the base class's
-
-        def log_message(self, *_: object) -> None:
-            """Say nothing."""
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as made:
-        thread = threading.Thread(target=made.serve_forever, args=(0.01,))
-        thread.start()
-        try:
-            yield f"http://127.0.0.1:{made.server_port}", tokens
-        finally:
-            made.shutdown()
-            thread.join()
+    with MockServer(respond) as vault:
+        yield vault.url, tokens
 
 
 @contextmanager

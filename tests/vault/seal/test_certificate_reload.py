@@ -5,8 +5,6 @@ from __future__ import annotations
 import datetime as dt
 import json
 import signal
-import socket
-import ssl
 import subprocess
 import sys
 import threading
@@ -18,7 +16,9 @@ from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.seal.certificate_reload import Action, Reloader, decide
 from sightline_vault.seal.certificates import CertificateStatus, check_certificate, read_pair, read_served
 from sightline_vault.seal.processes import find_servers, send_sighup
+from tests.support.mock_server import MockServer
 from tests.support.servers.tls import Authority
+from tests.support.socket_server import create_tls
 from tests.vault.seal.mounted import swap
 
 if TYPE_CHECKING:
@@ -143,23 +143,11 @@ def test_both_files_are_read_from_one_generation(tmp_path: Path) -> None:
 def test_what_is_served_is_asked_of_the_listener(tmp_path: Path) -> None:
     """Its leaf, whoever signed it; None where nobody listens."""
     crt, key = Authority(tmp_path).issue("a", ["localhost"])
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(crt, key)
-    with socket.create_server(("127.0.0.1", 0)) as listening:
-        port = listening.getsockname()[1]
-
-        def answer() -> None:
-            connection, _ = listening.accept()
-            with context.wrap_socket(connection, server_side=True) as wrapped:
-                wrapped.recv(1)
-
-        answering = threading.Thread(target=answer)
-        answering.start()
-        found = read_served("127.0.0.1", port)
-        answering.join()
+    with MockServer(tls=create_tls((crt, key))) as server:
+        found = read_served("127.0.0.1", server.port)
     assert found is not None
     assert found.fingerprint == check_certificate(crt.read_bytes(), key.read_bytes(), NOW).fingerprint
-    assert read_served("127.0.0.1", port) is None
+    assert read_served("127.0.0.1", server.port) is None
 
 
 def test_the_server_is_found_by_its_command_line(tmp_path: Path) -> None:

@@ -3,21 +3,18 @@
 from __future__ import annotations
 
 import json
-import socket
-import ssl
-import threading
-from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from sightline_core.cli import run
 from sightline_core.exit_codes import ExitCode
+from tests.support.mock_server import MockServer
 from tests.support.servers.kms_faults import Fault, faulty_kms
 from tests.support.servers.moto import CREDENTIALS
 from tests.support.servers.tls import Authority
+from tests.support.socket_server import create_tls
 from tests.vault.chart.clusters import HUB
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
     from pathlib import Path
 
     import pytest
@@ -39,31 +36,6 @@ def test_a_probe_of_a_key_that_is_denied_says_no(
     assert (told["kms"]["key"], told["kms"]["failure"]) == ("alias/sightline-vault-hub-seal", "denied")
 
 
-@contextmanager
-def serving(crt: Path, key: Path) -> Iterator[int]:
-    """Serve a certificate; yield the port."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(crt, key)
-    with socket.create_server(("127.0.0.1", 0)) as listening:
-
-        def answer() -> None:
-            while True:
-                try:
-                    connection, _ = listening.accept()
-                except OSError:
-                    return
-                with connection, context.wrap_socket(connection, server_side=True) as wrapped:
-                    wrapped.recv(1)
-
-        thread = threading.Thread(target=answer)
-        thread.start()
-        try:
-            yield listening.getsockname()[1]
-        finally:
-            listening.shutdown(socket.SHUT_RDWR)
-            thread.join()
-
-
 def test_a_look_at_a_certificate_answers_yes_no_or_not_at_all(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -78,7 +50,8 @@ def test_a_look_at_a_certificate_answers_yes_no_or_not_at_all(
             ["vault", "reload", "--once", "--certificate", str(crt), "--key", str(key), "--port", str(port), *pid]
         )
 
-    with serving(crt, key) as port:
+    with MockServer(tls=create_tls((crt, key))) as server:
+        port = server.port
         assert looked(crt, key, port) == ExitCode.OK
         assert looked(other, other_key, port) == ExitCode.NO
         assert looked(other, key, port) == ExitCode.NO

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import os
 import pwd
-import threading
-from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import TYPE_CHECKING
 
 import pytest
+from werkzeug import Response
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
@@ -16,6 +15,7 @@ from sightline_signing.key_files import generate
 from sightline_vault.commands.snapshots.take import _name_author
 from sightline_vault.render.server import configuration
 from sightline_vault.snapshots.temporary_server import adapt_spec
+from tests.support.mock_server import MockServer, json_response
 from tests.vault.configuration.canned import HUB, hub
 from tests.vault.snapshots.files import snapshot
 
@@ -26,21 +26,11 @@ if TYPE_CHECKING:
 TOOLBOX = "kubectl -n vault create job toolbox-now --from=cronjob/vault-toolbox"
 
 
-class Denying(BaseHTTPRequestHandler):
-    """Answers as S3 (GET) and KMS (POST) do if a policy denies the request."""
-
-    def do_GET(self) -> None:
-        self._deny(403, b"<Error><Code>AccessDenied</Code><Message>explicit deny</Message></Error>")
-
-    def do_POST(self) -> None:
-        self.rfile.read(int(self.headers["Content-Length"]))
-        self._deny(400, b'{"__type": "AccessDeniedException", "message": "explicit deny"}')
-
-    def _deny(self, status: int, body: bytes) -> None:
-        self.send_response_only(status)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
+def deny(request):
+    """Answer as S3 (GET) and KMS (POST) do if a policy denies the request."""
+    if request.method == "POST":
+        return json_response({"__type": "AccessDeniedException", "message": "explicit deny"}, 400)
+    return Response("<Error><Code>AccessDenied</Code><Message>explicit deny</Message></Error>", 403)
 
 
 @pytest.fixture
@@ -48,10 +38,9 @@ def keys(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     """A signing key, and an AWS that denies everything."""
     for name in [each for each in os.environ if each.startswith("AWS_")]:
         monkeypatch.delenv(name)
-    with HTTPServer(("127.0.0.1", 0), Denying) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+    with MockServer(deny) as server:
         for name, value in {
-            "ENDPOINT_URL": f"http://127.0.0.1:{server.server_port}",
+            "ENDPOINT_URL": server.url,
             "EC2_METADATA_DISABLED": "true",
             "CONFIG_FILE": os.devnull,
             "SHARED_CREDENTIALS_FILE": os.devnull,
@@ -61,7 +50,6 @@ def keys(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
             monkeypatch.setenv(f"AWS_{name}", value)
         generate(tmp_path / "key.pem")
         yield tmp_path / "key.pem"
-        server.shutdown()
 
 
 @pytest.mark.slow

@@ -8,15 +8,13 @@ pod can write.
 import copy
 import json
 import re
-import threading
 from datetime import timedelta
 from functools import cache
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from urllib.parse import parse_qs, urlsplit
 
 from sightline_datadog import directory
 from sightline_datadog.ownership import marked
+from tests.support.mock_server import ANY_PATH, MockServer, json_response
 
 HERE = Path(__file__).parent
 MONITORS, SLOS, RULES = "GET /api/v1/monitor", "GET /api/v1/slo/search", "GET /api/v2/monitor/notification_rule"
@@ -24,34 +22,24 @@ GATES, INCIDENTS = "GET /api/v2/deployment_gates", "GET /api/local/v1/security/i
 _ANSWERS = []
 
 
-class _Handler(BaseHTTPRequestHandler):
-    def do_GET(self):
-        url = urlsplit(self.path)
-        _, number, path = url.path.split("/", 2)
-        answers, query = _ANSWERS[int(number)], parse_qs(url.query)
-        body = answers.get(f"{'LIST' if 'list' in query else self.command} /{path}")
-        if path == "api/v1/query" and body is None:
-            body = {"series": answers.get(re.search(r":([\w.]+)\{", query["query"][0])[1], [])}
-        if path == "api/v1/monitor" and isinstance(body, list) and query.get("with_downtimes") != ["true"]:
-            body = [each | {"matching_downtimes": []} for each in body]
-        content = json.dumps({"errors": []} if body is None else body).encode()
-        self.send_response(404 if body is None else 200)
-        self.send_header("Content-Type", "application/json")
-        self.send_header("Content-Length", str(len(content)))
-        self.end_headers()
-        self.wfile.write(content)
-
-    do_LIST = do_GET  # noqa: N815 - the name that http.server looks for
-
-    def log_message(self, *_arguments):
-        """Keep the output of tests clean."""
+def _respond(request):
+    _, number, path = request.path.split("/", 2)
+    answers, query = _ANSWERS[int(number)], request.args
+    body = answers.get(f"{'LIST' if 'list' in query else request.method} /{path}")
+    if path == "api/v1/query" and body is None:
+        body = {"series": answers.get(re.search(r":([\w.]+)\{", query["query"])[1], [])}
+    if path == "api/v1/monitor" and isinstance(body, list) and query.get("with_downtimes") != "true":
+        body = [monitor | {"matching_downtimes": []} for monitor in body]
+    return json_response({"errors": []}, 404) if body is None else json_response(body)
 
 
 @cache
 def _start():
-    server = ThreadingHTTPServer(("127.0.0.1", 0), _Handler)
-    threading.Thread(target=server.serve_forever, args=(60,), daemon=True).start()
-    return f"http://127.0.0.1:{server.server_port}"
+    server = MockServer()
+    for method in ("GET", "LIST"):
+        server.expect_request(ANY_PATH, method).respond_with_handler(_respond)
+    server.start()
+    return server.url
 
 
 def serve(answers):
