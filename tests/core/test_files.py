@@ -59,7 +59,7 @@ def test_standard_input_is_a_file(monkeypatch: pytest.MonkeyPatch) -> None:
         (None, "No such file or directory"),
         (b"\x89PNG\r\n\x1a\n\x00", "byte 0x89 in line 1 is not UTF-8"),
         ("slos: []\nservice: café".encode("cp1252"), "byte 0xe9 in line 2 is not UTF-8"),
-        (b"#" * 3000, "more than 0 MiB"),
+        (b"#" * 3000, "more than 2,000 bytes"),
     ],
 )
 def test_unreadable_files(tmp_path: Path, content: bytes | None, why: str, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.cli import run
+from sightline_core.outputs.urls import remove_login
 from sightline_datadog import session
-from sightline_datadog.deployments import Deployment, parse_time, without_secret
+from sightline_datadog.deployments import Deployment, parse_time
 from sightline_datadog.settings import resolve
 from sightline_datadog.wire import Answer
 
@@ -115,8 +116,8 @@ def test_invalid_options_are_refused(intake: Intake, words: list[str]) -> None:
 
 def test_secrets_are_not_sent() -> None:
     """Tokens in the URL of the repository are removed, and the application key is not needed."""
-    assert without_secret("https://bot:t0ken@github.com/a/b") == "https://github.com/a/b"
-    assert without_secret("git@github.com:a/b.git") == "git@github.com:a/b.git"
+    assert remove_login("https://bot:t0ken@github.com/a/b") == "https://github.com/a/b"
+    assert remove_login("git@github.com:a/b.git") == "git@github.com:a/b.git"
     target = resolve({"DD_SITE": "datadoghq.eu", "DD_API_KEY": "a", "DD_APP_KEY": "b"}, both_keys=False)
     assert (target.api_key, target.app_key) == ("a", "")
 

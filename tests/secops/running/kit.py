@@ -7,8 +7,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from sightline_core.cli import run
+from sightline_core.outputs.times import format_timestamp
 from sightline_secops.model.incidents import Incident, Reason, Step
-from sightline_secops.running.text import format_time
 
 SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 RULES = Path(__file__).parents[3] / "platform/secops/examples/sigma"
@@ -22,7 +22,7 @@ def record(moment, user, action, address="192.0.2.1"):
     identity = {"type": "IAMUser", "accountId": "111122223333", "arn": f"arn:aws:iam::111122223333:user/{user}"}
     return {
         "eventVersion": "1.08",
-        "eventTime": format_time(moment),
+        "eventTime": format_timestamp(moment),
         "eventID": f"{moment}-{user}-{name}",
         "eventSource": f"{service}.amazonaws.com",
         "eventName": name,

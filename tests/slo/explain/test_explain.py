@@ -9,9 +9,10 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from sightline_core.cli import run
+from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.detection import detection_s, first_to_trigger, one_failure_fires_below, reset_s
-from sightline_slo.explaining.explanation import explain, format_time
+from sightline_slo.explaining.explanation import explain
 from sightline_slo.explaining.text import render
 from sightline_slo.model import Backend, Severity
 from tests.slo.alarming import slo
@@ -85,7 +86,7 @@ def test_the_text_says_budget_alerts_tables_and_low_traffic() -> None:
     words = "A page if more than 1.44 % of events failed in the last 1 h, and in the last 5 min. This is a burn rate"
     assert words in " ".join(text.split())
     assert "below 69.4 events/h, a single error triggers it" in text
-    assert "100 %       52 s (fast)" in text
+    assert "100 %   52 s (fast)" in text
     assert max(len(line) for line in text.splitlines()) <= 80
     chart = text[text.index("Detection time by error ratio") :]
     assert chart.count("●") > 40
@@ -135,6 +136,6 @@ def test_one_chart_is_of_one_slo(tmp_path: Path, capsys: pytest.CaptureFixture[s
 
 def test_times_are_spelled_as_people_say_them() -> None:
     """Two digits after all, and no zero that says nothing."""
-    assert [format_time(each) for each in (5, 60, 90, 480, 3600, 5400, 7200, 86400, 300000)] == [
+    assert [abbreviate_elapsed(each) for each in (5, 60, 90, 480, 3600, 5400, 7200, 86400, 300000)] == [
         "5 s", "60 s", "90 s", "8 min", "1 h", "90 min", "2 h", "24 h", "3.5 d",
     ]  # fmt: skip

@@ -1,4 +1,4 @@
-"""Writes numbers with their nouns."""
+"""Writes numbers with their nouns or units."""
 
 from __future__ import annotations
 
@@ -6,3 +6,11 @@ from __future__ import annotations
 def count_of(number: int, noun: str) -> str:
     """Return a number with its noun, in the singular or plural: `1 file`, `2 files`."""
     return f"{number} {noun}{'' if number == 1 else 's'}"
+
+
+def format_size(size: int) -> str:
+    """Return a number of bytes in the largest unit that divides it: `16 MiB`, `256 KiB`, `1,000 bytes`."""
+    for unit, unit_size in (("MiB", 2**20), ("KiB", 2**10)):
+        if size and size % unit_size == 0:
+            return f"{size // unit_size:,} {unit}"
+    return f"{size:,} bytes"

@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, TextIO
 
+from sightline_core.counts import format_size
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
@@ -118,7 +119,7 @@ def list_below(
 
 
 def _describe_limit() -> str:
-    return f"more than {LARGEST // 1024**2} MiB"
+    return f"more than {format_size(LARGEST)}"
 
 
 def _read_limited(file: BinaryIO, name: str) -> bytes:

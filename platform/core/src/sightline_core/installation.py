@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 import shlex
 import sys
 from importlib.util import find_spec
@@ -11,6 +10,7 @@ from pathlib import Path
 
 from sightline_core.diagnostics import ADDRESS
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.urls import remove_login
 
 DISTRIBUTION = "sightline-toolkit"
 
@@ -97,10 +97,10 @@ def install_command(extra: str) -> str:
 
 def portable_requirement(extra: str) -> str:
     """Return a requirement for another machine: from this installation's URL without credentials, else from ours."""
-    source = _source()
-    if not source.startswith(" @ git+https://"):
-        source = f" @ git+{ADDRESS}"
-    return f"{DISTRIBUTION}[{extra}]{re.sub(r'//[^/]*@', '//', source)}"
+    url = _source().removeprefix(" @ ")
+    if not url.startswith("git+https://"):
+        url = f"git+{ADDRESS}"
+    return f"{DISTRIBUTION}[{extra}] @ {remove_login(url)}"
 
 
 def _source() -> str:

@@ -6,6 +6,8 @@ import threading
 import time
 from typing import TYPE_CHECKING
 
+from sightline_core.outputs.times import format_elapsed
+
 if TYPE_CHECKING:
     from collections.abc import Callable
 
@@ -47,11 +49,7 @@ class Progress:
         line = f"{self._what}: {self.done} of {self.total}"
         if spent < _ESTIMATE_AFTER_S or not self.done or self.done >= self.total:
             return line
-        return f"{line}, about {_format(spent / self.done * (self.total - self.done))} left"
-
-
-def _format(seconds: float) -> str:
-    return f"{seconds:.0f} s" if seconds < 90 else f"{seconds / 60:.0f} min"
+        return f"{line}, about {format_elapsed(spent / self.done * (self.total - self.done))} left"
 
 
 class EveryNow:

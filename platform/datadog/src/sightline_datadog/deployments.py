@@ -9,7 +9,6 @@ import datetime as dt
 import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
-from urllib.parse import urlsplit, urlunsplit
 
 from sightline_datadog.sync.answers import extract, require_available
 
@@ -108,12 +107,6 @@ def detect_source(environ: Mapping[str, str]) -> tuple[str, str]:
     """Return the commit and the URL of the repository in GitHub Actions; elsewhere two empty strings."""
     server, name, commit = (environ.get(f"GITHUB_{each}", "") for each in ("SERVER_URL", "REPOSITORY", "SHA"))
     return (commit, f"{server}/{name}") if server and name and commit else ("", "")
-
-
-def without_secret(url: str) -> str:
-    """Return the URL of a repository without user name and password, which CI systems may add."""
-    parts = urlsplit(url)
-    return urlunsplit(parts._replace(netloc=parts.netloc.rpartition("@")[2])) if parts.scheme and parts.netloc else url
 
 
 def _nanoseconds(moment: dt.datetime) -> int:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.outputs.tables import format_table
+
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
@@ -66,15 +68,10 @@ def _bought(bought: dict[str, Any] | None) -> list[str]:
 def _memory(memory: dict[str, Any] | None) -> list[str]:
     if not memory or not memory["rows"]:
         return []
-    rows = [f"  {row['name']:<12}{row['processes']:>4}{row['pss_mb']:>10.1f}" for row in memory["rows"]]
-    total = f"  {'total':<12}{sum(row['processes'] for row in memory['rows']):>4}{memory['total_mb']:>10.1f}"
-    return [
-        f"memory: {memory['how']}",
-        f"  {'':<12}{'n':>4}{'PSS MB':>10}",
-        *rows,
-        total,
-        "",
-    ]
+    rows = [(row["name"], row["processes"], f"{row['pss_mb']:.1f}") for row in memory["rows"]]
+    total = ("total", sum(row["processes"] for row in memory["rows"]), f"{memory['total_mb']:.1f}")
+    table = format_table([("", "n", "PSS MB"), *rows, total], right=(1, 2), indent="  ")
+    return [f"memory: {memory['how']}", *table, ""]
 
 
 def _investigation(every: dict[str, Any], *, staying: bool) -> list[str]:

@@ -16,7 +16,7 @@ from sightline_demo import launch, ports
 from sightline_demo.interrupt import DemoInterruptedError
 from sightline_drills.codes import INVALID
 from sightline_drills.monitors import select_monitors
-from sightline_drills.report import format_time
+from sightline_drills.report import describe_duration
 from sightline_drills.runner import Runner
 from sightline_drills.shop import control
 from sightline_drills.verdicts import Result
@@ -111,7 +111,7 @@ class Batch:
     def _confirm(self, selections: Mapping[str, Selection], warning: str) -> None:
         note = self.console.note
         for drill in self.drills:
-            note(f"{drill.name}, for up to {format_time(drill.longest_s)}")
+            note(f"{drill.name}, for up to {describe_duration(drill.longest_s)}")
             for label, actions in (("start:", drill.start_actions), ("stop: ", drill.stop_actions)):
                 for action in actions:
                     note(f"  {label} {self.actions.describe(action)}")

@@ -18,6 +18,7 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
 from sightline_core.formats import emit, junit
 from sightline_core.formats.report import Report
+from sightline_core.outputs.tables import format_table
 from sightline_core.project.discovery import find_project
 from sightline_core.shop import shop_path
 from sightline_core.suggest import suggestion
@@ -25,7 +26,7 @@ from sightline_demo.interrupt import Interrupt
 from sightline_drills.actions import ActionRunner
 from sightline_drills.batch import Batch
 from sightline_drills.reading import read_drills
-from sightline_drills.report import build_report, format_results, format_table, format_time
+from sightline_drills.report import build_report, describe_duration, format_results
 from sightline_drills.shop.options import SHOP_DRILLS, ShopOptions
 
 if TYPE_CHECKING:
@@ -57,8 +58,11 @@ def list_drills(*, file: Path | None, shop: bool, as_json: bool) -> int:
     spec, findings = read_drills(text, str(file))
     drills = spec.value.drills if spec else ()
     if drills and not as_json:
-        rows = [(drill.name, drill.service or "-", format_time(drill.longest_s), drill.description) for drill in drills]
-        console.out_lines(format_table([("DRILL", "SERVICE", "LIMIT", "DESCRIPTION"), *rows]))
+        rows = [
+            (drill.name, drill.service or "-", describe_duration(drill.longest_s), drill.description)
+            for drill in drills
+        ]
+        console.out_lines("\n".join(format_table([("DRILL", "SERVICE", "LIMIT", "DESCRIPTION"), *rows])))
     data = [
         {
             "name": drill.name,

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.durations import format_duration
 from sightline_core.formats.report import Case, Report
-from sightline_core.outputs.log import visible
+from sightline_core.outputs.tables import format_table
 from sightline_drills import codes
 
 if TYPE_CHECKING:
@@ -22,22 +22,15 @@ if TYPE_CHECKING:
     from sightline_drills.verdicts import Result
 
 
-def format_time(seconds: int, *, simulated: bool = False) -> str:
+def describe_duration(seconds: int, *, simulated: bool = False) -> str:
     """Return a duration such as `4m30s`, marked if it was simulated."""
     return format_duration(seconds, "hms", several=True) + (" (simulated)" if simulated else "")
-
-
-def format_table(rows: Sequence[Sequence[str]]) -> str:
-    """Return rows as aligned columns."""
-    cells = [[visible(text) for text in row] for row in rows]
-    widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
-    return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in cells)
 
 
 def format_results(results: Sequence[Result]) -> str:
     """Return a table with a row for each drill."""
     rows = [(result.drill.name, result.status, *_describe_detection(result)) for result in results]
-    return format_table([("DRILL", "RESULT", "TIME TO DETECT", "FIRST ALERT"), *rows])
+    return "\n".join(format_table([("DRILL", "RESULT", "TIME TO DETECT", "FIRST ALERT"), *rows]))
 
 
 def build_report(
@@ -65,8 +58,8 @@ def to_json(result: Result) -> dict[str, Any]:
         "time_to_detect_s": first and first.after_s,
         "watched_s": result.watched_s,
         "simulated": result.simulated,
-        "started_at": _format_timestamp(result.started_at),
-        "stopped_at": _format_timestamp(result.stopped_at),
+        "started_at": _to_iso(result.started_at),
+        "stopped_at": _to_iso(result.stopped_at),
         "fires": [
             {**_selector_to_json(result, expected), "within_s": expected.within, "met": result.is_met(expected)}
             for expected in drill.fires
@@ -91,15 +84,15 @@ def _selector_to_json(result: Result, selector: Selector) -> dict[str, Any]:
     }
 
 
-def _format_timestamp(seconds: float | None) -> str | None:
+def _to_iso(seconds: float | None) -> str | None:
     return None if seconds is None else dt.datetime.fromtimestamp(seconds, dt.UTC).isoformat(timespec="seconds")
 
 
 def _describe_detection(result: Result) -> tuple[str, str]:
     if first := result.first_alert:
-        return format_time(first.after_s, simulated=first.simulated), first.state.title
+        return describe_duration(first.after_s, simulated=first.simulated), first.state.title
     if result.watched_s and not result.alerts:
-        return "-", f"none in {format_time(result.watched_s, simulated=result.simulated)}"
+        return "-", f"none in {describe_duration(result.watched_s, simulated=result.simulated)}"
     return "-", "-"
 
 
@@ -120,7 +113,7 @@ def _list_findings(spec: Spec[DrillFile], result: Result, *, check_recipients: b
     for selector in drill.quiet:
         statuses = {state.status for state in result.states.get(selector, ())}
         if alert := result.alerts.get(selector):
-            after = format_time(alert.after_s, simulated=alert.simulated)
+            after = describe_duration(alert.after_s, simulated=alert.simulated)
             yield report(codes.UNEXPECTED, f"`{alert.state.title}` fired after {after}")
         elif result.watched_s and ("OK" not in statuses or statuses & {"Warn", "Unknown"}):
             message = f"`{selector}` stayed quiet, but is not OK"
@@ -134,10 +127,10 @@ def _report(span: Span, code: Code, message: str, help_text: str = "", note: str
 
 def _explain_miss(result: Result, expected: Expectation) -> tuple[str, str, str]:
     """Return the message, the help and the note."""
-    alert, limit = result.alerts.get(expected), format_time(expected.within)
+    alert, limit = result.alerts.get(expected), describe_duration(expected.within)
     if alert is None:
         return f"`{expected}` did not fire within {limit}", "", _describe_states(result, expected)
-    fired = f"`{alert.state.title}` fired after {format_time(alert.after_s, simulated=alert.simulated)}"
+    fired = f"`{alert.state.title}` fired after {describe_duration(alert.after_s, simulated=alert.simulated)}"
     if alert.after_s > expected.within:
         return f"{fired}, later than {limit}", "", ""
     return f"{fired}, but is muted or a draft", "if it was muted for this drill, use --allow-muted", ""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_drills.monitors import list_ids, list_states
-from sightline_drills.report import format_time
+from sightline_drills.report import describe_duration
 from sightline_drills.verdicts import Result
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ class Runner:
                 self.source.interrupt.check()
                 self.note(f"  start: {self.actions.describe(action)}")
                 self.actions.run(action, self.source.interrupt)
-            self.note(f"  watching for up to {format_time(drill.longest_s)}")
+            self.note(f"  watching for up to {describe_duration(drill.longest_s)}")
             while (deadline_s := result.next_deadline_s) is not None:
                 self.source.wait(deadline_s)
                 result = self._poll(result, selection)
@@ -93,7 +93,9 @@ class Runner:
         result = before.observe(states, int(self.source.elapsed_s()), simulated=self.source.simulated)
         for selector, alert in result.alerts.items():
             if alert != before.alerts.get(selector):
-                self.note(f"  alert after {format_time(alert.after_s, simulated=alert.simulated)}: {alert.state.title}")
+                self.note(
+                    f"  alert after {describe_duration(alert.after_s, simulated=alert.simulated)}: {alert.state.title}"
+                )
                 firing = {state.monitor_id for state in states[selector] if state.firing}
                 for monitor in selection[selector] if selector in result.drill.fires else ():
                     if monitor["id"] not in firing:

@@ -22,6 +22,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.http_client import HttpClient, Response, is_http_url, secret_variable
 from sightline_core.loopback import is_loopback
+from sightline_core.outputs.tables import format_table
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -167,9 +168,8 @@ def status(url: str, *, as_json: bool) -> int:
         console.out(dumps(envelope(counters)))
     else:
         columns = ("received", "stored", "dropped", "rejected")
-        console.out(f"{'protocol':<16}" + "".join(f"{name:>12}" for name in columns))
-        for name, row in counters["protocols"].items():
-            console.out(f"{name:<16}" + "".join(f"{row[column]:>12}" for column in columns))
+        rows = [(name, *(row[column] for column in columns)) for name, row in counters["protocols"].items()]
+        console.out_lines("\n".join(format_table([("protocol", *columns), *rows], right=range(1, 5))))
         evaluator = counters["evaluator"]
         runs = count_of(evaluator["runs"], "run")
         console.out(f"evaluator: {runs}, every {evaluator['every_s']:g} s, last {evaluator['last_ms']} ms")

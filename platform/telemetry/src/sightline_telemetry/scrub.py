@@ -7,6 +7,8 @@ or durations are not searched for card numbers; all others are.
 import re
 from functools import lru_cache
 
+from sightline_core.outputs.urls import mask_logins
+
 CARD, TOKEN, EMAIL, SECRET = "[card]", "[token]", "[email]", "[redacted]"
 
 SMALLEST_CARD = 10**11
@@ -34,7 +36,6 @@ _PAIR = re.compile(
     r"cvv|cvc)[\"']?\s?:)\s?[\"']?)((?<=\")[^\"]+|(?<=')[^']+|[^&\s\"',;}]+)"
 )
 _COOKIE = re.compile(r"(?i)\b((?:set-)?cookie:)\s?[^\r\n]+")
-_LOGIN = re.compile(r"(?<=://)[^\s/:@]{0,64}:[^\s/@]{1,200}(?=@)")
 _TRAFFIC = re.compile(r"\b(?:synthetic|load)\.\d{1,20}\.[0-9a-f]{64}\b")
 _BEARER = re.compile(r"(?i)\b(bearer|basic|token)\s+[a-z0-9._~+/=-]{8,}")
 _JWT = re.compile(r"\beyJ[A-Za-z0-9_-]{6,4000}\.[A-Za-z0-9_-]{4,8000}\.[A-Za-z0-9_-]*")
@@ -75,7 +76,7 @@ def text(value: str) -> str:
 def _scrub(value: str) -> str:
     if "@" in value or not value.isascii() or _WORDS.search(value.lower()):
         value = _PAIR.sub(lambda match: f"{match[1]}{SECRET}", value)
-        value = _LOGIN.sub(SECRET, _COOKIE.sub(lambda match: f"{match[1]} {SECRET}", value))
+        value = mask_logins(_COOKIE.sub(lambda match: f"{match[1]} {SECRET}", value), SECRET)
         value = _BEARER.sub(lambda match: f"{match[1]} {TOKEN}", value)
         value = _KEYED.sub(TOKEN, _TRAFFIC.sub(TOKEN, _JWT.sub(TOKEN, value)))
     if "@" in value or "%40" in value:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from statistics import median
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.log import visible
-from sightline_slo.explaining.explanation import format_time
+from sightline_core.outputs.tables import format_table
+from sightline_core.outputs.times import abbreviate_elapsed, format_time
 from sightline_slo.model import Severity
 
 if TYPE_CHECKING:
@@ -62,15 +62,7 @@ def table(replays: Sequence[Replay]) -> str:
         ("SLO", "pages", "tickets", "detection", "reset", "budget used at 1st page", "max. used", "precision", "recall")
     ]
     rows += [_row(replay) for replay in replays]
-    widths = [max(len(row[at]) for row in rows) for at in range(len(rows[0]))]
-    lines = []
-    for row in rows:
-        cells = [
-            f"{cell:<{width}}" if at == 0 else f"{cell:>{width}}"
-            for at, (cell, width) in enumerate(zip(row, widths, strict=True))
-        ]
-        lines.append("  ".join(cells).rstrip())
-    return "\n".join(lines) + "\n"
+    return "\n".join(format_table(rows, right=range(1, len(rows[0])))) + "\n"
 
 
 def _row(replay: Replay) -> tuple[str, ...]:
@@ -81,8 +73,8 @@ def _row(replay: Replay) -> tuple[str, ...]:
         f"{visible(replay.slo.key)} ({replay.backend})",
         str(len(replay.of(Severity.PAGE))),
         str(len(replay.of(Severity.TICKET))),
-        format_time(median(detected)) if detected else "-",
-        format_time(median(resets)) if resets else "-",
+        abbreviate_elapsed(median(detected)) if detected else "-",
+        abbreviate_elapsed(median(resets)) if resets else "-",
         _percent(first.budget_spent if first else None),
         _percent(replay.budget_spent),
         _percent(replay.precision),
@@ -101,8 +93,8 @@ def episodes(replay: Replay) -> Iterator[str]:
 
 
 def _format_episode(episode: Episode) -> str:
-    start = f"{dt.datetime.fromtimestamp(episode.start, dt.UTC):%Y-%m-%d %H:%M}Z"
-    length = "until after the end" if episode.end is None else f"for {format_time(episode.end - episode.start)}"
+    start = format_time(episode.start)
+    length = "until after the end" if episode.end is None else f"for {abbreviate_elapsed(episode.end - episode.start)}"
     used = f"{_percent(episode.budget_spent)} of the budget used at the start"
     return f"{episode.severity:<6} {start} {length} ({', '.join(episode.windows)}), {used}"
 

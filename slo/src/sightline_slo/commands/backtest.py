@@ -5,7 +5,6 @@ Reports pages, tickets, detection and reset times, used budget, precision and re
 
 from __future__ import annotations
 
-import datetime as dt
 import time
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -15,6 +14,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs.times import format_time
 from sightline_slo.commands._options import exit_code, read_and_compile, reading_options, report_errors, specs_options
 from sightline_slo.commands._selection import backend_option, select_slos
 
@@ -77,7 +77,7 @@ def command(
     source = open_source(history, start, end)
     # A URL is left out, because it may contain a password.
     name = "prometheus" if "://" in history else history
-    period = " to ".join(f"{dt.datetime.fromtimestamp(at, dt.UTC):%Y-%m-%d %H:%MZ}" for at in (start, end))
+    period = f"{format_time(start)} to {format_time(end)}"
     missing = f"{name} has no data from {period}"
     replays = _replay_all(select_slos(result.slos, key, backend), source, known_incidents, console, missing)
     changes = None

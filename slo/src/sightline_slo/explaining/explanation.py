@@ -6,6 +6,7 @@ import math
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.evaluate import detection
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.model import Backend, Events, Monitors, Severity
@@ -82,7 +83,7 @@ def _first_alert(
 
 def describe(alert: BurnRateAlert, slo: Slo) -> str:
     """Describe in a few sentences when an alert triggers."""
-    long, short = format_time(alert.long_s), format_time(alert.short_s)
+    long, short = abbreviate_elapsed(alert.long_s), abbreviate_elapsed(alert.short_s)
     used = 100 * alert.burn_rate * alert.long_s / slo.period_s
     text = (
         f"A {alert.severity} if more than {format_percent(alert.ratio)} of events failed in the last {long}, "
@@ -107,12 +108,12 @@ def describe_traffic(explanation: Explanation) -> str:
         where = "" if isinstance(sli, Events) else " to an SLO that counts its events"
         fix = f"Unless another alert covers that, add `expect_traffic: {{within: 15m}}`{where}."
         return f"This SLO would miss a dead service: without data, no budget is used and no alert fires. {fix}"
-    text = f"No traffic: a {alert.severity} after {format_time(alert.within_s)} without any event"
+    text = f"No traffic: a {alert.severity} after {abbreviate_elapsed(alert.within_s)} without any event"
     text += f", for each {' and '.join(slo.by)} that had events in the day before." if slo.by else "."
     if explanation.backend is Backend.PROMETHEUS:
         text += " It is pending for another minute, and also fires if the service has never reported."
     else:
-        text += f" It is evaluated {format_time(alert.delay_s)} late." if alert.delay_s else ""
+        text += f" It is evaluated {abbreviate_elapsed(alert.delay_s)} late." if alert.delay_s else ""
         text += " It does not fire before the service has first reported."
     # The gaps between independent events are exponentially distributed.
     if per_hour and (gaps := per_hour * slo.period_s / 3600 * math.exp(-per_hour * alert.within_s / 3600)) >= 0.1:
@@ -123,19 +124,6 @@ def describe_traffic(explanation: Explanation) -> str:
 def format_percent(ratio: float) -> str:
     """Format a ratio as a percentage: `7.2 %`."""
     return f"{100 * ratio:.4g} %"
-
-
-def format_time(seconds: float) -> str:
-    """Format a duration in the most suitable unit: `52 s`, `8.6 min`, `3.6 h`, `3.5 d`."""
-    if seconds < 99.5:
-        return f"{seconds:.0f} s"
-    minutes = seconds / 60
-    if minutes < 99.5 and minutes != 60:
-        return f"{minutes:.1f} min".replace(".0 ", " ")
-    hours = minutes / 60
-    if hours < 72:
-        return f"{hours:.1f} h".replace(".0 ", " ")
-    return f"{hours / 24:.1f} d".replace(".0 ", " ")
 
 
 def as_data(explanation: Explanation) -> dict[str, object]:

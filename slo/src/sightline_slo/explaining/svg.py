@@ -6,8 +6,9 @@ import math
 from html import escape
 from typing import TYPE_CHECKING
 
+from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.explaining.curve import TIMES_S, bounds, points
-from sightline_slo.explaining.explanation import format_percent, format_time
+from sightline_slo.explaining.explanation import format_percent
 from sightline_slo.model import Severity
 
 if TYPE_CHECKING:
@@ -44,7 +45,9 @@ def render(explanation: Explanation) -> str:
         if shortest <= math.log10(tick) <= longest:
             at = f"{y(tick):.1f}"
             parts.append(f'<line class="grid" x1="{LEFT}" x2="{WIDTH - RIGHT}" y1="{at}" y2="{at}"/>')
-            parts.append(f'<text x="{LEFT - 8}" y="{y(tick) + 4:.1f}" text-anchor="end">{format_time(tick)}</text>')
+            parts.append(
+                f'<text x="{LEFT - 8}" y="{y(tick) + 4:.1f}" text-anchor="end">{abbreviate_elapsed(tick)}</text>'
+            )
     for ratio in _ratios(low):
         at = f"{x(ratio):.1f}"
         parts.append(f'<line class="grid" x1="{at}" x2="{at}" y1="{TOP}" y2="{HEIGHT - BOTTOM}"/>')
@@ -71,7 +74,7 @@ def _ratios(low: float) -> list[float]:
 def _description(explanation: Explanation) -> str:
     """Return the content of the chart as text, for screen readers."""
     return "; ".join(
-        f"{format_percent(row.error_ratio)} errors: {severity} after {format_time(first[1])}"
+        f"{format_percent(row.error_ratio)} errors: {severity} after {abbreviate_elapsed(first[1])}"
         for row in explanation.rows
         for severity, first in row.first_alerts.items()
         if first is not None

@@ -7,8 +7,10 @@ import textwrap
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
+from sightline_core.outputs.tables import format_table
+from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.explaining.curve import TIMES_S, bounds, points
-from sightline_slo.explaining.explanation import describe, describe_traffic, format_percent, format_time
+from sightline_slo.explaining.explanation import describe, describe_traffic, format_percent
 from sightline_slo.model import Severity
 
 if TYPE_CHECKING:
@@ -26,7 +28,7 @@ def render(explanation: Explanation, width: int) -> str:
     lines = [f"{visible(slo.key)}: {slo.objective:g} % over {slo.period} ({explanation.backend})", ""]
     if slo.description:
         lines += [*textwrap.wrap(slo.description, width), ""]
-    outage = format_time(explanation.budget_minutes * 60)
+    outage = abbreviate_elapsed(explanation.budget_minutes * 60)
     budget = f"Error budget: {format_percent(slo.budget)} of events, or a complete outage of {outage}."
     if explanation.budget_events is not None:
         failures, total = explanation.budget_events, explanation.budget_events / slo.budget
@@ -43,17 +45,18 @@ def render(explanation: Explanation, width: int) -> str:
     return "\n".join(lines)
 
 
-def _table(explanation: Explanation) -> Iterator[str]:
-    yield "errors      page after           resets after ticket after         resets after"
+def _table(explanation: Explanation) -> list[str]:
+    rows = [["errors", "page after", "resets after", "ticket after", "resets after"]]
     for row in explanation.rows:
-        cells = [f"{format_percent(row.error_ratio):<11}"]
+        cells = [format_percent(row.error_ratio)]
         for severity in Severity:
             first = row.first_alerts[severity]
             if first is None:
-                cells.append(f"{'never':<20} {'':<12}")
+                cells += ["never", ""]
             else:
-                cells.append(f"{f'{format_time(first[1])} ({first[0].name})':<20} {format_time(first[2]):<12}")
-        yield " ".join(cells).rstrip()
+                cells += [f"{abbreviate_elapsed(first[1])} ({first[0].name})", abbreviate_elapsed(first[2])]
+        rows.append(cells)
+    return format_table(rows)
 
 
 def _low_traffic(explanation: Explanation, width: int) -> Iterator[str]:
@@ -75,7 +78,9 @@ def _chart(explanation: Explanation, width: int) -> Iterator[str]:
             column = min(int((math.log10(ratio) - low) / (high - low) * columns), columns - 1)
             rows[_row(seconds, shortest, longest)][column] = SIGNS[severity]
     ticks = {
-        _row(each, shortest, longest): format_time(each) for each in TIMES_S if shortest <= math.log10(each) <= longest
+        _row(each, shortest, longest): abbreviate_elapsed(each)
+        for each in TIMES_S
+        if shortest <= math.log10(each) <= longest
     }
     yield f"Detection time by error ratio ({SIGNS[Severity.PAGE]} page, {SIGNS[Severity.TICKET]} ticket)"
     for index, row in enumerate(rows):

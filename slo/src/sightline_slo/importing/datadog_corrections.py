@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import format_duration
+from sightline_core.outputs.times import format_time
 from sightline_datadog.ownership import without_mark
 from sightline_slo.importing.native import non_empty
 
@@ -55,8 +56,7 @@ def maintenance(corrections: Sequence[RemoteObject], slo: RemoteObject) -> Calen
 
 
 def _format_start(correction: RemoteObject) -> str:
-    start = dt.datetime.fromtimestamp(int(correction.body.get("start") or 0), dt.UTC)
-    return f"{start:%Y-%m-%d %H:%M} UTC"
+    return format_time(int(correction.body.get("start") or 0))
 
 
 def _sort_key(correction: RemoteObject) -> tuple[bool, int, int, str]:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
 from html import escape
 from typing import TYPE_CHECKING
 
+from sightline_core.outputs.times import format_time
 from sightline_slo.status.chart import chart
 from sightline_slo.status.model import SloStatus, State
 from sightline_slo.status.table import HEAD, cells, counted, span
@@ -56,7 +56,7 @@ td[data-label]::before{content:attr(data-label);display:block;color:var(--soft);
 
 def page(statuses: Sequence[SloStatus], source: str, now: int) -> str:
     """Return the HTML document; `source` is the name of the server, `now` the Unix time."""
-    at = datetime.fromtimestamp(now, UTC).strftime("%Y-%m-%d %H:%M UTC")
+    at = format_time(now)
     heads = "".join(f'<th scope="col"{_align(column)}>{escape(text)}</th>' for column, text in enumerate(HEAD))
     rows = "".join(_row(each) for each in statuses)
     sections = "".join(_section(each, now) for each in statuses)
@@ -124,7 +124,7 @@ def _history_table(status: SloStatus) -> str:
     step = -(-len(status.history) // MAX_ROWS)
     shown = status.history[::-1][::step][::-1]
     rows = "".join(
-        f'<tr><td>{datetime.fromtimestamp(second, UTC):%Y-%m-%d %H:%M}</td><td class="number">{left:.2f} %</td></tr>'
+        f'<tr><td>{format_time(second).removesuffix(" UTC")}</td><td class="number">{left:.2f} %</td></tr>'
         for second, left in shown
     )
     head = '<tr><th scope="col">UTC</th><th scope="col" class="number">budget left</th></tr>'

@@ -9,6 +9,7 @@ from urllib.parse import unquote, urlencode, urlsplit, urlunsplit
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, is_http_url, require_encryption, secret_variable
+from sightline_core.outputs.urls import without_credentials
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -30,7 +31,8 @@ class PrometheusApi:
 
     def __init__(self, address: str, option: str = "--prometheus", timeout_s: float = TIMEOUT_S) -> None:
         if not is_http_url(address):
-            raise SightlineError("invalid Prometheus URL", where=address, help="use one such as http://localhost:9090")
+            where = without_credentials(address)
+            raise SightlineError("invalid Prometheus URL", where=where, help="use one such as http://localhost:9090")
         parts = urlsplit(address)
         user, at, host = parts.netloc.rpartition("@")
         self._address = urlunsplit((parts.scheme, host, parts.path.rstrip("/"), "", ""))

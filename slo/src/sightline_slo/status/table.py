@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
+from sightline_core.outputs.tables import format_table
 from sightline_slo.status.model import SloStatus, State
 
 if TYPE_CHECKING:
@@ -18,16 +19,9 @@ _RIGHT = {2, 3, 4, 5, 6}
 def table(statuses: Sequence[SloStatus], paint: Callable[[str, str], str] = lambda text, _style: text) -> str:
     """Return a table with one line for each SLO; `paint(text, style)` colours the state and the header."""
     rows = [HEAD, *(cells(each) for each in statuses)]
-    widths = [max(len(row[column]) for row in rows) for column in range(len(HEAD))]
-    lines = []
-    for number, row in enumerate(rows):
-        parts = [
-            text.rjust(width) if column in _RIGHT else text.ljust(width)
-            for column, (text, width) in enumerate(zip(row, widths, strict=True))
-        ]
-        first = paint(parts[0], STYLES[statuses[number - 1].state] if number else "bold")
-        lines.append("  ".join([first, *parts[1:]]).rstrip())
-    return "\n".join(lines)
+    styles = ["bold", *(STYLES[status.state] for status in statuses)]
+    lines = zip(format_table(rows, right=_RIGHT), rows, styles, strict=True)
+    return "\n".join(paint(row[0], style) + line.removeprefix(row[0]) for line, row, style in lines)
 
 
 def cells(status: SloStatus) -> tuple[str, ...]:

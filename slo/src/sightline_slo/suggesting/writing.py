@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import math
 import textwrap
 from typing import TYPE_CHECKING
@@ -10,6 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs import log
+from sightline_core.outputs.times import format_elapsed, format_time
 from sightline_core.yaml_text import format_string
 from sightline_datadog.evaluate.cadence import cadence_s
 from sightline_slo.model import Severity
@@ -28,8 +28,8 @@ def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str]
     """Return the YAML of a spec whose `service` is `name`; `env` is the environment or a variable."""
     spans, traffic = measured.spans, measured.traffic
     lines = _comment(
-        f"Suggested on {_format_time(now)} UTC from {count_of(round(traffic.requests), 'request')} in "
-        f"{_format_length(traffic.duration_s)}, env:{spans.env}."
+        f"Suggested on {format_time(now)} from {count_of(round(traffic.requests), 'request')} in "
+        f"{format_elapsed(traffic.duration_s)}, env:{spans.env}."
     )
     if traffic.provisional:
         lines += _comment("PROVISIONAL: little history. Run `sightline slo suggest` again after a week of traffic.")
@@ -71,7 +71,7 @@ def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str]
 def _describe_evidence(proposal: Proposal) -> str:
     text = f"{proposal.overall:.7g}% of the requests were good"
     if proposal.outages:
-        starts = ", ".join(map(_format_time, proposal.outages))
+        starts = ", ".join(format_time(start).removesuffix(" UTC") for start in proposal.outages)
         text += f", and {proposal.ordinary:.7g}% outside {count_of(len(proposal.outages), 'outage')} ({starts} UTC)"
     paged = f"have paged about {count_of(proposal.pages, 'time')}" if proposal.pages else "not have paged"
     spent = " The outages have used up its budget." if proposal.met and proposal.overall < proposal.objective else ""
@@ -89,7 +89,7 @@ def _write_thresholds(proposal: Proposal) -> Iterator[str]:
 
 
 def _write_silence(silence: Silence) -> Iterator[str]:
-    pause = f"paused for up to {_format_length(silence.gap_s)}" if silence.gap_s else "had no long pause"
+    pause = f"paused for up to {format_elapsed(silence.gap_s)}" if silence.gap_s else "had no long pause"
     unsure = " Let it page once a week of traffic shows the quiet times." if silence.severity is Severity.TICKET else ""
     yield from _comment(f"A dead service has no errors. The requests {pause}.{unsure}")
     yield f"expect_traffic: {{within: {format_duration(silence.within_s)}, severity: {silence.severity}}}"
@@ -126,12 +126,3 @@ def _comment(text: str) -> list[str]:
 
 def _format_list(items: Sequence[str]) -> str:
     return f"[{', '.join(map(format_string, items))}]"
-
-
-def _format_time(second: int) -> str:
-    return f"{dt.datetime.fromtimestamp(second, dt.UTC):%Y-%m-%d %H:%M}"
-
-
-def _format_length(seconds: int) -> str:
-    size, unit = (86400, "day") if seconds >= 2 * 86400 else (3600, "hour") if seconds >= 7200 else (60, "minute")
-    return count_of(round(seconds / size), unit)

@@ -11,6 +11,7 @@ from sightline_core.diagnostics import has_errors
 from sightline_core.durations import format_duration
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs.tables import format_table
 from sightline_synthetics.commands import options
 
 if TYPE_CHECKING:
@@ -35,10 +36,12 @@ def list_checks(directory: Path | None, tags: tuple[str, ...], *, as_json: bool)
     if as_json:
         console.out(dumps(envelope([_describe(check) for check in checks], catalog.findings)), end="")
     else:
-        width = max([16, *(len(check.name) for check in checks)])
-        for check in checks:
-            every = format_duration(check.every_s, several=True)
-            console.out(f"{check.name:<{width}} {check.kind:<9} every {every:<5} {check.summary}".rstrip())
+        rows = [
+            (check.name, check.kind, f"every {format_duration(check.every_s, several=True)}", check.summary)
+            for check in checks
+        ]
+        for line in format_table(rows):
+            console.out(line)
         console.findings(catalog.findings, catalog.sources)
     if has_errors(catalog.findings):
         return ExitCode.UNANSWERED

@@ -12,8 +12,9 @@ from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs.tables import format_table
+from sightline_core.outputs.times import format_timestamp
 from sightline_synthetics.commands import options
-from sightline_synthetics.schedule.lines import align, format_time
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -43,7 +44,8 @@ def maintenance(directory: Path | None, *, as_json: bool) -> int:
         console.out(dumps(envelope(described, loaded.findings)), end="")
     else:
         if described:
-            console.out_lines("\n".join(align([("WINDOW", "STATE", "START", "END", "FOR"), *map(_as_row, described)])))
+            rows = [("WINDOW", "STATE", "START", "END", "FOR"), *map(_as_row, described)]
+            console.out_lines("\n".join(format_table(rows)))
         elif not loaded.findings:
             console.note("no maintenance windows")
         console.findings(loaded.findings, loaded.sources)
@@ -57,8 +59,8 @@ def _describe(window: Window, now: float) -> dict[str, Any]:
     return {
         "name": window.name,
         "state": "over" if start is None else "open" if start <= now else "planned",
-        "start": None if start is None else format_time(start),
-        "end": None if start is None else format_time(start + window.duration_s),
+        "start": None if start is None else format_timestamp(start),
+        "end": None if start is None else format_timestamp(start + window.duration_s),
         **{name: sorted(getattr(window, name)) for name in _LISTS},
     }
 

@@ -73,7 +73,7 @@ def slots(
     if as_json:
         console.out(dumps(envelope([lines.describe_slot(slot) for slot in found])), end="")
     elif found:
-        console.out_lines("\n".join(lines.format_table(found)))
+        console.out_lines("\n".join(lines.tabulate_slots(found)))
         counts = ", ".join(f"{count} {word}" for word, count in Counter(slot.state for slot in found).most_common())
         console.note(f"{count_of(len(found), 'slot')}: {counts}" + ("; --limit 0 shows all" * (len(found) == limit)))
     else:

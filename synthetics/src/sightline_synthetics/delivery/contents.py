@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import json
 import sqlite3
 from contextlib import closing
@@ -11,6 +10,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_timestamp
 from sightline_synthetics.delivery.items import KEPT, Item, State
 from sightline_synthetics.delivery.report import MEANINGS, Tally, describe_kinds
 from sightline_synthetics.delivery.spool import Spool
@@ -47,12 +47,12 @@ class Contents:
             for journey, group in groupby(tallies, lambda each: each.journey):
                 own = list(group)
                 first, last = min(each.first for each in own), max(each.last for each in own)
-                yield f"  {journey}: {describe_kinds(own)}, from {_format_time(first)} to {_format_time(last)}"
+                yield f"  {journey}: {describe_kinds(own)}, from {format_timestamp(first)} to {format_timestamp(last)}"
         if self.items:
             yield ""
         for item in self.items:
             subject = f"{item.kind} of {item.journey} at {item.location}" + (f", run {item.runs}" if item.runs else "")
-            yield f"{_format_time(item.at)}  {item.state:<11}  {subject}: {item.why}"
+            yield f"{format_timestamp(item.at)}  {item.state:<11}  {subject}: {item.why}"
         if self.more:
             yield "--limit 0 lists all"
 
@@ -70,7 +70,3 @@ def read_contents(path: Path, limit: int | None) -> Contents:
     except (sqlite3.Error, OSError) as error:
         fix = "if the file is damaged, move it away; the runner creates a new one"
         raise SightlineError("cannot read the spool", where=str(path), why=str(error), help=fix) from None
-
-
-def _format_time(moment: float) -> str:
-    return f"{dt.datetime.fromtimestamp(moment, dt.UTC):%Y-%m-%dT%H:%M:%SZ}"

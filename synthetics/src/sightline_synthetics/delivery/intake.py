@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
+from sightline_core.counts import format_size
 from sightline_datadog.intake import Answer, Connection, Outcome
 from sightline_synthetics.delivery.items import Kind
 
@@ -60,7 +61,7 @@ class Intake(Connection):
         except OSError as error:
             return Answer(Outcome.REFUSED, f"cannot read {file['path']}: {error.strerror}")
         if len(data) > MAX_EVIDENCE_BYTES:
-            return Answer(Outcome.REFUSED, f"{file['path']} is larger than {MAX_EVIDENCE_BYTES // 2**20} MiB")
+            return Answer(Outcome.REFUSED, f"{file['path']} is larger than {format_size(MAX_EVIDENCE_BYTES)}")
         url = f"{self.host}/api/local/v1/runs/{quote(item.runs)}/evidence/{quote(file['name'])}"
         answer = self.request("PUT", url, data, "application/octet-stream")
         return Answer(Outcome.REFUSED, answer.why, answer.status) if answer.status == 404 else answer

@@ -12,6 +12,7 @@ from urllib.parse import unquote, urlsplit
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import without_credentials
+from sightline_core.outputs.urls import remove_login
 from sightline_synthetics.journeys import diagnosis, failures
 from sightline_synthetics.journeys.browser import BrowserMissingError
 from sightline_synthetics.journeys.capture import capture_evidence
@@ -19,7 +20,6 @@ from sightline_synthetics.journeys.failures import OverBudgetError
 from sightline_synthetics.journeys.messages import NOT_RECORDED, STOPPED, Done
 from sightline_synthetics.journeys.network import Network
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
-from sightline_synthetics.journeys.session import strip_login
 from sightline_synthetics.journeys.tracing import Origins
 from sightline_synthetics.journeys.verdicts import judge_try
 from sightline_synthetics.journeys.visit import BrowserVisit
@@ -62,7 +62,7 @@ class Attempt:
         self.network = Network(Origins.of([order.target]), self._on_error)
         self.visit = BrowserVisit(
             session.contexts,
-            target=strip_login(order.target),
+            target=remove_login(order.target),
             headers=order.headers,
             channel=channel,
             watchdog=watchdog,

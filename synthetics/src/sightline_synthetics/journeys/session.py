@@ -12,6 +12,7 @@ from playwright.sync_api import APIRequest, Browser, BrowserType, Locator, Page,
 from playwright.sync_api._generated import Tracing
 
 from sightline_core.http_client import Tls, find_origin
+from sightline_core.outputs.urls import remove_login
 from sightline_synthetics.journeys import browser as browsers
 from sightline_synthetics.journeys.api_requests import ApiRequests
 from sightline_synthetics.journeys.certificates import pin_keys
@@ -201,7 +202,7 @@ class Session:
 
 
 def _build_options(journey: Journey, target: str, origins: Origins) -> dict[str, Any]:
-    options: dict[str, Any] = {"base_url": strip_login(target)}
+    options: dict[str, Any] = {"base_url": remove_login(target)}
     parts = urlsplit(target)
     if parts.username:
         login = {"username": unquote(parts.username), "password": unquote(parts.password or "")}
@@ -214,9 +215,3 @@ def _build_options(journey: Journey, target: str, origins: Origins) -> dict[str,
             {"origin": name, "certPath": str(certificate), "keyPath": str(key)} for name in secure
         ]
     return options
-
-
-def strip_login(target: str) -> str:
-    """Return a URL without its user and password."""
-    parts = urlsplit(target)
-    return parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import socket
 import sys
 import time
@@ -14,6 +13,7 @@ from urllib.parse import urlsplit
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
 from sightline_core.loopback import without_vendor_env
+from sightline_core.outputs.urls import mask_logins, remove_login
 from sightline_synthetics.load.ledger import Ledger
 from sightline_synthetics.load.settings import PREFIX
 
@@ -146,13 +146,8 @@ def require_listening(target: str) -> None:
             address = (parts.hostname or "", parts.port or (443 if parts.scheme == "https" else 80))
             socket.create_connection(address, timeout=5).close()
     except (OSError, ValueError) as error:
-        where = hide_password(target)
+        where = mask_logins(remove_login(target))
         raise SightlineError("no response from the target", where=where, why=str(error), help=_UNREACHABLE) from error
-
-
-def hide_password(url: str) -> str:
-    """Return a URL without its user and password."""
-    return re.sub(r"(?<=//)[^/]*@", "", url)
 
 
 def require_traffic_key(settings: LoadSettings, environ: Mapping[str, str]) -> None:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.counts import count_of
 from sightline_core.envelope import dumps, envelope
 from sightline_core.outputs import log
+from sightline_core.outputs.tables import format_table
 from sightline_synthetics.load.thresholds import Outcome, format_ms
 from sightline_telemetry import load_runs
 
@@ -165,10 +166,11 @@ def _tabulate_endpoints(run: Run) -> list[str]:
     endpoints = sorted(run.tally.endpoints.items(), key=lambda item: (-item[1].requests, item[0]))
     if not endpoints:
         return []
-    lines = [f"{'requests':>9}{'failed':>8}{'p50 ms':>10}{'p95 ms':>10}{'p99 ms':>10}{'max ms':>10}  endpoint"]
+    rows: list[tuple[object, ...]] = [("requests", "failed", "p50 ms", "p95 ms", "p99 ms", "max ms", "endpoint")]
     for (method, name), timings in endpoints[:_SHOWN_ENDPOINTS]:
-        times = "".join(f"{timings.percentile(percent):>10.1f}" for percent in (50, 95, 99, 100))
-        lines.append(f"{timings.requests:>9}{timings.failures:>8}{times}  {method} {name}")
+        times = [f"{timings.percentile(percent):.1f}" for percent in (50, 95, 99, 100)]
+        rows.append((timings.requests, timings.failures, *times, f"{method} {name}"))
+    lines = format_table(rows, right=range(6))
     if len(endpoints) > _SHOWN_ENDPOINTS:
         lines.append(f"and {len(endpoints) - _SHOWN_ENDPOINTS} more; group URLs with `name=`")
     return [*lines, ""]

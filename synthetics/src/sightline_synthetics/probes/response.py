@@ -8,6 +8,8 @@ from __future__ import annotations
 import re
 from http.client import HTTPException, HTTPMessage, HTTPResponse
 
+from sightline_core.counts import format_size
+
 LARGEST_HEAD = 300 * 1024
 _STATUS = re.compile(r"HTTP/1\.[01] +([1-9][0-9][0-9])(?!\S)")
 
@@ -51,7 +53,9 @@ class FinalResponse(HTTPResponse):
         line = self.fp.readline(self._left)
         self._left -= len(line)
         if not line.endswith(b"\n"):
-            raise ConnectionError("incomplete response" if self._left else f"over {LARGEST_HEAD >> 10} KiB of headers")
+            raise ConnectionError(
+                "incomplete response" if self._left else f"over {format_size(LARGEST_HEAD)} of headers"
+            )
         if b"\0" in line:
             raise HTTPException
         return line.decode("latin-1").rstrip("\r\n").replace("\r", " ")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import ssl
-from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.outputs.times import format_time
 from sightline_synthetics.probes.connecting import connect, create_context, shake_hands, split_address
 from sightline_synthetics.probes.failures import blame_probe, blame_target
 from sightline_synthetics.probes.model import join_address
@@ -36,8 +36,8 @@ def check_tls(probe: TlsProbe, target: str, attempt: Attempt, now: float) -> Non
         if days < probe.min_days:
             names = dict(pair for part in first["subject"] for pair in part)
             name = attempt.quote(names.get("commonName", host))
-            date = datetime.fromtimestamp(_find_expiry(first), UTC)
-            message = f"the certificate `{name}` expires in {int(days * 10) / 10:g} days, at {date:%Y-%m-%d %H:%M} UTC"
+            date = format_time(_find_expiry(first))
+            message = f"the certificate `{name}` expires in {int(days * 10) / 10:g} days, at {date}"
             raise blame_target(Reason.CONTENT, f"{message}; expected at least {probe.min_days}")
 
 

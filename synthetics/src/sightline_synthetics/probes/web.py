@@ -16,6 +16,7 @@ from urllib.parse import quote, urlsplit
 from urllib3 import HTTPHeaderDict, HTTPResponse
 from urllib3.exceptions import DecodeError, HTTPError
 
+from sightline_core.counts import format_size
 from sightline_core.files import LARGEST
 from sightline_core.http_client import Response
 from sightline_synthetics.probes.connecting import connect, create_context, shake_hands, split_address
@@ -52,7 +53,7 @@ def check_http(probe: HttpProbe, target: str, attempt: Attempt) -> None:
     if probe.checks_body:
         with attempt.step("content", "cannot check the body"):
             if len(response.data) > LARGEST:
-                raise blame_probe(f"the body has more than {LARGEST // 1024**2} MiB, too much to check its content")
+                raise blame_probe(f"the body has more than {format_size(LARGEST)}, too much to check its content")
             check_body(probe, response, attempt.quote)
 
 

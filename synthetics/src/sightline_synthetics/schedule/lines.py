@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.outputs.tables import format_table
+from sightline_core.outputs.times import format_timestamp
 from sightline_synthetics.schedule.slots import State
 
 if TYPE_CHECKING:
@@ -13,11 +14,6 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.results import RunResult
     from sightline_synthetics.schedule.slots import Slot
-
-
-def format_time(seconds: float) -> str:
-    """Return a Unix time as `2027-01-09T21:00:00Z`."""
-    return dt.datetime.fromtimestamp(seconds, dt.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def format_run(slot: Slot, result: RunResult) -> str:
@@ -31,25 +27,19 @@ def format_run(slot: Slot, result: RunResult) -> str:
 
 def format_skipped(slots: Sequence[Slot]) -> str:
     """Return one line for consecutive slots that did not run for the same reason."""
-    several = f"{len(slots)} slots until {format_time(slots[-1].time)}: " if len(slots) > 1 else ""
+    several = f"{len(slots)} slots until {format_timestamp(slots[-1].time)}: " if len(slots) > 1 else ""
     return f"{_begin(slots[0].time, slots[0], slots[0].state)} {several}{slots[0].note}"
 
 
-def format_table(slots: Sequence[Slot]) -> list[str]:
+def tabulate_slots(slots: Sequence[Slot]) -> list[str]:
     """Return the lines of a table with a header."""
     rows = [("SLOT", "JOURNEY", "LOCATION", "STATE", "CAUSE", "DELAY", "RUNNER", "RUN OR REASON")]
     for slot in slots:
         delay = "-" if slot.started_at is None else f"{slot.started_at - slot.time:.1f}s"
         last = (slot.run_id or "") if slot.state is State.RAN else slot.note
-        when = format_time(slot.time)
+        when = format_timestamp(slot.time)
         rows.append((when, slot.journey, slot.location, slot.state, slot.cause or "-", delay, slot.runner, last))
-    return align(rows)
-
-
-def align(rows: Sequence[Sequence[str]]) -> list[str]:
-    """Return rows as lines with columns."""
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    return format_table(rows)
 
 
 def describe_slot(slot: Slot, result: RunResult | None = None) -> dict[str, Any]:
@@ -58,4 +48,4 @@ def describe_slot(slot: Slot, result: RunResult | None = None) -> dict[str, Any]
 
 
 def _begin(time: float, slot: Slot, word: str) -> str:
-    return f"{format_time(time)} {slot.journey:<16} {word:<12}"
+    return f"{format_timestamp(time)} {slot.journey:<16} {word:<12}"

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from sightline_core.outputs.urls import remove_login
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles, limit_time, report_unusable
-from sightline_synthetics.journeys.session import strip_login
 from sightline_synthetics.suites.layout import read_layout
 
 if TYPE_CHECKING:
@@ -69,7 +69,7 @@ class SuiteSession:
             # pytest-playwright and pytest empty these folders when they start.
             f"--output={self._scratch / 'output'}",
             f"--basetemp={self._scratch / 'temp'}",
-            *([f"--base-url={strip_login(target)}"] if target else []),
+            *([f"--base-url={remove_login(target)}"] if target else []),
         ]
         with self._stack, suppress(Exception, SystemExit), self._noting_errors():
             pytest.main(arguments, plugins=[self, plugin])

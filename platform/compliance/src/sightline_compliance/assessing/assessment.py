@@ -10,12 +10,13 @@ from sightline_compliance.assessing.model import Assessment, Evidence, State, sp
 from sightline_compliance.assessing.verdicts import judge
 from sightline_compliance.discovery import find_checks
 from sightline_compliance.evidence.history import CLOCK_SKEW, find_problems, load_observation
-from sightline_compliance.evidence.model import Scope, format_time
+from sightline_compliance.evidence.model import Scope
 from sightline_compliance.evidence.recording import define_checks
 from sightline_compliance.frameworks import load_controls, load_frameworks
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_timestamp
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -140,7 +141,8 @@ def _check_age(evidence: Evidence, time: datetime) -> Evidence:
     if seen is None or expires is None or time <= expires or evidence.state is not State.PASSED:
         return evidence
     detail = (
-        f"{spell(seen.outcome)} at {format_time(seen.time)}, which counts for {format_duration(evidence.check.max_age)}"
+        f"{spell(seen.outcome)} at {format_timestamp(seen.time)}, "
+        f"which counts for {format_duration(evidence.check.max_age)}"
     )
     return replace(evidence, state=State.STALE, detail=detail)
 

@@ -37,7 +37,7 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
     from sightline_compliance.assessing.assessment import assess
     from sightline_compliance.assessing.comparing import Direction, compare
     from sightline_compliance.evidence.history import read_history
-    from sightline_compliance.evidence.model import format_time
+    from sightline_compliance.evidence.model import format_timestamp
     from sightline_compliance.reporting import plain, terminal
     from sightline_core.outputs.log import visible
 
@@ -60,7 +60,7 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
         console.out(dumps(envelope(sides | {"changes": [asdict(each) for each in changes]})), end="")
     else:
         names = (
-            f"{format_time(each.time)} ({f'run {each.run.number}' if each.run else 'no trusted run'})"
+            f"{format_timestamp(each.time)} ({f'run {each.run.number}' if each.run else 'no trusted run'})"
             for each in (before, after)
         )
         console.out_lines("\n".join([" -> ".join(names), *terminal.describe_changes(changes, console)]))

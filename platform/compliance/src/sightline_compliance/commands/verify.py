@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 def command(anchor: str | None, file: Path, *, as_json: bool) -> int:
     """Print the runs whose records verify, oldest first, and all problems."""
     from sightline_compliance.evidence.history import check_anchor, find_problems, read_history
-    from sightline_compliance.evidence.model import format_time
+    from sightline_compliance.evidence.model import format_timestamp
     from sightline_core.outputs.log import visible
 
     console = Console.detect()
@@ -34,7 +34,12 @@ def command(anchor: str | None, file: Path, *, as_json: bool) -> int:
     history = read_history(configuration, _options.read_clock())
     problems = list(filter(None, [check_anchor(history, anchor or ""), *find_problems(configuration, history)]))
     runs = [
-        {"number": run.number, "time": format_time(run.time), "digest": record.digest, "checks": len(run.observations)}
+        {
+            "number": run.number,
+            "time": format_timestamp(run.time),
+            "digest": record.digest,
+            "checks": len(run.observations),
+        }
         for each in reversed(history)
         if (run := each.run) and (record := each.file)
     ]

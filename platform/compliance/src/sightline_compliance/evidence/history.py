@@ -12,8 +12,9 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, TypeVar
 
 from sightline_compliance.evidence import folder, statements
-from sightline_compliance.evidence.model import Observation, Run, SignedFile, format_time
+from sightline_compliance.evidence.model import Observation, Run, SignedFile
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_timestamp
 from sightline_signing import dsse, intoto
 
 if TYPE_CHECKING:
@@ -77,7 +78,7 @@ def load_observation(configuration: Configuration, run: Run, check: str) -> tupl
     path = f"{folder.name_run(run.number)}/{folder.name_observation(check)}"
     observation, file = _verify(configuration, path, statements.OBSERVATION, statements.read_observation)
     if file.digest != run.observations[check]:
-        seen = f"{observation.check} at {format_time(observation.time)}"
+        seen = f"{observation.check} at {format_timestamp(observation.time)}"
         raise SightlineError(f"{path}: replaced by another observation ({seen})")
     return observation, file
 
@@ -123,7 +124,7 @@ def _read_entry(configuration: Configuration, number: int, following: Run | None
         return Entry(number, problem=f"{path}: this is the record of run {run.number}")
     if following and following.previous != file.digest:
         return Entry(number, problem=f"{path}: not the record that run {following.number} follows")
-    entry, dated = Entry(number, run, file), f"run {number} is dated {format_time(run.time)}"
+    entry, dated = Entry(number, run, file), f"run {number} is dated {format_timestamp(run.time)}"
     if run.time - now > CLOCK_SKEW:
         return replace(entry, problem=f"{dated}, which is in the future")
     if following and run.time - following.time > CLOCK_SKEW:
@@ -151,7 +152,7 @@ def _verify(
     if value.system != configuration.spec.system:
         raise SightlineError(f"{path}: about another system, `{value.system}`")
     if (retired := keys[keyid].entry.not_after) and value.time > retired:
-        raise SightlineError(f"{path}: signed after its key was retired at {format_time(retired)}")
+        raise SightlineError(f"{path}: signed after its key was retired at {format_timestamp(retired)}")
     return value, SignedFile(
         path, content, folder.hash_statement(envelope), keyid, base64.b64encode(signature.sig).decode()
     )

@@ -145,8 +145,3 @@ class SignedFile:
     digest: str
     keyid: str
     signature: str
-
-
-def format_time(time: datetime) -> str:
-    """Return a time in UTC as RFC 3339, in whole seconds."""
-    return time.replace(tzinfo=None).isoformat(timespec="seconds") + "Z"

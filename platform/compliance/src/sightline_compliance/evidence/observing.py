@@ -19,6 +19,7 @@ from sightline_compliance.evidence.model import Observation, Outcome
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
 from sightline_core.installation import extra_of
+from sightline_core.outputs.urls import mask_logins
 from sightline_signing.canonical import canonical
 
 if TYPE_CHECKING:
@@ -36,7 +37,6 @@ _LONGEST_NAME = 300
 _LARGEST_FACTS = 256 * 1024
 
 _SECRET_NAME = re.compile("TOKEN|SECRET|PASSW(?:OR)?D|PASSPHRASE|APIKEY|_(?:KEY|PASS|PAT)$", re.IGNORECASE)
-_LOGIN_IN_URL = re.compile(r"(?<=://)[^/\s]+(?=@)")
 """Up to the last `@`, since a password can have one."""
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
@@ -119,7 +119,7 @@ def _clean(value: Any, secrets: Sequence[str]) -> Any:
     text = str(value)
     for secret in secrets:
         text = text.replace(secret, "***")
-    return _SURROGATE.sub("\ufffd", _LOGIN_IN_URL.sub("***", text))
+    return _SURROGATE.sub("\ufffd", mask_logins(text))
 
 
 def _limit_inputs(inputs: Mapping[str, str], secrets: Sequence[str]) -> dict[str, str]:

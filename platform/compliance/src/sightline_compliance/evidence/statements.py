@@ -6,9 +6,10 @@ from dataclasses import asdict
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.evidence.model import Declared, Definition, Observation, Outcome, Run, Scope, format_time
+from sightline_compliance.evidence.model import Declared, Definition, Observation, Outcome, Run, Scope
 from sightline_compliance.project.values import parse_time
 from sightline_core.diagnostics import ADDRESS
+from sightline_core.outputs.times import format_timestamp
 from sightline_signing.intoto import Statement, Subject
 
 if TYPE_CHECKING:
@@ -21,7 +22,7 @@ _JUSTIFICATIONS = ("exclusions", "inclusions", "switched_off")
 
 def state_observation(observation: Observation) -> Statement:
     """Return the statement. Its first subject is the configuration, and the others are the inputs."""
-    fields = asdict(observation) | {"time": format_time(observation.time)}
+    fields = asdict(observation) | {"time": format_timestamp(observation.time)}
     return Statement(_list_subjects(fields.pop("configuration"), fields.pop("inputs")), OBSERVATION, fields)
 
 
@@ -44,7 +45,7 @@ def read_observation(statement: Statement) -> Observation:
 
 def state_run(run: Run) -> Statement:
     """Return the statement. Its first subject is the configuration, and the others are the observations."""
-    fields = asdict(run) | {"time": format_time(run.time)}
+    fields = asdict(run) | {"time": format_timestamp(run.time)}
     fields["scope"]["declarations"] = [describe_declaration(each) for each in run.scope.declarations]
     return Statement(_list_subjects(fields.pop("configuration"), fields.pop("observations")), RUN, fields)
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import UTC, date, datetime
 
-from sightline_core.counts import count_of
 from sightline_core.durations import parse_seconds
 from sightline_core.spec import Parsed, ParseError
 
@@ -17,14 +16,6 @@ def parse_age(text: str) -> int:
     if seconds is None:
         raise ParseError("not a duration", help="write it like 12h or 90d")
     return seconds
-
-
-def spell_span(seconds: float) -> str:
-    """Return a measured time, rounded to a unit that fits: `40 seconds`, `5 minutes`, `3 hours`, `2.5 days`."""
-    for unit, size, below in (("second", 1, 120), ("minute", 60, 2 * HOUR), ("hour", HOUR, 2 * DAY)):
-        if seconds < below:
-            return count_of(round(seconds / size), unit)
-    return f"{seconds / DAY:.1f}".removesuffix(".0") + " days"
 
 
 def parse_time(text: str) -> datetime:

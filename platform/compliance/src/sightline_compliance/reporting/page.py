@@ -13,10 +13,10 @@ from markupsafe import Markup
 
 from sightline_compliance.assessing.model import ADVERSE, SILENT, State, Status, spell
 from sightline_compliance.assessing.notices import list_notices
-from sightline_compliance.project.values import spell_span
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs.log import lines
+from sightline_core.outputs.times import format_elapsed, format_time
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -70,8 +70,8 @@ def render_page(assessment: Assessment, keys: Sequence[TrustedKey]) -> str:
         "adverse_first": lambda evidence: sorted(evidence, key=lambda each: each.state not in ADVERSE),
         "count_of": count_of,
         "duration": format_duration,
-        "span": spell_span,
-        "time": lambda time: f"{time:%Y-%m-%d %H:%M} UTC",
+        "span": lambda seconds: format_elapsed(seconds, precise=True),
+        "time": format_time,
         "anchor": lambda name: name.replace(":", "-"),
         "embed": lambda content: f"data:application/octet-stream;base64,{base64.b64encode(content).decode()}",
         "pretty": lambda value: json.dumps(value, indent=1, ensure_ascii=False),

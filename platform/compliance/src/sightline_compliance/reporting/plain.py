@@ -6,8 +6,8 @@ from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.assessing.notices import list_notices
-from sightline_compliance.evidence.model import format_time
 from sightline_compliance.evidence.statements import describe_declaration
+from sightline_core.outputs.times import format_timestamp
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -20,8 +20,8 @@ def describe_overview(assessment: Assessment) -> dict[str, Any]:
     run, record, chain = assessment.run, assessment.record, assessment.chain
     return {
         "system": assessment.system,
-        "time": format_time(assessment.time),
-        "run": {"number": run.number, "time": format_time(run.time), "digest": record.digest}
+        "time": format_timestamp(assessment.time),
+        "run": {"number": run.number, "time": format_timestamp(run.time), "digest": record.digest}
         if run and record
         else None,
         "frameworks": {each.id: assessment.count(each.id) for each in assessment.frameworks},
@@ -29,7 +29,7 @@ def describe_overview(assessment: Assessment) -> dict[str, Any]:
         "notices": list(list_notices(assessment)),
         "chain": {
             "runs": chain.runs,
-            "since": chain.since and format_time(chain.since),
+            "since": chain.since and format_timestamp(chain.since),
             "longest_pause_seconds": chain.longest_pause,
             "removed_runs": chain.removed,
             "all_files_verified": chain.thorough,
@@ -70,8 +70,8 @@ def _describe_evidence(evidence: Evidence) -> dict[str, Any]:
     track, observation = evidence.track, None
     if seen and file and expires:
         observation = {
-            "time": format_time(seen.time),
-            "expires": format_time(expires),
+            "time": format_timestamp(seen.time),
+            "expires": format_timestamp(expires),
             "outcome": seen.outcome,
             "summary": seen.summary,
             "problems": list(seen.problems),
@@ -90,6 +90,6 @@ def _describe_evidence(evidence: Evidence) -> dict[str, Any]:
         "max_age_seconds": check.max_age,
         "controls": list(check.controls),
         "plugin": check.plugin or None,
-        "history": asdict(track) | {"last_failed_at": track.last_failed_at and format_time(track.last_failed_at)},
+        "history": asdict(track) | {"last_failed_at": track.last_failed_at and format_timestamp(track.last_failed_at)},
         "observation": observation,
     }

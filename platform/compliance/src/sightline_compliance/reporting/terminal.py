@@ -9,10 +9,12 @@ from typing import TYPE_CHECKING
 from sightline_compliance.assessing.comparing import Direction
 from sightline_compliance.assessing.model import ADVERSE, SILENT, State, Status, spell
 from sightline_compliance.assessing.notices import list_notices
-from sightline_compliance.evidence.model import Outcome, format_time
+from sightline_compliance.evidence.model import Outcome
 from sightline_compliance.project.declarations import format_binding
 from sightline_core.counts import count_of
 from sightline_core.outputs.log import visible
+from sightline_core.outputs.tables import format_table
+from sightline_core.outputs.times import format_timestamp
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -58,11 +60,12 @@ def describe_unconfigured(observations: Iterable[Observation], console: Console)
 
 def describe_summary(assessment: Assessment) -> Iterator[str]:
     """Yield a table with the number of controls by framework and status, and the notices."""
-    yield " " * 8 + "".join(f"  {spell(status)}" for status in Status) + "  total"
+    header = ("", *map(spell, Status), "total")
+    rows = []
     for framework in assessment.frameworks:
         counts = assessment.count(framework.id)
-        cells = "".join(f"{counts[status]:>{len(status) + 2}}" for status in Status)
-        yield f"{framework.id:<8}{cells}{sum(counts.values()):>7}"
+        rows.append((framework.id, *(counts[status] for status in Status), sum(counts.values())))
+    yield from format_table([header, *rows], right=range(1, len(header)))
     yield "Proven is about the checked parts. `status CONTROL` shows them, and what remains for people."
     yield from (f"note: {visible(each)}" for each in list_notices(assessment))
 
@@ -79,7 +82,7 @@ def describe_status(assessment: Assessment, console: Console) -> Iterator[str]:
         yield f"{_label(first.state, console, 0)} {name}"
         if others and first.state is State.STALE:
             since = min(filter(None, (each.expires for each in (first, *others))))
-            yield f"  they passed, but too long ago; the first became stale at {format_time(since)}"
+            yield f"  they passed, but too long ago; the first became stale at {format_timestamp(since)}"
             yield "  fix: Run `sightline compliance run`."
         else:
             yield from (f"  {line}" for line in _describe_finding(first, _SHOWN))
@@ -87,7 +90,7 @@ def describe_status(assessment: Assessment, console: Console) -> Iterator[str]:
             yield f"  not satisfied: {', '.join(assessment.list_affected(first.check.id))}"
         yield ""
     run = f"run {assessment.run.number}" if assessment.run else "no trusted run"
-    yield f"{visible(assessment.system)} at {format_time(assessment.time)}, {run}"
+    yield f"{visible(assessment.system)} at {format_timestamp(assessment.time)}, {run}"
     for state in sorted(SILENT):
         if number := sum(each.state is state for each in assessment.evidence.values()):
             yield f"{spell(state)}: {number} of {count_of(len(assessment.evidence), 'check')}"
@@ -112,7 +115,7 @@ def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> It
         if each.track.runs:
             yield f"    history: {each.track}"
         if each.file and each.observation and each.state is not State.NOT_CONFIGURED:
-            yield f"    signed: {each.file.path}, observed at {format_time(each.observation.time)}"
+            yield f"    signed: {each.file.path}, observed at {format_timestamp(each.observation.time)}"
     for declared in verdict.declarations:
         yield f"  declared by {visible(declared.owner)} on {declared.date}: {visible(declared.statement)}"
         for name, digest in declared.documents.items():

@@ -1,16 +1,14 @@
-"""Checks URLs, and removes credentials from them."""
+"""Checks URLs."""
 
 from __future__ import annotations
 
-import re
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
+from sightline_core.outputs.urls import without_credentials
 
 _DEFAULT_PORTS = {"http": 80, "https": 443}
-_USER = re.compile(r"(?<=://)[^/?#]*@")
-_SECRET = re.compile(r"(?i)(?<=[?&])([^=&#]*(?:key|token|secret|password|signature)[^=&#]*=)[^&#]+")
 
 
 def is_http_url(url: str) -> bool:
@@ -43,8 +41,3 @@ def require_encryption(url: str, what: str = "a token", *, where: str = "", why:
     if not url.startswith("https://") and not is_loopback(url):
         where = where or without_credentials(url)
         raise SightlineError(f"refused to send {what} without TLS", where=where, why=why, help="use an https:// URL")
-
-
-def without_credentials(url: str) -> str:
-    """Return the URL for printing, without user, password and values of parameters such as `api_key`."""
-    return _SECRET.sub(r"\1***", _USER.sub("", url))

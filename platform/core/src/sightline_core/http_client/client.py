@@ -10,12 +10,13 @@ from typing import TYPE_CHECKING, Any, BinaryIO
 from urllib.parse import urljoin, urlsplit
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client.addresses import is_http_url, without_credentials
+from sightline_core.http_client.addresses import is_http_url
 from sightline_core.http_client.answers import NoAnswerError, Response, convert_error
 from sightline_core.http_client.body import Pieces
 from sightline_core.http_client.retry_policy import ONCE, RetryPolicy
 from sightline_core.http_client.tls import Tls
 from sightline_core.loopback import require_loopback
+from sightline_core.outputs.urls import without_credentials
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

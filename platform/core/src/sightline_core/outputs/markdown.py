@@ -11,9 +11,10 @@ from html import escape
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
+from sightline_core.outputs.tables import pad_cells
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
 _TICKS = re.compile("`+")
 SHORT = 160
@@ -45,6 +46,21 @@ def fenced(lines: Iterable[str], language: str) -> str:
     shown = [visible(each) for each in lines]
     fence = "`" * max(3, max(map(_most_ticks, shown), default=0) + 1)
     return "\n".join([f"{fence}{language}", *shown, fence])
+
+
+def table(header: Sequence[str], rows: Iterable[Iterable[str]], *, aligned: bool = False) -> list[str]:
+    """Return the lines of a table whose cells are Markdown; `aligned` pads them, to be read in a terminal as well."""
+    # In a table, a bar ends the cell even inside a code span.
+    cells = [tuple(visible(cell).replace("|", r"\|") for cell in row) for row in (header, *rows)]
+    rule = "|---" * len(header) + "|"
+    if aligned:
+        cells = pad_cells(cells)
+        rule = _format_row("-" * len(cell) for cell in cells[0])
+    return [_format_row(cells[0]), rule, *map(_format_row, cells[1:])]
+
+
+def _format_row(cells: Iterable[str]) -> str:
+    return f"| {' | '.join(cells)} |"
 
 
 def _most_ticks(text: str) -> int:

@@ -15,6 +15,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs.urls import remove_login
 from sightline_datadog.options import json_option
 
 
@@ -71,7 +72,7 @@ def command(
         started=started or end,
         finished=end,
         commit=commit,
-        repository=deployments.without_secret(repository),
+        repository=remove_login(repository),
         id=identity,
         tags=tags,
         **names,

@@ -16,6 +16,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs.tables import format_table
 from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
 
 if TYPE_CHECKING:
@@ -117,7 +118,9 @@ def _print(estimate: Estimate, console: Console) -> None:
     total = f"{'at least ' if estimate.unknown else ''}{estimate.total:,.2f} USD a month"
     title = f"{estimate.name} in {estimate.region}: {total}, of a budget of {estimate.budget:,.0f}"
     console.out(console.paint(title, "bold", product=True))
-    for line in estimate.lines:
-        usd = "unknown" if line.usd is None else f"{line.usd:,.2f}"
-        console.out(f"{usd:>11}  {line.quantity:>6g}  {line.item}")
+    rows = [
+        ("unknown" if line.usd is None else f"{line.usd:,.2f}", f"{line.quantity:g}", line.item)
+        for line in estimate.lines
+    ]
+    console.out_lines("\n".join(format_table(rows, right=(0, 1), indent="  ")))
     console.out("")

@@ -14,6 +14,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs.tables import format_table
 from sightline_eks.commands._options import RENDERED, env_option, folder_argument, json_option, load_fleet
 
 if TYPE_CHECKING:
@@ -70,9 +71,13 @@ def _print(verdict: Verdict, console: Console, *, first: bool) -> None:
     if not first:
         console.out("")
     console.out(console.paint(title, "bold", product=True))
-    width = max(len(each.topic) for each in verdict.reasons)
-    for each in verdict.reasons:
-        status = console.paint(f"{each.status:<7}", _STYLES[each.status], product=True)
-        console.out(f"  {status}  {each.topic:<{width}}  {each.text}" + (f" ({each.span})" if each.span else ""))
-        if each.help:
-            console.out(f"{'':<{width + 13}}help: {each.help}")
+    rows = []
+    for reason in verdict.reasons:
+        rows.append(
+            (str(reason.status), reason.topic, f"{reason.text} ({reason.span})" if reason.span else reason.text)
+        )
+        if reason.help:
+            rows.append(("", "", f"help: {reason.help}"))
+    for (status, _, _), line in zip(rows, format_table(rows, indent="  "), strict=True):
+        painted = console.paint(status, _STYLES[status], product=True) if status else ""
+        console.out(line.replace(status, painted, 1))

@@ -28,13 +28,14 @@ files afterwards."""
 def format_secrets(env: Environment, parts: Sequence[Component]) -> str:
     """Return the page: a table of the secrets, and one command for each."""
     reads = [(secret, role.name) for role in list_roles(parts) for secret in role.secrets]
-    rows, secrets = ["| secret | what it is | roles that read it |", "|---|---|---|"], []
+    rows, secrets = [], []
     for path, readers in sorted(group_by(reads, lambda read: read[0].path).items()):
         # `put` replaces a secret, so it must have the keys of all readers.
         keys = tuple(dict.fromkeys(key for secret, _ in readers for key in secret.keys))
         secrets.append(replace(readers[0][0], keys=keys, random=len(keys) == 1 and readers[0][0].random))
-        rows.append(f"| `{path}` | {secrets[-1].why} | {', '.join(dict.fromkeys(role for _, role in readers))} |")
-    paragraphs = [f"# The secrets of {env.name}", _INTRODUCTION, *_list_pending(env), "\n".join(rows)]
+        rows.append((f"`{path}`", secrets[-1].why, ", ".join(dict.fromkeys(role for _, role in readers))))
+    table = markdown.table(("secret", "what it is", "roles that read it"), rows)
+    paragraphs = [f"# The secrets of {env.name}", _INTRODUCTION, *_list_pending(env), "\n".join(table)]
     if given := [_format_given(env, each) for each in secrets if not each.random]:
         paragraphs += ["## Your values", _GIVEN, markdown.fenced(given, "console")]
     if random := [_format_random(env, each) for each in secrets if each.random]:

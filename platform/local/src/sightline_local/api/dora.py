@@ -12,6 +12,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 from starlette.routing import Route
 
+from sightline_core.outputs.times import format_timestamp
 from sightline_local.api import fields
 from sightline_local.api.answers import Refusal, answer, json_body, load_object
 from sightline_local.config.group_states import Event
@@ -178,7 +179,7 @@ def _bound(given: Mapping[str, Any], key: str) -> int:
 
 def _shown(made: Mapping[str, Any]) -> dict[str, Any]:
     times = {
-        key: dt.datetime.fromtimestamp(made["attributes"][key] // _NS, dt.UTC).isoformat().replace("+00:00", "Z")
+        key: format_timestamp(made["attributes"][key] // _NS)
         for key in ("started_at", "finished_at")
         if key in made["attributes"]
     }

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, TypeVar
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect
 
+from sightline_core.counts import format_size
 from sightline_local.intake.packing import PackingError, TooLargeError, unpack
 
 if TYPE_CHECKING:
@@ -95,4 +96,4 @@ def decompress(body: bytes, encoding: str, limit: int = MAX_BODY) -> bytes:
 
 
 def _too_large(limit: int) -> RefusedError:
-    return RefusedError(413, f"the body is larger than {limit // (1024 * 1024)} MB")
+    return RefusedError(413, f"the body is larger than {format_size(limit)}")

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import math
-from datetime import UTC, datetime
 from html import escape
 from typing import TYPE_CHECKING, Any
+
+from sightline_core.outputs.times import format_date, format_time
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -65,7 +66,7 @@ def render_status(status: Mapping[str, Any]) -> str:
 <body>
 <main>
 <h1>{title}</h1>
-<small>As of {_format_time(status["to"], with_time=True)}</small>
+<small>As of {format_time(status["to"] / 1000)}</small>
 <p class="overall {status["state"]}">{_render_sign(status["state"])} {status["headline"]}</p>
 {body if rows else "<p>No systems are listed.</p>"}
 </main>
@@ -79,7 +80,8 @@ def _render_journey(journey: Mapping[str, Any], status: Mapping[str, Any]) -> st
     bars = []
     for number, (good, bad) in enumerate(history):
         kind = ("mixed" if good else "bad") if bad else "good" if good else "none"
-        moment = _format_time(status["first_bar"] + number * status["bar_ms"], with_time=hourly)
+        start = (status["first_bar"] + number * status["bar_ms"]) / 1000
+        moment = format_time(start) if hourly else format_date(start)
         share = _format_availability(good / (good + bad) if good + bad else None)
         bars.append(f'<i class="{kind}" title="{moment}: {share}"></i>')
     unit = "hours" if hourly else "days"
@@ -100,7 +102,3 @@ def _render_sign(state: str) -> str:
 def _format_availability(share: float | None) -> str:
     """Round down, so that 100 % means no failure."""
     return "no data" if share is None else f"{math.floor(share * 10_000 + 1e-9) / 100:g}\N{NO-BREAK SPACE}% available"
-
-
-def _format_time(at_ms: int, *, with_time: bool) -> str:
-    return datetime.fromtimestamp(at_ms / 1000, UTC).strftime("%Y-%m-%d %H:%M UTC" if with_time else "%Y-%m-%d")

@@ -5,10 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.installation import install_command
-from sightline_core.outputs import log
+from sightline_core.outputs import markdown
+from sightline_core.outputs.times import format_elapsed
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Mapping
 
     from sightline_secops.bench.metrics import Figure
     from sightline_secops.bench.ranking import Comparison
@@ -54,7 +55,7 @@ def format_comparison(comparison: Comparison) -> str:
     lines = [
         f"{comparison.events} events; attacks: {attacks}. 95 % intervals in brackets.",
         "",
-        *_align(rows),
+        *markdown.table(rows[0], rows[1:], aligned=True),
         "",
         f'With every "stratus", every user agent and {comparison.renamed} names replaced, {changed}.',
     ]
@@ -68,17 +69,10 @@ def format_summaries(summaries: Mapping[str, Summary]) -> str:
     totals = [(name, *map(cell, summaries.values())) for name, cell in _ROWS.items()]
     kinds = sorted({kind for summary in summaries.values() for kind in summary.kinds})
     by_kind = [(kind, *(_format_tally(each.kinds.get(kind)) for each in summaries.values())) for kind in kinds]
-    lines = _align([("", *summaries), *(row for row in totals if any(row[1:]))])
+    lines = markdown.table(("", *summaries), [row for row in totals if any(row[1:])], aligned=True)
     if by_kind:
-        lines += ["", *_align([("kind of episode", *summaries), *by_kind])]
+        lines += ["", *markdown.table(("kind of episode", *summaries), by_kind, aligned=True)]
     return "\n".join(lines)
-
-
-def _align(rows: Sequence[Sequence[str]]) -> list[str]:
-    cells = [[log.visible(cell).replace("|", r"\|") for cell in row] for row in rows]
-    widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
-    cells.insert(1, ["-" * width for width in widths])
-    return [f"| {' | '.join(map(str.ljust, row, widths))} |" for row in cells]
 
 
 def _format_figure(figure: Figure, digits: int) -> str:
@@ -96,11 +90,4 @@ def _format_tally(tally: Tally | None) -> str:
 
 
 def _format_delay(seconds: float | None) -> str:
-    if seconds is None:
-        return ""
-    unit, size = next(
-        (unit, size)
-        for unit, size in (("days", 86400), ("h", 3600), ("min", 60), ("s", 1))
-        if seconds >= 2 * size or size == 1
-    )
-    return f"{seconds / size:.0f} {unit}"
+    return "" if seconds is None else format_elapsed(seconds)

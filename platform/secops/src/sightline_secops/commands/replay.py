@@ -161,7 +161,7 @@ def _print_advice(console: Console, incidents: Sequence[Incident], folder: Path 
 def _explain_no_event(pipeline: Pipeline, options: RunOptions, since_s: float | None, folder: Path | None) -> str:
     from sightline_core.durations import format_duration
     from sightline_core.outputs import shell
-    from sightline_secops.running.text import format_time
+    from sightline_core.outputs.times import format_timestamp
 
     counts, total = pipeline.counts, pipeline.stream.counts
     if not counts.read and len(pipeline.stream.list_empty()) >= len(set(options.inputs)):
@@ -170,8 +170,8 @@ def _explain_no_event(pipeline: Pipeline, options: RunOptions, since_s: float | 
     if since_s and options.since and (counts.skipped or not (counts.read or total.events)):
         anew = "; a state cannot go back, so first move state.db away" if folder else ""
         return (
-            f"--since {format_duration(since_s)} skips all before {format_time(options.since)}, and the inputs have "
-            f"no new event after that. For older logs, use a longer --since or none{anew}"
+            f"--since {format_duration(since_s)} skips all before {format_timestamp(options.since)}, "
+            f"and the inputs have no new event after that. For older logs, use a longer --since or none{anew}"
         )
     if counts.read:
         return "no record is a new event of CloudTrail, Kubernetes, Vault or a sign-in"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import groupby
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.clock import DAY, HOUR, MINUTE
+from sightline_core.outputs.times import format_elapsed
 from sightline_secops.detection.habits import ACTION, FOLDER, NETWORK, PLACE, ROLE
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.marks import MARKS
@@ -30,14 +30,6 @@ _USUAL = {
 def count_things(count: float, thing: str) -> str:
     """Return `1 event` or `1,200 events`."""
     return f"{round(count):,} {thing}{'' if round(count) == 1 else 's'}"
-
-
-def name_span(seconds: float) -> str:
-    """Return a duration in its largest unit that fits twice."""
-    for size, unit in ((DAY, "day"), (HOUR, "hour"), (MINUTE, "minute")):
-        if seconds >= 2 * size:
-            return count_things(seconds / size, unit)
-    return count_things(max(1, seconds), "second")
 
 
 def describe_deed(event: Event, most: int = 3) -> str:
@@ -89,8 +81,11 @@ def describe_hours(profile: Profile | None) -> str:
 def describe_history(profile: Profile | None, clock: Clock) -> str:
     """Return a sentence on how well an actor is known."""
     if profile is None or not profile.windows:
-        return f"This actor has no history in the {name_span(clock.age)} of logs so far."
-    return f"It was active on {count_things(profile.windows, 'earlier occasion')} in {name_span(clock.age)} of logs."
+        return f"This actor has no history in the {format_elapsed(max(1, clock.age))} of logs so far."
+    return (
+        f"It was active on {count_things(profile.windows, 'earlier occasion')} "
+        f"in {format_elapsed(max(1, clock.age))} of logs."
+    )
 
 
 def describe_actor(profile: Profile | None, clock: Clock) -> tuple[str, ...]:

@@ -6,6 +6,7 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sightline_core.outputs.times import format_elapsed
 from sightline_secops.detection.evidence import find_tactics
 from sightline_secops.detection.habits import ACTION, FOLDER, NETWORK, PLACE, ROLE
 from sightline_secops.detection.meanings import (
@@ -25,7 +26,6 @@ from sightline_secops.detection.portraits import (
     describe_hours,
     join_names,
     list_usual,
-    name_span,
 )
 
 if TYPE_CHECKING:
@@ -168,7 +168,7 @@ def _tell_volume(scene: Scene) -> tuple[str, str]:
         text = f"It tried {count_things(excess.count, 'new action')} in quick succession."
         return text, scene.usual
     unit = "different target" if excess.kind == "spread" else "call"
-    text = f"It reached {count_things(excess.count, unit)} of {action} within {name_span(excess.span)}."
+    text = f"It reached {count_things(excess.count, unit)} of {action} within {format_elapsed(max(1, excess.span))}."
     if excess.rises:
         text += f" The number has crept up on {excess.rises + 1} days."
     if not excess.usual:

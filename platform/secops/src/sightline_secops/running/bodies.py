@@ -10,9 +10,10 @@ from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.markdown import flat
+from sightline_core.outputs.times import format_timestamp
 from sightline_secops.model.incidents import Incident
 from sightline_secops.running.health import SERVICE, list_tags
-from sightline_secops.running.text import describe_finding, format_time
+from sightline_secops.running.text import describe_finding
 from sightline_secops.sigma.plain_text import disarm
 
 if TYPE_CHECKING:
@@ -26,7 +27,7 @@ _LOGGED_STEPS = 20
 def build_log(item: Item, env: str, now: float) -> dict[str, Any]:
     """Return an item of `POST /api/v2/logs`, with the attribute `incident` or `sigma`."""
     finding = item.finding
-    details = asdict(finding) | {"start": format_time(finding.start), "end": format_time(finding.end)}
+    details = asdict(finding) | {"start": format_timestamp(finding.start), "end": format_timestamp(finding.end)}
     if isinstance(finding, Incident):
         strongest = sorted(details["timeline"], key=lambda step: -step["score"])[:_LOGGED_STEPS]
         details["timeline"] = sorted(strongest, key=lambda step: step["start"])

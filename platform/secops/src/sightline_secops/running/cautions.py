@@ -6,8 +6,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
+from sightline_core.outputs.times import format_timestamp
 from sightline_secops.events.stream import HOLD_CLOUDTRAIL_S, HOLD_S
-from sightline_secops.running.text import format_time
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -51,7 +51,7 @@ class Cautions:
             self._warn(
                 f"{wrong:,} records have a time that cannot be true, such as one in the future. They got the time of "
                 "records near them, so their incidents show wrong times. Check the clock of this machine, which says "
-                f"{format_time(self._clock())}, and that of the log's writer"
+                f"{format_timestamp(self._clock())}, and that of the log's writer"
             )
         self._tell_late(self._told_late * _MANY)
 
@@ -70,9 +70,9 @@ class Cautions:
 def explain_widening(cutoff: float) -> str:
     """Return the warning for a run that reaches further back than its state does."""
     return (
-        f"this state was read with --since, from {format_time(cutoff)} on, and cannot go back: older records that it "
-        "skipped stay unread, and older files are read late, after what followed them. To learn from older logs, "
-        "move state.db away and replay them all"
+        f"this state was read with --since, from {format_timestamp(cutoff)} on, and cannot go back: "
+        "older records that it skipped stay unread, and older files are read late, after what followed them. "
+        "To learn from older logs, move state.db away and replay them all"
     )
 
 

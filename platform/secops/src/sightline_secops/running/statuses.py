@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs import shell
+from sightline_core.outputs.times import format_date
 from sightline_secops.detection.budget import ALIKE
-from sightline_secops.running.text import format_time
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -62,7 +62,7 @@ def _explain_budget(incident: Incident, granted: list[str], size: int) -> list[s
         why = "Any remainder was reserved for higher scores."
     return [
         f"It got no part of the budget (--budget, now {size}).",
-        f"The budget of {format_time(incident.end)[:10]} went to {count_of(len(granted), 'other incident')}. {why}",
+        f"The budget of {format_date(incident.end)} went to {count_of(len(granted), 'other incident')}. {why}",
         "It is considered again if its score grows by a quarter.",
         f"Examine it if you have time. {advice}",
     ]

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import math
-import time
 from collections import Counter
 from typing import TYPE_CHECKING
 
 from sightline_core.counts import count_of
 from sightline_core.outputs.log import visible
+from sightline_core.outputs.times import format_timestamp
 from sightline_secops.model.incidents import MAX_STEPS, Incident
 
 if TYPE_CHECKING:
@@ -20,18 +20,13 @@ if TYPE_CHECKING:
     from sightline_secops.sigma.matches import Match
 
 
-def format_time(moment: float) -> str:
-    """Return a time as in RFC 3339, in UTC."""
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
-
-
 def summarise_finding(finding: Finding) -> str:
     """Return the line of a finding in a list."""
     if isinstance(finding, Incident):
         rest = f"{finding.severity:8}  {finding.status:11}  {finding.title}"
     else:
         rest = f"{finding.level:8}  {finding.title}: {_name_actor(finding)}, {count_of(finding.count, 'event')}"
-    return visible(f"{finding.id}  {format_time(finding.start)}  {rest}")
+    return visible(f"{finding.id}  {format_timestamp(finding.start)}  {rest}")
 
 
 def outline_incident(incident: Incident) -> list[str]:
@@ -64,12 +59,15 @@ def describe_feedback(entry: Entry, now: float) -> list[str]:
     marks = f", also if marked {', '.join(given.marks)}" if given.marks else ""
     networks = "from its usual networks" + (f" and those of {', '.join(given.addresses)}" if given.addresses else "")
     lines = [
-        f"{given.id}  {standing}  {given.actor}, given {format_time(given.start)}, until {format_time(given.expires)}",
+        (
+            f"{given.id}  {standing}  {given.actor}, "
+            f"given {format_timestamp(given.start)}, until {format_timestamp(given.expires)}"
+        ),
         f"  expected: {', '.join(given.actions)}; {places}, {networks}{marks}",
         f"  by {given.author}: {given.reason}" + (f" (incident {given.incident})" if given.incident else ""),
     ]
     if entry.did == "revoke":
-        lines.append(f"  revoked at {format_time(entry.time)} by {entry.author}: {entry.reason}")
+        lines.append(f"  revoked at {format_timestamp(entry.time)} by {entry.author}: {entry.reason}")
     return [visible(line) for line in lines]
 
 
@@ -99,7 +97,7 @@ def _describe_incident(incident: Incident, steps: int, status: Sequence[str]) ->
 
 def _describe_step(step: Step) -> Iterator[str]:
     notes = [step.outcome, *([f"{step.count} times"] * (step.count > 1)), *(["not a habit"] * step.first_seen)]
-    yield f"  {format_time(step.start)}  {step.action}: {step.does} ({', '.join([*notes, *step.marks])})"
+    yield f"  {format_timestamp(step.start)}  {step.action}: {step.does} ({', '.join([*notes, *step.marks])})"
     more = step.target_count - len(step.targets)
     targets = ", ".join(filter(None, step.targets)) + (f" and {more} more" if more > 0 else "")
     facts = {"on": targets, "in": step.place, "from": step.address, "as": " > ".join(step.via), "with": step.agent}
@@ -133,4 +131,4 @@ def _name_actor(match: Match) -> str:
 
 
 def _format_period(finding: Finding) -> str:
-    return " to ".join(dict.fromkeys((format_time(finding.start), format_time(finding.end))))
+    return " to ".join(dict.fromkeys((format_timestamp(finding.start), format_timestamp(finding.end))))

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import require_encryption
 from sightline_core.loopback import is_loopback
+from sightline_core.outputs.times import format_timestamp
 from sightline_signing.canonical import canonical
 from sightline_signing.intoto import STATEMENT
 from sightline_signing.policy.model import KeySigner
@@ -93,14 +94,14 @@ def plan_legacy(job: Job, trust: Trust | None, folder: Path, now: datetime) -> t
 
 
 def _annotate(artifact: Artifact, now: datetime) -> list[str]:
-    return [f"--annotations=repository={artifact.name}", f"--annotations={_SIGNED_AT}={now:%Y-%m-%dT%H:%M:%SZ}"]
+    return [f"--annotations=repository={artifact.name}", f"--annotations={_SIGNED_AT}={format_timestamp(now)}"]
 
 
 def _write_statement(artifact: Artifact, predicate: Predicate, now: datetime) -> bytes:
     subject = {
         "name": artifact.name,
         "digest": {"sha256": artifact.digest.removeprefix("sha256:")},
-        "annotations": {_SIGNED_AT: f"{now:%Y-%m-%dT%H:%M:%SZ}"},
+        "annotations": {_SIGNED_AT: format_timestamp(now)},
     }
     return canonical(
         {"_type": STATEMENT, "subject": [subject], "predicateType": predicate.type, "predicate": predicate.content}

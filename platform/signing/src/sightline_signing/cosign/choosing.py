@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_time
 from sightline_core.suggest import suggestion
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.codes import RefusalError
@@ -46,7 +47,7 @@ def list_signers(policy: Policy, artifact: Artifact, kind: str, *, name: str, no
     signers = [policy.signers[each] for each in ([name] if name else names)]
     if current := [each for each in signers if each.not_after is None or now < each.not_after]:
         return current
-    why = ", ".join(f"`{each.name}` counts until {each.not_after:%Y-%m-%d %H:%M %Z}" for each in signers)
+    why = ", ".join(f"`{each.name}` counts until {format_time(each.not_after)}" for each in signers if each.not_after)
     raise RefusalError(codes.WRONG_SIGNER, "the signer is retired", why=why, help="sign with its successor")
 
 

@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.urls import mask_logins
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -20,7 +21,6 @@ _SECRET_FORMS = re.compile(
     r"|eyJ[\w-]{8,}(?:\.[\w-]*){0,2}"  # JSON Web Tokens
     r"|\bhv[sbr]\.[\w-]+"  # tokens of Vault
     r"|(?<=[Bb]earer )[\w.~+/=-]{12,}|(?<=Basic )[\w+/=]{12,}"
-    r"|(?<=://)[^/\s]+(?=@)"  # the user and password of a URL
     r"|\bMI[A-Za-z0-9+/]{60,}={0,2}",  # DER in base64
     re.DOTALL,
 )
@@ -94,7 +94,7 @@ def scrub(text: str, secrets: Iterable[str] = ()) -> str:
     for secret in sorted((each.strip() for each in secrets), key=len, reverse=True):
         if len(secret) >= _SHORTEST_SECRET:
             text = text.replace(secret, HIDDEN)
-    return _SECRET_FORMS.sub(HIDDEN, text)
+    return _SECRET_FORMS.sub(HIDDEN, mask_logins(text, HIDDEN))
 
 
 def explain_failure(subcommand: str, output: str, secrets: Iterable[str], *, where: str) -> SightlineError:

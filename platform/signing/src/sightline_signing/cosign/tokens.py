@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.http_client import HttpClient, RetryPolicy, require_encryption, secret_text, secret_variable
+from sightline_core.outputs.times import format_timestamp
 from sightline_signing.policy.model import GITHUB_ISSUER
 from sightline_signing.policy.patterns import matches
 from sightline_signing.unverified import pick_text
@@ -110,7 +111,7 @@ def decode_token(text: str, where: str, *, now: datetime) -> Token:
     with suppress(KeyError, TypeError, ValueError, OverflowError, OSError):
         expires = datetime.fromtimestamp(claims["exp"], UTC)
     if expires and expires <= now:
-        why = f"it was valid until {expires:%Y-%m-%d %H:%M:%S} UTC"
+        why = f"it was valid until {format_timestamp(expires)}"
         raise SightlineError("the token has expired", where=where, why=why, help="get a new one right before signing")
     # Sigstore's own login passes on the provider that the person chose, and Fulcio certifies that one.
     issuer = pick_text(claims, "federated_claims", "connector_id") or claims["iss"]

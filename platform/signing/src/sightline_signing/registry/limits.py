@@ -42,9 +42,3 @@ class BadAnswerError(SightlineError):
 
     def __init__(self, message: str, *, where: str = "", why: str = "", help: str = "") -> None:  # noqa: A002 - as in `SightlineError`
         super().__init__(message, where=where, why=why, help=help or "check the registry and the proxy")
-
-
-def format_size(size: int) -> str:
-    """Return a size in the largest unit that divides it."""
-    unit, name = next(each for each in ((MIB, "MiB"), (KIB, "KiB"), (1, "bytes")) if size % each[0] == 0)
-    return f"{size // unit:,} {name}"

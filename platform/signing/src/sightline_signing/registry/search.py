@@ -7,8 +7,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core import parallel
+from sightline_core.counts import format_size
 from sightline_core.errors import SightlineError
-from sightline_signing.registry.limits import BadAnswerError, format_size
+from sightline_signing.registry.limits import BadAnswerError
 from sightline_signing.registry.referrers import list_referrers, name_fallback
 
 if TYPE_CHECKING:

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from sightline_core.outputs.markdown import code, flat
+from sightline_core.outputs.markdown import code, flat, table
+from sightline_core.outputs.tables import format_table
 from sightline_signing.sbom.comparing import KINDS
 
 if TYPE_CHECKING:
@@ -21,7 +22,7 @@ def describe_comparisons(comparisons: Sequence[Comparison]) -> Iterator[str]:
     """Yield the lines for a terminal."""
     for comparison in comparisons:
         yield f"{flat(comparison.artifact)}: {_summarise(comparison)}"
-        yield from _align([_make_row(change) for change in comparison.changes], "  ")
+        yield from _format_rows([_make_row(change) for change in comparison.changes], "  ")
 
 
 def describe_in_markdown(comparisons: Sequence[Comparison]) -> Iterator[str]:
@@ -29,17 +30,17 @@ def describe_in_markdown(comparisons: Sequence[Comparison]) -> Iterator[str]:
     for comparison in comparisons:
         yield from (f"### {code(comparison.artifact)}", "", f"{_summarise(comparison).capitalize()}.", "")
         if comparison.changes:
-            yield from ("| change | package | version | details |", "|---|---|---|---|")
-            for kind, *cells in map(_make_row, comparison.changes):
-                # In a table, a bar ends the cell even inside a code span.
-                shown = [code(each.replace("\\", "/")).replace("|", "\\|") if each else "" for each in cells]
-                yield f"| {' | '.join([kind, *shown])} |"
+            rows = [
+                [kind, *(code(cell.replace("\\", "/")) if cell else "" for cell in cells)]
+                for kind, *cells in map(_make_row, comparison.changes)
+            ]
+            yield from table(("change", "package", "version", "details"), rows)
             yield ""
 
 
 def describe_vulnerabilities(found: Sequence[Vulnerability]) -> Iterator[str]:
     """Yield the lines of the open vulnerabilities, and then of those that a VEX statement suppresses."""
-    yield from _align(
+    yield from _format_rows(
         [
             [each.severity, each.id, f"{each.package} {each.version}", _describe_fix(each), each.status]
             for each in found
@@ -51,7 +52,7 @@ def describe_vulnerabilities(found: Sequence[Vulnerability]) -> Iterator[str]:
         rows = [
             [each.severity, each.id, f"{each.package} {each.version}", each.status, each.why] for each in suppressed
         ]
-        yield from _align(rows, "  ")
+        yield from _format_rows(rows, "  ")
 
 
 def _describe_fix(vulnerability: Vulnerability) -> str:
@@ -76,8 +77,6 @@ def _make_row(change: Change) -> list[str]:
     return [change.kind, change.package, version, ", ".join(details)]
 
 
-def _align(rows: Sequence[Sequence[str]], indent: str = "") -> Iterator[str]:
-    shown = [[flat(cell, 400) for cell in row] for row in rows]
-    widths = [min(max(map(len, column)), 48) for column in zip(*shown, strict=True)]
-    for row in shown:
-        yield indent + "  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip()
+def _format_rows(rows: Sequence[Sequence[str]], indent: str = "") -> list[str]:
+    shortened = [[flat(cell, 400) for cell in row] for row in rows]
+    return format_table(shortened, indent=indent, max_width=48)

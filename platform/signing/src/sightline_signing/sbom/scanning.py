@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core import atomic
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_time
 from sightline_signing.sbom.programs import find_program, run_program
 from sightline_signing.sbom.vex import SUPPRESSING, choose_statement
 from sightline_signing.unverified import pick, pick_list, pick_text
@@ -151,7 +152,7 @@ def _check_age(status: Any, now: datetime, max_age: float) -> datetime:
     except ValueError:
         raise SightlineError("no usable vulnerability database", why="it has no date", help=_UPDATE) from None
     if (now - built).total_seconds() > max_age:
-        why = f"it was built on {built:%Y-%m-%d at %H:%M} UTC, and lacks all that became known since"
+        why = f"it was built on {format_time(built)}, and lacks all that became known since"
         raise SightlineError("the vulnerability database is stale", why=why, help=f"{_UPDATE}; or raise --max-age")
     return built
 

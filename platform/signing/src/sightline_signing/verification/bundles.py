@@ -10,6 +10,7 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from sightline_core.counts import format_size
 from sightline_core.files import LARGEST
 from sightline_signing import dsse
 from sightline_signing.predicates import SIGNATURE
@@ -103,7 +104,7 @@ def read_legacy_signature(payload: bytes, annotations: Mapping[str, str]) -> Bun
 def decode(text: str, largest: int = _LARGEST_PART) -> bytes:
     """Decode base64 as the JSON of protobuf allows it: in either alphabet, and with line breaks."""
     if len(text) > largest:
-        raise _unreadable(f"a field has more than {largest // 1024} KiB")
+        raise _unreadable(f"a field has more than {format_size(largest)}")
     text = text.replace("\n", "").replace("\r", "")
     return base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
 
@@ -118,7 +119,7 @@ def decode_pem(text: str) -> bytes:
 
 def _read_json(content: bytes) -> Any:
     if len(content) > LARGEST:
-        raise _unreadable(f"it has more than {LARGEST // 1024**2} MiB")
+        raise _unreadable(f"it has more than {format_size(LARGEST)}")
     if sum(map(content.count, (b",", b"[", b"{"))) > _MOST_VALUES:
         raise _unreadable("it has too many values for a bundle")
     try:

@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Literal
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from cryptography.hazmat.primitives.serialization import load_pem_public_key
 
+from sightline_core.counts import format_size
+from sightline_core.outputs.times import format_timestamp
 from sightline_signing import dsse
 from sightline_signing.policy.model import IdentitySigner, KeySigner
 from sightline_signing.predicates import SIGNATURE
@@ -19,7 +21,7 @@ from sightline_signing.verification.certificates import read_certificate
 from sightline_signing.verification.entries import check_entry
 from sightline_signing.verification.keys import verify_certified, verify_signature
 from sightline_signing.verification.messages import LARGEST_WHOLE, Content
-from sightline_signing.verification.refusals import RefusalError, format_time
+from sightline_signing.verification.refusals import RefusalError
 from sightline_signing.verification.results import Claim
 
 if TYPE_CHECKING:
@@ -97,7 +99,7 @@ class Collector:
         # The earliest, because anybody can add a later timestamp to a signature.
         time = min(witnesses.times, default=None)
         if time and time > self.now + _CLOCK_SKEW:
-            why = f"its time is {format_time(time)}, and the clock says {format_time(self.now)}"
+            why = f"its time is {format_timestamp(time)}, and the clock says {format_timestamp(self.now)}"
             raise RefusalError(codes.FUTURE, "was made in the future", why)
         names = _drop_retired(signers, time, witnesses.no_time)
         legacy = bundle.legacy_payload is not None
@@ -231,13 +233,13 @@ def _drop_retired(signers: Sequence[TrustedSigner], time: datetime | None, no_ti
     name, end = signers[0].name, max(each.not_after for each in signers if each.not_after)
     if time is None:
         raise RefusalError(codes.NO_TIME, f"has no verified time, which `not_after` of `{name}` needs", no_time)
-    why = f"its time is {format_time(time)}, and `not_after` is {format_time(end)}"
+    why = f"its time is {format_timestamp(time)}, and `not_after` is {format_timestamp(end)}"
     raise RefusalError(codes.RETIRED, f"was made after `{name}` was retired", why)
 
 
 def _describe_key(signer: KeySigner) -> str:
     why = f"it names the key of `{signer.name}`"
     if isinstance(load_pem_public_key(signer.pem.encode()), Ed25519PublicKey):
-        limit = f"files above {LARGEST_WHOLE // 1024**2} MiB"
+        limit = f"files above {format_size(LARGEST_WHOLE)}"
         return f"{why}; Ed25519ph, and Ed25519 for {limit}, cannot be verified: use a P-256 key for those"
     return why

@@ -7,11 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_timestamp
 from sightline_signing.policy.patterns import matches
 from sightline_signing.predicates import list_result_fields
 from sightline_signing.registry.references import parse_image
 from sightline_signing.verification import codes
-from sightline_signing.verification.refusals import RefusalError, format_time, quote
+from sightline_signing.verification.refusals import RefusalError, quote
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -52,7 +53,7 @@ def check_age(claim: Claim, max_age: int | None, now: datetime) -> None:
     time = min(claim.time, claim.stated_time or claim.time)
     if (now - time).total_seconds() > max_age:
         problem = f"is older than {format_duration(max_age, several=True)}"
-        raise RefusalError(codes.TOO_OLD, problem, f"it was made at {format_time(time)}")
+        raise RefusalError(codes.TOO_OLD, problem, f"it was made at {format_timestamp(time)}")
 
 
 def check_source(claim: Claim, pattern: str) -> None:

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import log
+from sightline_core.outputs.times import format_timestamp
 from sightline_core.render import render
 from sightline_signing.predicates import name_predicate_type
-from sightline_signing.verification.refusals import format_time
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -45,7 +45,7 @@ def describe_verdict(verdict: Verdict) -> dict[str, Any]:
             "type": name_predicate_type(claim.predicate_type),
             "signers": claim.signers,
             "identity": claim.identity,
-            "time": claim.time and format_time(claim.time),
+            "time": claim.time and format_timestamp(claim.time),
             "legacy": claim.legacy,
             "where": claim.where,
             "certificate": dict(claim.certificate),
@@ -73,7 +73,7 @@ def _print_verdict(verdict: Verdict, console: Console) -> None:
 def _describe_claim(claim: Claim) -> str:
     kind = "legacy signature" if claim.legacy else name_predicate_type(claim.predicate_type)
     who = claim.identity if claim.certificate else f"key {claim.identity[:12]}"
-    when = f"at {format_time(claim.time)}" if claim.time else "without a verified time"
+    when = f"at {format_timestamp(claim.time)}" if claim.time else "without a verified time"
     return log.visible(f"{kind} by {', '.join(claim.signers)} ({who}) {when}")
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from dataclasses import dataclass
-from datetime import UTC
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
@@ -13,7 +12,6 @@ from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
-    from datetime import datetime
 
     from sightline_core.codes import Code
 
@@ -70,11 +68,6 @@ def name_evidence(predicate_type: str) -> str:
 def quote(text: str) -> str:
     """Return a text from the evidence on one line, and short."""
     return f"`{log.visible(text[:_LONGEST])}{'…' * (len(text) > _LONGEST)}`"
-
-
-def format_time(time: datetime) -> str:
-    """Return a time in UTC, to the second."""
-    return time.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 @contextmanager

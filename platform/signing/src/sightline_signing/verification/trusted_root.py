@@ -35,8 +35,9 @@ from sigstore_models.rekor import v1 as rekor
 from sigstore_models.trustroot import v1 as trustroot
 
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_timestamp
 from sightline_signing.verification import codes
-from sightline_signing.verification.refusals import RefusalError, format_time, refusing
+from sightline_signing.verification.refusals import RefusalError, refusing
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -149,7 +150,10 @@ class Root:
     def _verify_chain(self, certificate: x509.Certificate, time: datetime) -> list[x509.Certificate]:
         start, end = certificate.not_valid_before_utc, certificate.not_valid_after_utc
         if not start <= time <= end:
-            why = f"it was valid from {format_time(start)} to {format_time(end)}, not at {format_time(time)}"
+            why = (
+                f"it was valid from {format_timestamp(start)} to {format_timestamp(end)}, "
+                f"not at {format_timestamp(time)}"
+            )
             raise RefusalError(codes.CERTIFICATE, "has a certificate that was expired or not yet valid", why)
         valid = [each for each in self._authorities if _covers(each._inner.valid_for, time)]
         steps = _Steps(self._root, [one for each in valid for one in each.certificates(allow_expired=True)])

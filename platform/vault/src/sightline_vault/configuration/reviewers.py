@@ -6,8 +6,8 @@ import datetime as dt
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.outputs.times import format_elapsed
 from sightline_vault.auth import claims
 
 if TYPE_CHECKING:
@@ -38,7 +38,7 @@ def find_unfit_reviewers(state: DesiredState, now: dt.datetime) -> Iterator[Diag
         elif token.audiences == (cluster.audience,) and cluster.audience not in {cluster.issuer, cluster.api}:
             severity, fault = Severity.WARNING, f"has the audience `{cluster.audience}`, which the API server refuses"
         elif token.expires and left_s < _FAR.total_seconds():
-            severity, fault = Severity.WARNING, f"expires in {_describe(left_s)}: then all logins will be denied"
+            severity, fault = Severity.WARNING, f"expires in {format_elapsed(left_s)}: then all logins will be denied"
         else:
             continue
         yield Diagnostic(
@@ -49,10 +49,3 @@ def find_unfit_reviewers(state: DesiredState, now: dt.datetime) -> Iterator[Diag
             help=f"use the token of the Secret in the rendered clusters/{cluster.name}/reviewer.yaml",
             url=page(REVIEWER_UNFIT),
         )
-
-
-def _describe(seconds: float) -> str:
-    for unit, size in (("day", 86400), ("hour", 3600)):
-        if seconds >= 2 * size:
-            return count_of(round(seconds / size), unit)
-    return count_of(round(seconds / 60), "minute")

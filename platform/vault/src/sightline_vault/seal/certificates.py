@@ -11,6 +11,7 @@ from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes, serialization
 
 from sightline_core.files import read_bytes
+from sightline_core.outputs.times import format_time
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -61,9 +62,9 @@ def _problem(leaf: x509.Certificate, key: bytes, now: dt.datetime) -> str:
     if private.public_key().public_bytes(*form) != leaf.public_key().public_bytes(*form):
         return "the key does not match the certificate"
     if now >= leaf.not_valid_after_utc:
-        return f"the certificate expired on {leaf.not_valid_after_utc:%Y-%m-%d %H:%M} UTC"
+        return f"the certificate expired on {format_time(leaf.not_valid_after_utc)}"
     if now < leaf.not_valid_before_utc:
-        return f"the certificate is valid from {leaf.not_valid_before_utc:%Y-%m-%d %H:%M} UTC on"
+        return f"the certificate is valid from {format_time(leaf.not_valid_before_utc)} on"
     return ""
 
 

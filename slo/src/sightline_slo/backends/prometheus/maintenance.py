@@ -11,6 +11,7 @@ import re
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
+from sightline_core.outputs.times import format_date
 from sightline_slo.backends.prometheus.occurrences import format_terms, list_occurrences
 
 if TYPE_CHECKING:
@@ -36,7 +37,7 @@ def explain_listing(maintenance: Maintenance) -> tuple[str, str] | None:
     made = list_occurrences(maintenance) if why else None
     if why is None or made is None or made.until is None:
         return None
-    return why, dt.datetime.fromtimestamp(made.until, dt.UTC).date().isoformat()
+    return why, format_date(made.until)
 
 
 @lru_cache(maxsize=64)

@@ -15,9 +15,10 @@ from sightline_compliance.collecting.development.inputs import (
 )
 from sightline_compliance.collecting.development.problems import shorten
 from sightline_compliance.project.model import require
-from sightline_compliance.project.values import DAY, spell_span
+from sightline_compliance.project.values import DAY
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
+from sightline_core.outputs.times import format_elapsed
 from sightline_signing.unverified import pick, pick_text
 
 if TYPE_CHECKING:
@@ -37,7 +38,7 @@ def _check_age(project: Project, entry: Any, what: str, limit: int) -> Iterator[
     if created is None:
         yield f"{what} has no date"
     elif (age := count_days(created, project.now) * DAY) > limit:
-        yield f"{what} has been open for {spell_span(age)}; the limit is {format_duration(limit)}"
+        yield f"{what} has been open for {format_elapsed(age, precise=True)}; the limit is {format_duration(limit)}"
 
 
 def _judge(project: Project, repository: Repository, alerts: Sequence[tuple[Any, str]], more: Iterable[str]) -> Result:

@@ -13,9 +13,10 @@ from sightline_compliance.collecting.development.inputs import (
 from sightline_compliance.collecting.development.problems import Problem, conclude, shorten
 from sightline_compliance.collecting.development.sarif import SEVERITIES
 from sightline_compliance.collecting.development.scans import read_scans
-from sightline_compliance.project.values import DAY, spell_span
+from sightline_compliance.project.values import DAY
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
+from sightline_core.outputs.times import format_elapsed
 
 if TYPE_CHECKING:
     from sightline_compliance.collecting.development.scans import Match
@@ -27,7 +28,11 @@ def _find_age(project: Project, each: Match, limit: int) -> str:
     if each.since is None:
         return "no earlier scan shows that it is new"
     age = count_days(each.since, project.now) * DAY
-    return f"known for up to {spell_span(age)}; the limit is {format_duration(limit)}" if age > limit else ""
+    return (
+        f"known for up to {format_elapsed(age, precise=True)}; the limit is {format_duration(limit)}"
+        if age > limit
+        else ""
+    )
 
 
 def _list_open(project: Project) -> tuple[list[tuple[str, Match]], list[str]]:

@@ -16,6 +16,7 @@ from sightline_compliance.project.values import parse_time
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_time
 from sightline_core.spec import ParseError
 
 if TYPE_CHECKING:
@@ -149,7 +150,7 @@ def check_alerts(project: Project) -> Result:
             problems.append(f"{_name(monitor)} alerts, and it is not known since when")
             continue
         if (project.now - since).total_seconds() > limit:
-            problems.append(f"{_name(monitor)} has been alerting since {since:%Y-%m-%d %H:%M} UTC")
+            problems.append(f"{_name(monitor)} has been alerting since {format_time(since)}")
     summary = f"{len(alerting)} of {count_of(len(monitors), 'monitor')} alerting; the limit is {format_duration(limit)}"
     blind = [_name(each) for each in monitors if each.get("overall_state") == "No Data"]
     return Result(summary, problems, {"alerting": list(map(_name, alerting)), "without_data": blind})

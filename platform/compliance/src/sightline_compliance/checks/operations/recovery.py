@@ -11,6 +11,7 @@ from sightline_compliance.project.model import require
 from sightline_compliance.project.values import parse_time
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
+from sightline_core.outputs.times import format_time
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -47,7 +48,7 @@ def check_snapshots(project: Project) -> Result:
     newest = max(valid, key=lambda each: each.taken_at)
     problems += _judge(project, "snapshot", newest.cluster_name, newest.taken_at, project.operations.limits.snapshot)
     facts = {"name": newest.name, "sha256": newest.sha256, "bytes": newest.size, "cluster": newest.cluster_name}
-    summary = f"{count_of(len(valid), 'signed manifest')}, the newest of {newest.taken_at:%Y-%m-%d %H:%M %Z}"
+    summary = f"{count_of(len(valid), 'signed manifest')}, the newest of {format_time(newest.taken_at)}"
     return Result(summary, problems, facts)
 
 
@@ -86,9 +87,7 @@ def check_drills(project: Project) -> Result:
         reasons = "; ".join(f"{each['message']} ({each['code']})" for each in report.get("findings") or ())
         problems.append(f"the newest drill failed: {reasons or 'no reason given'}")
     facts = {name: report.get(name) for name in ("rpo_s", "rto_s", "restored")}
-    return Result(
-        f"{count_of(len(reports), 'signed report')}, the newest of {began:%Y-%m-%d %H:%M %Z}", problems, facts
-    )
+    return Result(f"{count_of(len(reports), 'signed report')}, the newest of {format_time(began)}", problems, facts)
 
 
 def _judge(project: Project, what: str, cluster: str, time: datetime, limit: int) -> Iterator[str]:

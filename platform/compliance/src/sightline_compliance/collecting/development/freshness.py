@@ -9,9 +9,9 @@ from time import localtime
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.collecting.development.source import find_source
-from sightline_compliance.project.values import spell_span
 from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
+from sightline_core.outputs.times import format_elapsed
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -27,7 +27,7 @@ def check_time(project: Project, what: str, time: datetime) -> Iterator[str]:
     """Yield a problem if a time is older than `development.max_age`, or in the future."""
     age, limit = (project.now - time).total_seconds(), project.development.max_age
     if age > limit:
-        yield f"{what} is {spell_span(age)} old; the limit is {format_duration(limit)}"
+        yield f"{what} is {format_elapsed(age, precise=True)} old; the limit is {format_duration(limit)}"
     elif age < -_AHEAD_S:
         yield f"{what} is dated {time:%Y-%m-%d}, in the future"
 

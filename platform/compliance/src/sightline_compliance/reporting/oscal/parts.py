@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 
 from trestle.oscal import OSCAL_VERSION
 
-from sightline_compliance.evidence.model import format_time
 from sightline_core.diagnostics import ADDRESS
 from sightline_core.outputs.log import visible
+from sightline_core.outputs.times import format_timestamp
 
 if TYPE_CHECKING:
     from sightline_compliance.assessing.model import Assessment
@@ -37,7 +37,7 @@ def identify_revision(assessment: Assessment, name: str) -> str:
     """Return the UUID of something that changes with the evidence and the time, as OSCAL requires of documents."""
     digest = assessment.record.digest if assessment.record else ""
     reasons = (each.reason for each in assessment.verdicts.values())
-    return identify(assessment, name, digest, format_time(assessment.time), *reasons)
+    return identify(assessment, name, digest, format_timestamp(assessment.time), *reasons)
 
 
 def begin_document(assessment: Assessment, title: str) -> Json:

@@ -14,6 +14,7 @@ import sys
 import zlib
 from typing import TYPE_CHECKING
 
+from sightline_core.counts import format_size
 from sightline_core.errors import SightlineError
 
 if sys.version_info >= (3, 14):
@@ -86,4 +87,4 @@ def _read_frames(stream: io.BufferedIOBase, path: Path) -> Iterator[bytes]:
 
 def _check_size(size: int) -> None:
     if size > MAX_BYTES:
-        raise UnreadableError(f"a message of more than {MAX_BYTES >> 20} MB")
+        raise UnreadableError(f"a message of more than {format_size(MAX_BYTES)}")

@@ -7,9 +7,11 @@ from typing import Any
 
 import orjson
 
+from sightline_core.counts import format_size
+
 LONGEST = 12 << 20
 """The most bytes of one record. Lists of records may have any size."""
-TOO_LONG = f"the record is longer than {LONGEST >> 20} MiB"
+TOO_LONG = f"the record is longer than {format_size(LONGEST)}"
 _DEEPEST = 1024
 """The limit of orjson."""
 _MOST_VALUES = 300_000
