@@ -97,7 +97,7 @@ def test_progress_shows_the_remaining_time() -> None:
     for _ in range(9):
         progress.step()
     assert lines[0] == "reading: 1 of 100"
-    assert lines[-1] == "reading: 10 of 100, about 36 s left"
+    assert lines[-1] == "reading: 10 of 100, about 36 seconds left"
     for _ in range(90):
         progress.step()
     assert lines[-1] == "reading: 100 of 100"

@@ -95,7 +95,7 @@ def test_what_is_skipped_is_counted_and_named(db, tmp_path):
         (b"", "no spans, logs or usage metrics found"),
         (b'{"data": []}', "no scopeSpans"),
         (message(span()).decode().encode("utf-16"), "UTF-16"),
-        (gzip.compress(b" " * 2**21, mtime=0), "more than 1 MB"),
+        (gzip.compress(b" " * 2**21, mtime=0), "more than 1 MiB"),
     ],
     ids=["proto", "empty", "other JSON", "UTF-16", "too large"],
 )

@@ -38,7 +38,7 @@ def test_the_table_has_a_line_an_slo(past: Path, file: Path, capsys: pytest.Capt
     assert head.split()[:3] == ["SLO", "pages", "tickets"]
     assert " ".join(line.split()) == "pay-success (datadog) 1 0 5 min 30 min 2.31 % 9.26 % 100 % 100 %"
     assert title == "pay-success (datadog)"
-    assert page.startswith("  page   2026-01-02 21:25Z for 45 min (fast, medium), 2.31 % of the budget")
+    assert page.startswith("  page   2026-01-02 21:25 UTC for 45 min (fast, medium), 2.31 % of the budget")
 
 
 def test_two_versions_are_compared_on_one_history(

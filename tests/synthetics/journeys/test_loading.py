@@ -75,5 +75,5 @@ def test_the_list_has_the_others_and_the_finding(tmp_path, capsys):
     load(tmp_path, good=GOOD, wrong="import nothere")
     assert cli.run(["journeys", "list", "--dir", str(tmp_path)]) == 2
     printed = capsys.readouterr()
-    assert printed.out == "good             journey   every 5m    It works.\n"
+    assert printed.out == "good  journey  every 5m  It works.\n"
     assert "error[SYN001]" in printed.err

@@ -18,6 +18,7 @@ from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs.times import format_timestamp
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -37,7 +38,6 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
     from sightline_compliance.assessing.assessment import assess
     from sightline_compliance.assessing.comparing import Direction, compare
     from sightline_compliance.evidence.history import read_history
-    from sightline_compliance.evidence.model import format_timestamp
     from sightline_compliance.reporting import plain, terminal
     from sightline_core.outputs.log import visible
 

@@ -14,6 +14,7 @@ from sightline_core.console import Console
 from sightline_core.counts import count_of
 from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.outputs.times import format_timestamp
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -26,7 +27,6 @@ if TYPE_CHECKING:
 def command(anchor: str | None, file: Path, *, as_json: bool) -> int:
     """Print the runs whose records verify, oldest first, and all problems."""
     from sightline_compliance.evidence.history import check_anchor, find_problems, read_history
-    from sightline_compliance.evidence.model import format_timestamp
     from sightline_core.outputs.log import visible
 
     console = Console.detect()
