@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Browser
 
+pytest.register_assert_rewrite("tests.support.demo")
 pytest_plugins = [
     "tests.support.fixtures",
     "tests.support.servers.fixtures",

@@ -12,7 +12,8 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from sightline_drills import runner
-from tests.slo.backend import SIGHTLINE, Said
+from tests.slo.backend import Said
+from tests.support.paths import SIGHTLINE
 
 pytestmark = pytest.mark.slow
 NEVER = {"start": {"command": "touch started active"}}

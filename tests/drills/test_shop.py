@@ -11,8 +11,8 @@ import pytest
 
 from sightline_drills.reading import read_drills
 from sightline_drills.shop.options import SHOP_DRILLS
-from tests.e2e.test_demo import left
-from tests.slo.backend import SIGHTLINE
+from tests.support.demo import left
+from tests.support.paths import SIGHTLINE
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(1260)]
 NAMES = [drill.name for drill in read_drills(SHOP_DRILLS.read_text(), "shop")[0].value.drills]

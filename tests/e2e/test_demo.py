@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ipaddress
 import json
 import os
 import pty
@@ -10,54 +9,21 @@ import re
 import select
 import signal
 import subprocess
-import sys
 import time
-from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import click
-import psutil
 import pytest
 
 from sightline_demo.api import Api
 from sightline_demo.summary import REOPEN
-from tests.e2e.traps import KEY, traps
+from tests.support.demo import ROOT, check_demo, demo, left, narrated
 
 if TYPE_CHECKING:
     from collections.abc import Callable
+    from pathlib import Path
 
 pytestmark = pytest.mark.e2e
-ROOT = Path(__file__).resolve().parents[2]
-SIGHTLINE = Path(sys.executable).with_name("sightline")
-RUN_WITHIN_S = 1200.0
-
-
-def demo(folder: Path, *arguments: str, **environment: str) -> subprocess.Popen[str]:
-    """Start what `make demo` starts, on free ports."""
-    command = [ROOT / ".make/clean-env", SIGHTLINE, "demo", "--free-ports", "--dir", str(folder), *arguments]
-    with (folder.parent / "narration").open("w") as narration:
-        return subprocess.Popen(
-            command,
-            cwd=folder.parent,
-            env={**os.environ, **environment},
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=narration,
-            text=True,
-        )
-
-
-def left(folder: Path) -> list[str]:
-    """Return the living processes that know the run's folder."""
-    found = []
-    for process in psutil.process_iter():
-        try:
-            words = [*process.cmdline(), *process.environ().values()]
-        except psutil.Error:
-            continue
-        if process.pid != os.getpid() and process.status() != psutil.STATUS_ZOMBIE and str(folder) in " ".join(words):
-            found.append(" ".join(process.cmdline())[:200])
-    return found
 
 
 def eventually(condition: Callable[[], bool], timeout: float) -> bool:
@@ -70,27 +36,6 @@ def eventually(condition: Callable[[], bool], timeout: float) -> bool:
     return True
 
 
-def narrated(folder: Path) -> str:
-    """Return the output of the demo so far."""
-    return (folder.parent / "narration").read_text()
-
-
-def foreign(root: int) -> set[str]:
-    """Return the addresses beyond this machine that the process or one of its descendants talks to now."""
-    found = set()
-    for process in [psutil.Process(root), *psutil.Process(root).children(recursive=True)]:
-        try:
-            connections = process.net_connections("inet")
-        except psutil.Error:
-            continue
-        found |= {
-            f"{process.name()} -> {each.raddr.ip}"
-            for each in connections
-            if each.raddr and not ipaddress.ip_address(each.raddr.ip.removeprefix("::ffff:")).is_loopback
-        }
-    return found
-
-
 @pytest.mark.timeout(1500)
 @pytest.mark.browser
 @pytest.mark.extended
@@ -98,40 +43,6 @@ def foreign(root: int) -> set[str]:
 def test_all_steps_pass_and_nothing_leaves_the_machine(length, telemetry, tmp_path):
     """CI checks the quick demo with ddtrace, from a wheel: tests/installed/test_demo.py."""
     check_demo(tmp_path, length, f"--telemetry={telemetry}")
-
-
-def check_demo(tmp_path, length, *arguments):
-    """The page fires within three minutes and recovers; the planted accounts receive nothing."""
-    folder = tmp_path / "run"
-    beyond: set[str] = set()
-    with traps() as trapped:
-        process = demo(folder, "--json", length, *arguments, **trapped.environment)
-        try:
-            deadline = time.monotonic() + RUN_WITHIN_S
-            while process.poll() is None and time.monotonic() < deadline:
-                beyond |= foreign(process.pid)
-                time.sleep(0.5)
-            output, _ = process.communicate(timeout=5)
-        finally:
-            process.kill()
-            process.wait()
-    result: dict[str, Any] = json.loads(output)["data"]
-    assert result["not_held"] == [], f"{narrated(folder)}{result['steps'][-1]}"
-    assert process.returncode == 0
-    assert [step["step"] for step in result["steps"] if not step["skipped"]] == [1, 2, 3, 4, 5, 6]
-    facts = {name: value for step in result["steps"] for name, value in step["facts"].items()}
-    assert facts["paged_after_s"] <= 180
-    assert facts["recovery_forecast" if length == "--quick" else "recovered_after_s"] is not None
-    assert {"browse", "search", "checkout", "declined-card", "account"} < {run["journey"] for run in facts["journeys"]}
-    assert "passed: the journey that pays fails, and no other" in narrated(folder)
-    assert {"storefront", "orders", "payments"} <= set(facts["chain"]["services"])
-    assert {line["service"] for line in facts["chain"]["logs"]} == set(facts["chain"]["services"])
-    assert facts["investigation"][1] == "Likely cause: Errors in payments"
-    assert "Datadog's recommendation" in narrated(folder)
-    assert beyond == set()
-    assert trapped.caught == []
-    assert [file for file in folder.rglob("*") if file.is_file() and KEY.encode() in file.read_bytes()] == []
-    assert left(folder) == []
 
 
 @pytest.mark.extended

@@ -12,6 +12,6 @@ from tests.installed.test_extras import EXTRA
 @pytest.mark.skipif(EXTRA != "demo", reason="optional: only for the extra `demo`")
 def test_the_story_is_told_from_a_wheel(tmp_path):
     """The shop, its SLOs, its customers and a browser are part of the wheel."""
-    from tests.e2e.test_demo import check_demo
+    from tests.support.demo import check_demo
 
     check_demo(tmp_path, "--quick")

@@ -16,6 +16,7 @@ import pytest
 
 from sightline_core.installation import EXTRAS
 from sightline_core.shop import shop_path
+from tests.support.paths import SIGHTLINE
 
 pytestmark = pytest.mark.isolated
 EXTRA = os.environ.get("SIGHTLINE_EXTRA", "all")
@@ -74,7 +75,7 @@ JOBS = [
 def sightline(*arguments: str, cwd: Path) -> subprocess.CompletedProcess[str]:
     """Run the command as a user does: somewhere else than in a checkout."""
     environment = {**os.environ, "DD_HOST": NOBODY, "SIGHTLINE_DEBUG": "1"}
-    command = [str(Path(sys.executable).parent / "sightline"), *arguments]
+    command = [SIGHTLINE, *arguments]
     return subprocess.run(command, cwd=cwd, env=environment, capture_output=True, text=True, check=False)
 
 
@@ -115,7 +116,7 @@ def test_a_report_is_written_with_the_catalogues_and_templates_of_the_wheel(tmp_
 def test_the_console_comes_with_the_backend(tmp_path: Path) -> None:
     """Served from what was installed, with nothing to build."""
     ports = [f"--{name}-port=0" for name in ("api", "agent", "otlp", "dogstatsd")]
-    command = [str(Path(sys.executable).parent / "sightline"), "local", "serve", *ports]
+    command = [SIGHTLINE, "local", "serve", *ports]
     with subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE, text=True) as backend:
         assert backend.stdout is not None
         address = json.loads(backend.stdout.readline())["api"]

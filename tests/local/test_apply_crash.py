@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import os
 import subprocess
-import sys
 import threading
 from collections import Counter
 from functools import partial
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -23,11 +21,13 @@ from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.transport import ClientTransport
 from tests.datadog import mixed
+from tests.support.paths import SIGHTLINE
 
 from .kit import Running, running, until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
+    from pathlib import Path
 
     from sightline_core.plan.apply import Outcome
     from sightline_datadog.sync.remote import RemoteObject
@@ -185,8 +185,7 @@ def test_a_command_that_is_killed_again_and_again_is_done_in_the_end(tmp_path: P
     write(tmp_path / "build", DOCUMENTS)
     with running(tmp_path / "data") as backend:
         environ = {**os.environ, "DD_HOST": backend.addresses["api"], "XDG_CACHE_HOME": str(tmp_path / "cache")}
-        program = str(Path(sys.executable).with_name("sightline"))
-        command = [program, "datadog", "push", str(tmp_path / "build"), "--project", "shop"]
+        command = [SIGHTLINE, "datadog", "push", str(tmp_path / "build"), "--project", "shop"]
         for count in range(12, 48, 6):
             backend.api("PUT", "/api/local/v1/faults", {"faults": [COUNTED], "latency": "recorded"})
             process = subprocess.Popen(command, env=environ, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

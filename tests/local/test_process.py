@@ -8,26 +8,27 @@ import os
 import resource
 import signal
 import subprocess
-import sys
 import threading
 import time
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 import urllib3
+
+from tests.support.paths import SIGHTLINE
 
 from . import examples
 from .kit import until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from pathlib import Path
 
 PORTS = ("--api-port=0", "--agent-port=0", "--otlp-port=0", "--dogstatsd-port=0")
 
 
 def command(data: Path, *options: str) -> list[str]:
-    return [str(Path(sys.executable).with_name("sightline")), "local", "serve", f"--data={data}", *PORTS, *options]
+    return [SIGHTLINE, "local", "serve", f"--data={data}", *PORTS, *options]
 
 
 class Process:

@@ -5,19 +5,18 @@ from __future__ import annotations
 import http.client
 import json
 import subprocess
-import sys
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple, Self
 from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
 from tests.support.mock_server import MockServer, json_response, raw_path
+from tests.support.paths import SIGHTLINE
 
 if TYPE_CHECKING:
     from collections.abc import Callable
+    from pathlib import Path
 
-SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 WRITES = ("POST", "PUT", "PATCH", "DELETE")
 
 

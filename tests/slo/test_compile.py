@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -22,11 +21,10 @@ from sightline_slo.compile import compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.windows import DATADOG, Table, catalogues
 from tests.support.golden import hold
+from tests.support.paths import SIGHTLINE
 
 from .sloth.calling import CRD
 from .specs import BAD, FULL, SHOP, spec
-
-SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 
 
 def test_the_shop_compiles_to_its_golden_file() -> None:

@@ -11,7 +11,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from .backend import SIGHTLINE, Backend, Proxy
+from tests.support.paths import SIGHTLINE
+
+from .backend import Backend, Proxy
 from .specs import SHOP, spec
 
 if TYPE_CHECKING:

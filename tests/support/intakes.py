@@ -9,11 +9,9 @@ from __future__ import annotations
 import json
 import socket
 import subprocess
-import sys
 import time
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlencode
 from urllib.request import urlopen
@@ -21,13 +19,14 @@ from urllib.request import urlopen
 import yaml
 
 from tests.support.containers import ENGINE, ROOT
+from tests.support.paths import SIGHTLINE
 from tests.support.servers import ports
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from contextlib import AbstractContextManager
+    from pathlib import Path
 
-SIGHTLINE = Path(sys.executable).with_name("sightline")
 AGENT_CHECKS = ("trace_count_header", "meta_tracer_version_header", "trace_content_length")
 
 

@@ -10,7 +10,8 @@ from pathlib import Path
 import pytest
 
 from sightline_core.loopback import without_vendor_env
-from tests.support.intakes import SIGHTLINE, LocalBackend
+from tests.support.intakes import LocalBackend
+from tests.support.paths import SIGHTLINE
 from tests.support.service import wait_for
 
 from .scripts import run_script, write_examples

@@ -12,10 +12,11 @@ from sightline_core.cli import run as run_command
 from sightline_secops.running.health import Health, build_series
 from tests.compliance.operations.company.writing import write
 from tests.compliance.operations.running import change_section, run, write_section
+from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require
 from tests.vault.configuration.canned import HUB
 from tests.vault.configuration.test_real_vault import done, planned
-from tests.vault.observability.backend import SIGHTLINE, call, serving, within
+from tests.vault.observability.backend import call, serving, within
 from tests.vault.one_node import model_for, one_node, root_client
 from tests.vault.snapshots.estates import estate
 from tests.vault.snapshots.test_real_snapshots import program

@@ -3,9 +3,7 @@
 import json
 import os
 import subprocess
-import sys
 from functools import partial
-from pathlib import Path
 
 import pytest
 
@@ -17,6 +15,7 @@ from sightline_eks.operations.renderings import read_renderings
 from tests.eks.fleets import ENVIRONMENTS, copy_specs, fleet_of
 from tests.eks.operations.aws import TODAY, use_credentials
 from tests.eks.operations.reading_back import READERS, Resource, list_differences
+from tests.support.paths import SIGHTLINE
 from tests.support.servers.cloudformation import Account, in_process
 
 pytestmark = [pytest.mark.extended, pytest.mark.slow, pytest.mark.timeout(600)]
@@ -176,7 +175,7 @@ def test_what_would_be_skipped_fails(resource, message):
 @pytest.mark.extended
 def test_a_second_synthesis_is_byte_identical(specs, tmp_path):
     """Another process, with another order of sets and another folder, writes the same files."""
-    command = [Path(sys.executable).with_name("sightline"), "eks", "render", copy_specs(tmp_path)]
+    command = [SIGHTLINE, "eks", "render", copy_specs(tmp_path)]
     variables = os.environ | {"PYTHONHASHSEED": "7", "AWS_EC2_METADATA_DISABLED": "true"}
     subprocess.run(command, env=variables, check=True, capture_output=True)
     for name in ENVIRONMENTS:

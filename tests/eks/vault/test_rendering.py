@@ -4,10 +4,8 @@ import base64
 import json
 import re
 import subprocess
-import sys
 from dataclasses import replace
 from functools import cache
-from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
@@ -23,6 +21,7 @@ from sightline_eks.vault.stage import derive
 from sightline_vault.model import Naming, read_spec
 from tests.eks.fleets import component, environment, sample
 from tests.eks.vault.rendering import CERTIFICATE, build_outputs
+from tests.support.paths import SIGHTLINE
 
 DIGEST = f"sha256:{'1' * 64}"
 
@@ -167,7 +166,6 @@ def test_the_manifests_pass_vaults_checklist_and_allow_the_declared_flows(helm, 
     file = tmp_path / "manifests.yaml"
     namespace = yaml.safe_dump_all(component(environment("hub"), "namespaces").manifests["vault.yaml"])
     file.write_text(namespace + run_helm(helm, build_vault("hub", "nonprod", "prod"), tmp_path))
-    program = Path(sys.executable).with_name("sightline")
     for words in (["vault", "lint", file], ["kube", "flows", file, "--declared", tmp_path / "hub/vault/flows.json"]):
-        done = subprocess.run([program, *words, "--json"], capture_output=True, text=True, timeout=120, check=False)
+        done = subprocess.run([SIGHTLINE, *words, "--json"], capture_output=True, text=True, timeout=120, check=False)
         assert (done.returncode, json.loads(done.stdout)["diagnostics"]) == (0, [])

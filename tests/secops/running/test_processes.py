@@ -12,7 +12,8 @@ from importlib.util import find_spec
 
 import pytest
 
-from tests.secops.running.kit import RULES, SIGHTLINE, START, attack, routine, secops, write
+from tests.secops.running.kit import RULES, START, attack, routine, secops, write
+from tests.support.paths import SIGHTLINE
 from tests.vault.observability.backend import call, serving, states, within
 
 pytestmark = pytest.mark.slow

@@ -17,12 +17,12 @@ import sys
 import tempfile
 from pathlib import Path
 
+from tests.support.paths import SIGHTLINE
 from tests.support.servers.process import Server
 from tests.support.servers.program import need
 from tests.support.servers.registry import Registry
 from tests.support.servers.sigstore import sigstore
 
-SIGHTLINE = Path(sys.executable).with_name("sightline")
 REPOSITORY = "acme/sightline"
 
 

@@ -13,6 +13,7 @@ import pytest
 from sightline_core.cli import run
 from tests.signing.policies import write_policy
 from tests.signing.release.publisher import COMMIT
+from tests.support.paths import SIGHTLINE
 from tests.support.scripts import run_with_cleanup
 from tests.support.servers import ports
 from tests.support.servers.program import missing, need
@@ -20,7 +21,6 @@ from tests.support.servers.sigstore import PROGRAMS
 
 pytestmark = pytest.mark.real_servers
 ROOT = Path(__file__).resolve().parents[3]
-SIGHTLINE = Path(sys.executable).with_name("sightline")
 VERSION = "1.2.0-rc.1"
 
 
@@ -97,7 +97,16 @@ def test_the_commit_is_built_twice_signed_verified_and_installed(tmp_path, image
     call(SIGHTLINE, *verifying)
     (wheel,), fresh = release.glob("*.whl"), tmp_path / "fresh"
     call(sys.executable, "-m", "venv", "--without-pip", fresh)
-    call(SIGHTLINE.with_name("uv"), "pip", "install", "--offline", "--no-deps", "--python", fresh / "bin/python", wheel)
+    call(
+        Path(SIGHTLINE).with_name("uv"),
+        "pip",
+        "install",
+        "--offline",
+        "--no-deps",
+        "--python",
+        fresh / "bin/python",
+        wheel,
+    )
     # Only the dependencies are borrowed: the `.pth` files of that folder are not read.
     next(fresh.glob("lib/*/site-packages")).joinpath("borrowed.pth").write_text(sysconfig.get_path("purelib"))
     assert VERSION in call(fresh / "bin/sightline", "--version")

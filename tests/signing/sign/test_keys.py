@@ -8,7 +8,6 @@ import select
 import shutil
 import socket
 import subprocess
-import sys
 import time
 from contextlib import suppress
 from pathlib import Path
@@ -17,6 +16,7 @@ import pytest
 
 from tests.signing.sign.conftest import PASSWORD, SBOM
 from tests.signing.sign.peers import call, name_key
+from tests.support.paths import SIGHTLINE
 from tests.support.servers.kms_faults import Fault
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.usefixtures("cosign")]
@@ -205,7 +205,7 @@ def test_a_terminal_is_asked_for_the_password_once(user):
     user.write_policy({"release": user.create_key("release")})
     user.export(COSIGN_PASSWORD=None)
     ours, theirs = os.openpty()
-    command = [Path(sys.executable).with_name("sightline"), "sign", "blob", user.write("a.txt"), user.write("b.txt")]
+    command = [SIGHTLINE, "sign", "blob", user.write("a.txt"), user.write("b.txt")]
     with subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs, start_new_session=True) as process:
         os.close(theirs)
         shown = b""

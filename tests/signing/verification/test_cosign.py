@@ -2,10 +2,8 @@
 
 import json
 import subprocess
-import sys
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 import pytest
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
@@ -16,6 +14,7 @@ from sightline_signing.verification.files import verify_file
 from sightline_signing.verification.images import verify_image
 from tests.signing.policies import make_policy
 from tests.signing.verification.world import CI, list_errors
+from tests.support.paths import SIGHTLINE
 from tests.support.servers import program
 
 pytestmark = pytest.mark.real_servers
@@ -73,7 +72,7 @@ def test_an_image_of_a_github_workflow_needs_signature_and_attestation(sigstore,
     assert [each.code for each in verdict.findings] == ["SIG119"]
     assert verdict.claims[0].certificate["source_repository_ref"] == "refs/tags/v1"
     assert datetime.now(UTC) - verdict.claims[0].time < timedelta(minutes=5)
-    command = [Path(sys.executable).with_name("sightline"), "verify", "image", f"{registry.host}/verify/github:v1"]
+    command = [SIGHTLINE, "verify", "image", f"{registry.host}/verify/github:v1"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout) == (0, f"{image}\n"), done.stderr
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
-import sys
 import time
 from pathlib import Path
 
@@ -13,10 +12,10 @@ import pytest
 import yaml
 
 from tests.support.golden import hold
+from tests.support.paths import SIGHTLINE
 
 from .calling import CRD, OPENSLO, SPEC, sloth
 
-SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 GOLDEN = Path(__file__).parent / "golden"
 
 

@@ -7,7 +7,7 @@ import os
 import subprocess
 from typing import TYPE_CHECKING, Any
 
-from tests.support.intakes import SIGHTLINE
+from tests.support.paths import SIGHTLINE
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -8,12 +8,10 @@ import resource
 import signal
 import socket
 import subprocess
-import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from itertools import count
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import dns.rcode
@@ -23,17 +21,20 @@ from sightline_synthetics.probes import resolvers
 from sightline_synthetics.results import Cause, Reason
 from sightline_synthetics.running import Runner
 from sightline_synthetics.settings import RunSettings
+from tests.support.paths import SIGHTLINE
 from tests.synthetics.probes.conftest import read_probe
 from tests.synthetics.probes.servers import Answer, closed_port, serve_dns, serve_http, serve_tcp
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from sightline_synthetics.telemetry import Recorder
     from tests.synthetics.probes.conftest import Run
 
 
 def start_run(directory: Path, fields: str, target: str, **environ: str) -> subprocess.Popen[str]:
     (directory / "probes.yaml").write_text(f"version: sightline/v1\nprobes:\n  - name: it\n    {fields}\n")
-    command = [Path(sys.executable).with_name("sightline"), "journeys", "run", "it", "--dir", directory, "--json"]
+    command = [SIGHTLINE, "journeys", "run", "it", "--dir", directory, "--json"]
     env = {"PATH": os.environ["PATH"], "SIGHTLINE_TARGET": target, "SIGHTLINE_TELEMETRY": "none", **environ}
     return subprocess.Popen(command, env=env, cwd=directory, stdout=subprocess.PIPE, text=True)
 

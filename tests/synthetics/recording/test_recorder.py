@@ -19,6 +19,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.browser import find_executable
 from sightline_synthetics.recording.codegen import check_device, find_browser
+from tests.support.paths import SIGHTLINE
 from tests.synthetics.probes.servers import closed_port, serve_http
 
 if TYPE_CHECKING:
@@ -27,7 +28,6 @@ if TYPE_CHECKING:
     from tests.synthetics.probes.servers import Site
 
 pytestmark = pytest.mark.slow
-SIGHTLINE = Path(sys.executable).with_name("sightline")
 HTML = {"Content-Type": "text/html"}
 FORM = b"""<form method=post action=/home><label>Email <input name=email></label>
 <label>Password <input name=password type=password></label><button>Log in</button></form>"""

@@ -23,8 +23,8 @@ from sightline_core.cli import run
 from sightline_synthetics.schedule.ledger import Ledger
 from sightline_synthetics.schedule.state import own_state
 from sightline_synthetics.schedule.storage import Storage, parse_url
-from tests.support.intakes import SIGHTLINE
 from tests.support.mock_server import MockServer, raw_path
+from tests.support.paths import SIGHTLINE
 from tests.support.service import wait_for
 
 if TYPE_CHECKING:
@@ -85,7 +85,7 @@ class Stage:
     def serve(self, state: str, *more: str) -> Process:
         self.started += 1
         out, err = (self.folder / f"{self.started}.{name}" for name in ("out", "err"))
-        command = [str(SIGHTLINE), "journeys", "serve", "--dir=in", f"--target={self.url}", f"--state={state}", *more]
+        command = [SIGHTLINE, "journeys", "serve", "--dir=in", f"--target={self.url}", f"--state={state}", *more]
         with out.open("wb") as stdout, err.open("wb") as stderr:
             popen = subprocess.Popen(command, cwd=self.folder, env=self.environ, stdout=stdout, stderr=stderr)
         self.stack.enter_context(popen)

@@ -5,10 +5,8 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import sys
 import time
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -23,6 +21,7 @@ from sightline_vault.configuration.apply import apply
 from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.plan import plan
 from sightline_vault.model.cluster import Cluster, Role
+from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require
 from tests.support.servers.kube_apiserver import ISSUER, kube_apiserver
 from tests.vault.auth.tokens import another_key, key_of, signed
@@ -31,6 +30,7 @@ from tests.vault.one_node import model_for, one_node, root_client
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from pathlib import Path
 
     from sightline_core.plan.apply import Outcome
     from sightline_vault.model import VaultClusterSpec
@@ -220,8 +220,7 @@ def test_the_command_says_it_and_shows_no_token(world: World, tmp_path: Path) ->
 
 def command(*arguments: str) -> subprocess.CompletedProcess[str]:
     """Run `sightline vault …`."""
-    program = str(Path(sys.executable).parent / "sightline")
     environment = {"PATH": os.defpath}
     return subprocess.run(
-        [program, "vault", *arguments], capture_output=True, text=True, env=environment, timeout=60, check=False
+        [SIGHTLINE, "vault", *arguments], capture_output=True, text=True, env=environment, timeout=60, check=False
     )

@@ -6,14 +6,13 @@ import json
 import os
 import socket
 import subprocess
-import sys
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
 import yaml
 
 from sightline_vault.testing import KmsSeal, by_model
+from tests.support.paths import SIGHTLINE
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
 from tests.vault.chart.clusters import HUB
@@ -21,6 +20,8 @@ from tests.vault.cluster.recovery import new_root, open_hub
 from tests.vault.seal.people import Person, person
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from tests.support.servers.moto import Moto
 
 pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(120)]
@@ -53,7 +54,7 @@ def test_it_is_initialised_once_and_configured_and_its_shares_make_a_new_root_to
         spec = spec_of(people, tmp_path / "hub.yaml", f"127.0.0.1:{listening.getsockname()[1]}")
         cluster.start()
         (node,) = cluster.nodes
-        command = [str(Path(sys.executable).with_name("sightline")), "vault", "init", str(spec), "--to", str(to)]
+        command = [SIGHTLINE, "vault", "init", str(spec), "--to", str(to)]
         command += ["--address", node.site.api, "--ca-file", str(node.site.ca)]
         environ = {key: value for key, value in os.environ.items() if not key.startswith("VAULT_")}
         done = subprocess.run(command, capture_output=True, text=True, check=False, env=environ, timeout=100)

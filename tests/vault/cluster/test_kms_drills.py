@@ -11,10 +11,8 @@ import json
 import os
 import socket
 import subprocess
-import sys
 import time
 from contextlib import contextmanager
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.request import Request, urlopen
 
@@ -24,6 +22,7 @@ from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.model import read_spec
 from sightline_vault.observability.monitors import documents
 from sightline_vault.testing import KmsSeal, by_model
+from tests.support.paths import SIGHTLINE
 from tests.support.servers import kms_faults
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
@@ -33,13 +32,13 @@ from tests.vault.chart.clusters import HUB, hub
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
+    from pathlib import Path
 
     from tests.support.servers.kms_faults import FaultyKms
     from tests.support.servers.moto import Moto
     from tests.support.servers.vault_cluster import VaultCluster
 
 pytestmark = [pytest.mark.extended, pytest.mark.real_servers, pytest.mark.timeout(300)]
-SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 FAULTS = [each for each in Fault if each is not Fault.NONE]
 OUT_OF_USE = (Fault.DISABLED, Fault.PENDING_DELETION)
 RESTARTS = "kubernetes.containers.restarts"

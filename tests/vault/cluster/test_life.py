@@ -8,19 +8,18 @@ from __future__ import annotations
 import datetime as dt
 import shutil
 import subprocess
-import sys
 import threading
 import time
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
 
 from sightline_vault.seal.certificates import check_certificate, read_pair, read_served
 from sightline_vault.testing import KmsSeal, Site, by_model
+from tests.support.paths import SIGHTLINE
 from tests.support.servers import vault_cluster as servers
 from tests.support.servers.fixtures import require
 from tests.support.servers.writing import lost, writing
@@ -191,7 +190,7 @@ def asking(cluster: VaultCluster, node: VaultNode) -> Iterator[Asker]:
 def sidecar(node: VaultNode) -> Iterator[None]:
     """Run `sightline vault reload` as the chart does, but for its files and the process it watches."""
     site = mounted(node.site)
-    command = [str(Path(sys.executable).with_name("sightline")), "vault", "reload", "--every", "0.2", "--statsd", ""]
+    command = [SIGHTLINE, "vault", "reload", "--every", "0.2", "--statsd", ""]
     command += ["--certificate", str(site.crt), "--key", str(site.key)]
     command += ["--port", str(site.api_port), "--pid", str(node.server.pid)]
     started = subprocess.Popen(command, stdout=subprocess.DEVNULL)

@@ -6,7 +6,6 @@ import json
 import os
 import signal
 import subprocess
-import sys
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -23,6 +22,7 @@ from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.policy_text import to_text
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.rights import rights
+from tests.support.paths import SIGHTLINE
 from tests.vault.configuration.canned import HUB, hub
 from tests.vault.configuration.cutting import CutWire, Killed, killing_proxy, sink
 from tests.vault.one_node import model_for, one_node, root_client
@@ -212,10 +212,9 @@ def test_no_root_token_is_needed(node: VaultCluster, model: VaultClusterSpec) ->
 
 def command(*arguments: str, token: str) -> subprocess.Popen[str]:
     """Start `sightline vault …`."""
-    program = str(Path(sys.executable).parent / "sightline")
     environment = {"PATH": os.defpath, "VAULT_TOKEN": token}
     return subprocess.Popen(
-        [program, "vault", *arguments], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, env=environment
+        [SIGHTLINE, "vault", *arguments], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, env=environment
     )
 
 

@@ -5,23 +5,21 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import sys
 import time
 from contextlib import contextmanager
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.request import Request, urlopen
 
 import pytest
 
 from sightline_vault.render.parts import render_observability
+from tests.support.paths import SIGHTLINE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
+    from pathlib import Path
 
     from sightline_vault.model import VaultClusterSpec
-
-SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 
 
 @contextmanager

@@ -5,10 +5,9 @@ from __future__ import annotations
 import json
 import random
 import subprocess
-import sys
 import time
 from collections import Counter
-from pathlib import Path
+from typing import TYPE_CHECKING
 
 import pytest
 from click.testing import CliRunner
@@ -18,7 +17,11 @@ from sightline_datadog.intake import Poster
 from sightline_vault.commands.audit_ship import command as audit_ship
 from sightline_vault.commands.metrics import command as metrics
 from tests.core.http_server import refusing
+from tests.support.paths import SIGHTLINE
 from tests.vault.observability.events import CANARY, HUB, events
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 
 def test_what_is_there_is_shipped_once_and_only_once(tmp_path: Path) -> None:
@@ -42,7 +45,7 @@ def test_a_shipper_that_is_killed_again_and_again_loses_nothing(tmp_path: Path) 
     """Six times killed at any moment while the log grows: every event is there."""
     log, out, chance = tmp_path / "audit.log", tmp_path / "out.jsonl", random.Random(5)
     made = [each.line for each in events(3000, seed=2) if each.line.endswith(b"}")]
-    words = [str(Path(sys.executable).with_name("sightline")), "vault", "audit-ship", str(HUB), str(log)]
+    words = [SIGHTLINE, "vault", "audit-ship", str(HUB), str(log)]
     words += ["--statsd", "", "--to", str(out)]
     kills = 6
     for turn in range(kills):

@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import json
 import subprocess
-import sys
 import time
-from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from urllib.request import Request, urlopen
 
 import pytest
@@ -16,12 +14,14 @@ from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.model import Naming
 from sightline_vault.observability.monitors import documents
 from sightline_vault.snapshots import reporting
+from tests.support.paths import SIGHTLINE
 from tests.vault.snapshots.makes import signer
 from tests.vault.snapshots.test_drill import SPEC, outcome
 
-pytestmark = pytest.mark.slow
+if TYPE_CHECKING:
+    from pathlib import Path
 
-SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
+pytestmark = pytest.mark.slow
 
 
 def call(address: str, path: str, body: object = None) -> Any:

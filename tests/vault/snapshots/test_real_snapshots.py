@@ -12,7 +12,6 @@ import signal
 import socket
 import ssl
 import subprocess
-import sys
 import time
 from collections import Counter
 from contextlib import suppress
@@ -34,6 +33,7 @@ from sightline_vault.snapshots.s3 import PART, S3Store
 from sightline_vault.snapshots.source import VaultSource
 from sightline_vault.snapshots.store import LockedError, ObjectExistsError
 from sightline_vault.snapshots.take import Job, take
+from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require
 from tests.vault.snapshots.changing import Changing
 from tests.vault.snapshots.estates import Estate, estate, s3_client
@@ -47,7 +47,6 @@ if TYPE_CHECKING:
     from tests.support.servers.vault_cluster import VaultCluster
 
 pytestmark = pytest.mark.real_servers
-SIGHTLINE = str(Path(sys.executable).parent / "sightline")
 
 
 @pytest.fixture(scope="module")

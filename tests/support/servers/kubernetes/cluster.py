@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from sightline_core.errors import SightlineError
+from tests.support.paths import SIGHTLINE
 from tests.support.servers import program
 
 from . import cgroups, facts, images
@@ -108,7 +109,7 @@ class Cluster:
 
     def _link_programs(self) -> None:
         paths = {name: program.need(name) for name in ("kubectl", "helm", "vault")}
-        paths |= {"aws": locate("aws"), "sightline": str(Path(sys.executable).with_name("sightline"))}
+        paths |= {"aws": locate("aws"), "sightline": SIGHTLINE}
         (self.folder / "home").mkdir(mode=0o700)
         (self.folder / "bin").mkdir()
         for name, path in paths.items():
