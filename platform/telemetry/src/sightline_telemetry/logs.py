@@ -49,7 +49,7 @@ class LineWriter:
     def msg(self, line: str) -> None:
         """Write `line` and its newline."""
         # Start a new line after one that was written only in part.
-        data = ("\n" * self._incomplete + line + "\n").encode("utf-8", "replace")
+        data = (f"\n{line}\n" if self._incomplete else f"{line}\n").encode("utf-8", "replace")
         begun = False
         try:
             self._reopen_if_rotated()

@@ -32,7 +32,7 @@ class _Condition:
     negated: bool
 
     def __str__(self) -> str:
-        return f"`{'!' * self.negated}{self.key}:{'|'.join(self.values)}`"
+        return f"`{'!' if self.negated else ''}{self.key}:{'|'.join(self.values)}`"
 
 
 @rule(

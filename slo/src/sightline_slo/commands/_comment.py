@@ -41,7 +41,7 @@ def comment(
         effects: the result of `list_effects`.
     """
     about = About(_COMMAND, "SLOs", MARK, code(against), f"the output of {code(f'{_COMMAND} --limit 0')}")
-    lines = tuple(Block(f"{'  ' * line.startswith(' ')}- {code(line, _MAX_LINE)}\n") for line in backtest)
+    lines = tuple(Block(f"{'  ' if line.startswith(' ') else ''}- {code(line, _MAX_LINE)}\n") for line in backtest)
     more = [Group("\n### Backtest\n\n", lines)] if lines else []
     return planned(
         plan, about, findings, more, limit=Size(limit, GITHUB.octets) if limit else UNLIMITED, effects=effects

@@ -121,7 +121,8 @@ def command(
     data, files = (_inline if inline else _documents)(result.slos, gating, console)
     if data and out is not None:
         # Old files are deleted only if they were written for the same environment and identifier.
-        written, deleted = write(out, f"datadog-gates {'inline ' * inline}{env} {identifier}", files)
+        owner = "datadog-gates inline" if inline else "datadog-gates"
+        written, deleted = write(out, f"{owner} {env} {identifier}", files)
         for verb, paths in (("wrote", written), ("deleted", deleted)):
             for path in paths:
                 console.note(f"{verb} {path}")

@@ -75,7 +75,8 @@ def slots(
     elif found:
         console.out_lines("\n".join(lines.tabulate_slots(found)))
         counts = ", ".join(f"{count} {word}" for word, count in Counter(slot.state for slot in found).most_common())
-        console.note(f"{count_of(len(found), 'slot')}: {counts}" + ("; --limit 0 shows all" * (len(found) == limit)))
+        hint = "; --limit 0 shows all" if len(found) == limit else ""
+        console.note(f"{count_of(len(found), 'slot')}: {counts}{hint}")
     else:
         console.note("no slots")
     return ExitCode.OK if found else ExitCode.NOTHING

@@ -64,4 +64,6 @@ def describe_kinds(tallies: Iterable[Tally]) -> str:
     for each in tallies:
         totals[each.kind] += each.total
     nouns = {kind: "evidence file" if kind is Kind.EVIDENCE else kind.value for kind in Kind}
-    return ", ".join(f"{totals[kind]:,} {nouns[kind]}{'s' * (totals[kind] != 1)}" for kind in Kind if totals[kind])
+    return ", ".join(
+        f"{totals[kind]:,} {nouns[kind]}{'' if totals[kind] == 1 else 's'}" for kind in Kind if totals[kind]
+    )

@@ -66,8 +66,10 @@ class Ledger:
     def write(self, fact: Fact, visit: int, **detail: Any) -> None:
         """Write an entry; `detail` are JSON values, with amounts in minor units."""
         line = {"at": round(self._clock(), 3), "visit": visit, "fact": fact, **detail}
+        data = json.dumps(line, separators=(",", ":")).encode() + b"\n"
         # After an incomplete line, begin a new one.
-        data = b"\n" * self._incomplete + json.dumps(line, separators=(",", ":")).encode() + b"\n"
+        if self._incomplete:
+            data = b"\n" + data
         try:
             written = os.write(self._descriptor, data)
         except OSError:

@@ -188,5 +188,5 @@ def _read_number(name: str, kind: str, text: str) -> float:
     most = 1 if name in _SHARES else _MAX_NUMBER if name == "rate" else math.inf
     if not 0 <= number <= most or number == math.inf:
         bounds = "of 0 or more" if most == math.inf else f"from 0 to {most}"
-        raise ValueError(f"a {'whole ' * (kind == 'int')}number {bounds}")
+        raise ValueError(f"a whole number {bounds}" if kind == "int" else f"a number {bounds}")
     return number

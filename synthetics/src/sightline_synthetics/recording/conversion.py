@@ -98,7 +98,9 @@ def _make_relative(script: Script, origin: str) -> str:
 def _write_journey(name: str, options: dict[str, Any], steps: Sequence[Step], script: Script) -> str:
     used = {node.id for each in script.statements for node in ast.walk(each) if isinstance(node, ast.Name)}
     quoting = ", ".join(sorted(used & {"quote", "quote_plus"}))
-    standard = ["import re"] * ("re" in used) + [f"from urllib.parse import {quoting}"] * bool(quoting)
+    standard = ["import re"] if "re" in used else []
+    if quoting:
+        standard.append(f"from urllib.parse import {quoting}")
     imports = (
         "\n".join([*standard, *map(ast.unparse, script.imports)]),
         "from playwright.sync_api import expect" if "expect" in used else "",

@@ -46,7 +46,8 @@ def judge(
 def _describe(evidence: Iterable[Evidence]) -> str:
     names: dict[State, list[str]] = {}
     for each in evidence:
-        names.setdefault(each.state, []).append(each.check.id + " (failed before)" * each.withdrawn)
+        name = f"{each.check.id} (failed before)" if each.withdrawn else each.check.id
+        names.setdefault(each.state, []).append(name)
     return "; ".join(f"{spell(state)}: {', '.join(found)}" for state, found in names.items())
 
 

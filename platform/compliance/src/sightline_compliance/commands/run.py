@@ -48,7 +48,8 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
     for observation in observe(configuration, checks, clock, os.environ):
         frameworks = {name.partition(":")[0] for name in configuration.checks[observation.check].controls}
         if frameworks.isdisjoint(configuration.spec.frameworks):
-            ignored += [observation] * (observation.outcome is not Outcome.NOT_CONFIGURED)
+            if observation.outcome is not Outcome.NOT_CONFIGURED:
+                ignored.append(observation)
             continue
         observations.append(observation)
         if not as_json and observation.outcome is not Outcome.NOT_CONFIGURED:

@@ -88,7 +88,8 @@ def _explain(error: BaseException) -> str:
     if isinstance(error, ModuleNotFoundError) and (extra := extra_of(error.name or "")):
         return f"the check needs the extra `{extra}`"
     if isinstance(error, SightlineError):
-        return ": ".join(filter(None, (error.message, error.where, error.why))) + f" ({error.help})" * bool(error.help)
+        text = ": ".join(filter(None, (error.message, error.where, error.why)))
+        return f"{text} ({error.help})" if error.help else text
     if isinstance(error, OSError) and error.filename:
         return f"cannot read {error.filename}: {error.strerror}"
     place = traceback.extract_tb(error.__traceback__)[-1]

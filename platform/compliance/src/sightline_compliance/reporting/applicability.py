@@ -59,7 +59,7 @@ def _describe_check(evidence: Evidence) -> str:
         evidence.file.path if evidence.file else "",
     )
     listed = ", ".join(filter(None, notes))
-    return f"{evidence.check.id}: {spell(evidence.state)}" + f" ({listed})" * bool(listed)
+    return f"{evidence.check.id}: {spell(evidence.state)}" + (f" ({listed})" if listed else "")
 
 
 def _escape(cell: str) -> str:

@@ -37,7 +37,7 @@ _STYLES: dict[str, str] = {
 def describe_observation(observation: Observation, console: Console) -> str:
     """Return one line for a check that has just run."""
     found = observation.problems or (observation.summary,)
-    more = f" (and {len(found) - 1} more)" * (len(found) > 1)
+    more = f" (and {len(found) - 1} more)" if len(found) > 1 else ""
     return f"{_label(observation.outcome, console)} {observation.check}: {visible(found[0])}{more}"
 
 
@@ -52,7 +52,9 @@ def describe_unconfigured(observations: Iterable[Observation], console: Console)
             others.setdefault(each.summary, []).append(each.check)
     label = _label(Outcome.NOT_CONFIGURED, console)
     for section, counts in sorted(fields.items()):
-        listed = ", ".join(name + f" (for {number} checks)" * (number > 1) for name, number in sorted(counts.items()))
+        listed = ", ".join(
+            name + (f" (for {number} checks)" if number > 1 else "") for name, number in sorted(counts.items())
+        )
         yield f"{label} {count_of(counts.total(), 'check')}, missing in `{section}`: {listed}"
     for summary, checks in sorted(others.items()):
         yield f"{label} {visible(summary)}: {', '.join(checks)}"
@@ -107,7 +109,7 @@ def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> It
     if verdict.justification:
         yield f"  justification: {visible(verdict.justification)}"
     for each in verdict.evidence:
-        origin = f" (plug-in {visible(each.check.plugin)})" * bool(each.check.plugin)
+        origin = f" (plug-in {visible(each.check.plugin)})" if each.check.plugin else ""
         yield f"  check {each.check.id}{origin}: {_label(each.state, console, 0)}"
         verb = "shows" if each.state is State.PASSED else "a pass would show"
         yield f"    {verb}: {visible(each.check.controls[control.id])}"

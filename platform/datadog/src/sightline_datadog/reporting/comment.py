@@ -131,6 +131,8 @@ def _finding(finding: Diagnostic) -> Block:
 def _foot(about: About, left: int, shortened: int) -> str:
     if not left and not shortened:
         return ""
-    what = [f"{left} more"] * bool(left) + [f"the details of {shortened}"] * bool(shortened)
+    what = [f"{left} more"] if left else []
+    if shortened:
+        what.append(f"the details of {shortened}")
     where = about.whole or f"the output of {code(about.command)}"
     return f"\n*Shortened: {' and '.join(what)} left out. See {where} for everything.*\n"

@@ -41,7 +41,7 @@ def find_obstacles(env: Environment, folder: Path, rendered: Path) -> Iterator[S
         yield SightlineError(
             "the rendered files are not up to date",
             where=str(rendered),
-            why="\n".join(names[:_SHOWN] + [f"and {len(names) - _SHOWN} more"] * (len(names) > _SHOWN)),
+            why="\n".join([*names[:_SHOWN], f"and {len(names) - _SHOWN} more"] if len(names) > _SHOWN else names),
             help=f"run `{shell.command('sightline', 'eks', 'render', folder)}`, then commit and push",
         )
     unresolved = sorted({image.name for part in components_of(env) for image in part.images if not image.digest})

@@ -67,7 +67,9 @@ def _summarise(verdict: Verdict) -> dict[str, Any]:
 def _print(verdict: Verdict, console: Console, *, first: bool) -> None:
     step, unknown = verdict.step, sum(each.status == "unknown" for each in verdict.reasons)
     title = f"{step.env.name}: {'ready' if verdict.ready else 'not ready'} for {step.target}"
-    title += f" (from {step.current})" * (step.current != step.target) + f", {unknown} unknown"
+    if step.current != step.target:
+        title += f" (from {step.current})"
+    title += f", {unknown} unknown"
     if not first:
         console.out("")
     console.out(console.paint(title, "bold", product=True))

@@ -73,7 +73,8 @@ def read_page(text: str, file: str) -> Page:
         if fence := _FENCE.match(line):
             block, index = _block(lines, index, fence, file)
             blocks.append(block)
-            filled[-1:] = [True] * bool(filled)
+            if filled:
+                filled[-1] = True
             continue
         index += 1
         if heading := _HEADING.fullmatch(line):
@@ -83,8 +84,8 @@ def read_page(text: str, file: str) -> Page:
                 filled[-1] = True
             heads.append((level, title, Span(file, number, heading.start("title") + 1, number, len(line) + 1)))
             filled.append(False)
-        elif line.strip():
-            filled[-1:] = [True] * bool(filled)
+        elif line.strip() and filled:
+            filled[-1] = True
         # Ignore links in inline code.
         bare = _CODE.sub(lambda found: " " * len(found[0]), line)
         links += [

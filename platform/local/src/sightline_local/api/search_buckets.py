@@ -84,7 +84,7 @@ def _aggregate(table: Table, function: str, metric: str | None) -> str:
         raise invalid("metric", f"required for the aggregation '{function}'")
     value = table.value(metric)
     if function in {"count", "cardinality"}:
-        return f"count({'DISTINCT ' * (function == 'cardinality')}{value})"
+        return f"count(DISTINCT {value})" if function == "cardinality" else f"count({value})"
     number = f"try_cast({value} AS DOUBLE)"
     return f"quantile_cont({number}, 0.{function[2:]})" if function.startswith("pc") else f"{function}({number})"
 

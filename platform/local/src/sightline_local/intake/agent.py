@@ -69,7 +69,10 @@ class Agent:
             Route("/v1.0/traces", self._traces("ddtrace.v1.0", decode_v1), methods=["POST", "PUT"]),
             Route("/v0.6/stats", self._stats, methods=["POST", "PUT"]),
             Route("/v0.7/config", _respond_empty, methods=_ANY),
-            *(Route(path + "{rest:path}" * path.endswith("/"), _respond_accepted, methods=_ANY) for path in DISCARDED),
+            *(
+                Route(path + "{rest:path}" if path.endswith("/") else path, _respond_accepted, methods=_ANY)
+                for path in DISCARDED
+            ),
         ]
 
     async def _info(self, request: Request) -> Response:

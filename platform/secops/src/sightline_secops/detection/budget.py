@@ -72,7 +72,8 @@ class Budget:
         the leading action. After two incidents about one action, a third needs four times their score; one that
         repeats a topic of the last three days has a third of the claim.
         """
-        day, prefix, today = self._open(time), "shadow " * shadow, int(time // DAY)
+        day, today = self._open(time), int(time // DAY)
+        prefix = "shadow " if shadow else ""
         spent = {name: action for name, action in day.actions.items() if name.startswith("shadow ") == shadow}
         alike = [day.scores.get(name.removeprefix(prefix), FLOOR) for name in spent if spent[name] == topic[1]]
         left, told = size - len(spent), prefix + " ".join(topic)

@@ -110,7 +110,7 @@ def _is_stranger(event: Event, memory: Memory) -> bool:
 
 def _add_crowd(crowds: dict[str, Crowd], address: str, now: float) -> Crowd:
     if len(crowds) >= _MAX_ADDRESSES:
-        weakest = sorted(crowds, key=lambda each: crowds[each].weight * (now < crowds[each].due))
+        weakest = sorted(crowds, key=lambda each: crowds[each].weight if now < crowds[each].due else 0.0)
         for each in weakest[: _MAX_ADDRESSES // 2]:
             del crowds[each]
     crowd = crowds[address] = Crowd(now + DAY)

@@ -56,7 +56,8 @@ class Memory:
         if clock.age >= profile.due:
             length = profile.length
             if profile.reopen(clock):
-                self.size += _LEARNED_BYTES * (not profile.hours)
+                if not profile.hours:
+                    self.size += _LEARNED_BYTES
                 profile.learn_hours(length)
             profile.active = profile.folders = profile.networks = 0
             profile.counted.clear()
@@ -171,10 +172,10 @@ def _forget(profile: Profile, clock: Clock) -> None:
 
 def _trim(profile: Profile, most: int) -> int:
     """Return the size of a profile, after dropping its least established habits if it was above `most`."""
-    size = PROFILE_BYTES + _LEARNED_BYTES * bool(profile.hours)
+    size = PROFILE_BYTES + (_LEARNED_BYTES if profile.hours else 0)
     size += EDGE_BYTES * len(profile.contexts) + sum(map(len, profile.contexts))
     for key, habit in sorted(profile.actions.items(), key=lambda item: -_rank(item[1])):
-        names = len(habit.targets) + len(habit.after) + 5 * bool(habit.meters)
+        names = len(habit.targets) + len(habit.after) + (5 if habit.meters else 0)
         more = HABIT_BYTES + len(key) + NAME_BYTES * names + sum(map(len, habit.targets))
         if size + more > most:
             del profile.actions[key]

@@ -143,7 +143,7 @@ def _measure_solitude(edge: Edge) -> float:
 def _measure_commonness(near: tuple[Profile, Edge], far: tuple[Profile, Edge], *, new: bool) -> float:
     """Return how usual an edge is among an actor's peers, from 0 to 1. For a small group, its whole kind stands in."""
     found = 0.0
-    for (group, edge), trust in ((near, 1.0), (far, 0.6 * (near[0].members < _PEERS))):
+    for (group, edge), trust in ((near, 1.0), (far, 0.6 if near[0].members < _PEERS else 0.0)):
         others = max(0, edge.members - (not new)) if edge.windows else 0
         found = max(found, trust * others / (others + 0.5 + group.members / 10))
     return found

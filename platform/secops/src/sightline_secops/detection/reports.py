@@ -85,7 +85,8 @@ def _name_crowd(ranked: Sequence[Entry]) -> str:
     if ranked[0].finding.excess.kind == "strangers":
         admitted = max(each.finding.excess.count for each in ranked)
         return f"{ranked[0].worst.actor} signs in as {count_things(admitted, 'account')}"
-    return f"{ranked[0].worst.actor} tries {accounts}" + " and gets in" * any(e.worst.outcome == "ok" for e in ranked)
+    attempt = f"{ranked[0].worst.actor} tries {accounts}"
+    return f"{attempt} and gets in" if any(entry.worst.outcome == "ok" for entry in ranked) else attempt
 
 
 def _write_title(strongest: Entry, steps: int, reasons: Sequence[Reason]) -> str:

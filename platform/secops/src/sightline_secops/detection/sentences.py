@@ -92,7 +92,8 @@ def _describe_use(scene: Scene) -> str:
 
 def _tell_knowledge(scene: Scene) -> tuple[str, str]:
     entry, event, meaning = scene.entry, scene.event, find_meaning(scene.event)
-    targets = f" on {join_names(list(entry.targets), 2, len(entry.targets) + entry.more_targets)}" * bool(entry.targets)
+    total = len(entry.targets) + entry.more_targets
+    targets = f" on {join_names(list(entry.targets), 2, total)}" if entry.targets else ""
     outcome = "" if event.outcome == "ok" else f", {event.outcome}"
     verdict = next(words for least, words in _RISKS if meaning.risk >= least)
     technique = f" ({meaning.technique.id} {meaning.technique.name})" if meaning.technique else ""
@@ -118,7 +119,7 @@ def _tell_peers(scene: Scene) -> tuple[str, str]:
     count = f"Only {count_things(others, 'other actor')}" if others else "No other actor"
     text = f"{count} {who} ever used {name_habit(event)}."
     usual = join_names(list_usual(group, ACTION)[:3]) if group else ""
-    return text, scene.usual + f" The most common actions of its peers are {usual}." * bool(usual)
+    return text, scene.usual + (f" The most common actions of its peers are {usual}." if usual else "")
 
 
 def _tell_network(scene: Scene) -> tuple[str, str]:
@@ -148,7 +149,7 @@ def _tell_role(scene: Scene) -> tuple[str, str]:
 def _tell_target(scene: Scene) -> tuple[str, str]:
     entry, habit = scene.entry, scene.habit
     known = [name for name, turn in habit.targets.items() if turn > 0] if habit else []
-    among = f", one of {len(entry.targets) + entry.more_targets:,} targets" * (len(entry.targets) > 1)
+    among = f", one of {len(entry.targets) + entry.more_targets:,} targets" if len(entry.targets) > 1 else ""
     text = f"It used {scene.event.action} on a target that is new for it: {scene.event.target}{among}."
     folders = [name[1:] for name in map(name_folder, (each.worst for each in scene.list_others("target"))) if name]
     usual = list_usual(scene.actor, FOLDER) if scene.actor else []

@@ -57,7 +57,9 @@ def read_finding(state: State, name: str) -> Finding | None:
 
 def list_findings(state: State, kind: type[_F], *, actor: str | None = None, unshown: bool = False) -> Iterator[_F]:
     """Yield findings in order of time: all, those of an actor, or those that changed since `mark_shown`."""
-    where = " AND NOT shown" * unshown + " AND actor = :actor" * (actor is not None)
+    where = " AND NOT shown" if unshown else ""
+    if actor is not None:
+        where += " AND actor = :actor"
     query = f"SELECT body FROM findings WHERE kind = :kind{where} ORDER BY start, id"  # noqa: S608 - only constants
     for (body,) in state.database.execute(query, {"kind": kind.__name__, "actor": actor}):
         yield msgspec.json.decode(body, type=kind)

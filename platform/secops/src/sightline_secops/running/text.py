@@ -96,7 +96,11 @@ def _describe_incident(incident: Incident, steps: int, status: Sequence[str]) ->
 
 
 def _describe_step(step: Step) -> Iterator[str]:
-    notes = [step.outcome, *([f"{step.count} times"] * (step.count > 1)), *(["not a habit"] * step.first_seen)]
+    notes: list[str] = [step.outcome]
+    if step.count > 1:
+        notes.append(f"{step.count} times")
+    if step.first_seen:
+        notes.append("not a habit")
     yield f"  {format_timestamp(step.start)}  {step.action}: {step.does} ({', '.join([*notes, *step.marks])})"
     more = step.target_count - len(step.targets)
     targets = ", ".join(filter(None, step.targets)) + (f" and {more} more" if more > 0 else "")

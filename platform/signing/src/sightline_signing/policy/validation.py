@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from sightline_core.counts import count_of
 from sightline_core.suggest import suggestion
 from sightline_signing.policy import codes
 from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, identify_signer
@@ -55,7 +56,7 @@ def _check_rule(spec: Spec[PolicySpec], rule: Rule, signers: Mapping[str, Truste
     _check_names(spec, rule)
     different = {identify_signer(signers[name]) if name in signers else name for name in rule.signers}
     if rule.threshold > len(different):
-        why = f"the rule has {len(different)} different signer{'s' * (len(different) > 1)}"
+        why = f"the rule has {count_of(len(different), 'different signer')}"
         span = spec.span(rule, "threshold")
         spec.report(codes.THRESHOLD, "the threshold cannot be reached", span, label=why, help=codes.THRESHOLD.fix)
     for attestation in rule.attestations:

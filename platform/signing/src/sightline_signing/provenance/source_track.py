@@ -84,7 +84,7 @@ def _choose_summary(
 
 
 def _check_level(level: int, stated: int, cap: int) -> Outcome:
-    reasons = [f"the summary says L{stated}"] * (stated < level) + [f"`max_level` of its issuer is {cap}"] * (
-        cap < level
-    )
+    reasons = [f"the summary says L{stated}"] if stated < level else []
+    if cap < level:
+        reasons.append(f"`max_level` of its issuer is {cap}")
     return ("missing", "; ".join(reasons)) if reasons else ("met", "")

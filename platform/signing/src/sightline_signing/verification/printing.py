@@ -59,7 +59,8 @@ def describe_verdict(verdict: Verdict) -> dict[str, Any]:
 def _print_verdict(verdict: Verdict, console: Console) -> None:
     name = log.visible(verdict.artifact)
     if verdict.verified:
-        rules = f"rule{'s' * (len(verdict.rules) > 1)} {', '.join(verdict.rules)}"
+        noun = "rules" if len(verdict.rules) > 1 else "rule"
+        rules = f"{noun} {', '.join(verdict.rules)}"
         console.note(f"{console.paint('verified', 'green')} {name} ({rules})")
         for line in sorted({_describe_claim(each) for each in verdict.claims}, key=_put_signatures_first):
             console.note(f"  {line}")

@@ -67,7 +67,8 @@ def name_evidence(predicate_type: str) -> str:
 
 def quote(text: str) -> str:
     """Return a text from the evidence on one line, and short."""
-    return f"`{log.visible(text[:_LONGEST])}{'…' * (len(text) > _LONGEST)}`"
+    ellipsis = "…" if len(text) > _LONGEST else ""
+    return f"`{log.visible(text[:_LONGEST])}{ellipsis}`"
 
 
 @contextmanager

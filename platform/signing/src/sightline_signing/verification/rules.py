@@ -55,7 +55,7 @@ def judge(case: Case, rules: Sequence[Rule]) -> tuple[Diagnostic, ...]:
 def refuse_unmatched(name: str, field: str, policy: Policy) -> Diagnostic:
     """Return the refusal of an artifact that no pattern in `field`, `images` or `files`, matches."""
     patterns = list(dict.fromkeys(each for rule in policy.spec.rules for each in getattr(rule, field)))
-    listed = ", ".join(patterns[:10]) + ", …" * (len(patterns) > 10)
+    listed = ", ".join(patterns[:10]) + (", …" if len(patterns) > 10 else "")
     note = f"{policy.file} has rules for {listed}" if patterns else f"{policy.file} has no rule with `{field}`"
     fix = f"correct the name, or add a pattern for it to `{field}` of a rule"
     return make_finding(codes.NO_RULE, f"no rule matches {quote(name)}", note, fix)

@@ -120,8 +120,9 @@ def _find_login_gaps(evidence: Evidence) -> Iterator[Gap]:
             f"the API server's review of the token: {review.where} can only be reached in the cluster",
             "add --kube-server URL and --kube-ca-file FILE, as in `kubectl config view --minify`",
         )
-    unread = [f"auth/{mount.path}/role/{evidence.role.name}"] * (evidence.role.source != "Vault")
-    unread += [f"auth/{mount.path}/config"] * (mount.reviewer == "unknown")
+    unread = [f"auth/{mount.path}/role/{evidence.role.name}"] if evidence.role.source != "Vault" else []
+    if mount.reviewer == "unknown":
+        unread.append(f"auth/{mount.path}/config")
     if unread:
         yield Gap(
             "the settings in Vault, which may differ from the spec",

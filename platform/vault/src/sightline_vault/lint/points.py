@@ -147,7 +147,7 @@ class PointResult:
         """Return the result as a line of text."""
         why = {State.FAILED: f" ({', '.join(self.codes)})", State.UNSEEN: f" (needs {self.point.evidence})"}
         exceptions = "; ".join(f"{code} {code.summary}" for code in self.wanted)
-        wanted = f" (except, as the spec has it: {exceptions})" * bool(exceptions)
+        wanted = f" (except, as the spec has it: {exceptions})" if exceptions else ""
         return f"{self.point.number:>3} {self.state:<7} {self.point.title}{why.get(self.state, '')}{wanted}"
 
 
@@ -164,7 +164,9 @@ class Score:
     def lines(self) -> Iterator[str]:
         """Yield the score as text, with one line for each point."""
         failed, unseen = self.count(State.FAILED), self.count(State.UNSEEN)
-        more = f", {failed} failed" * bool(failed) + f", {unseen} unseen" * bool(unseen)
+        more = f", {failed} failed" if failed else ""
+        if unseen:
+            more += f", {unseen} unseen"
         yield f"{self.count(State.PASSED)} of {len(self.results)} points{more}"
         yield from (result.line() for result in self.results)
 

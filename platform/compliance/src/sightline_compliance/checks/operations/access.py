@@ -86,7 +86,8 @@ def check_review(project: Project) -> Result:
     grants = list(dict.fromkeys(grant for cluster in list_clusters(project) for grant in list_grants(cluster)))
     approved = set(review.approved)
     problems = [f"not approved: {grant}" for grant in grants if grant not in approved]
-    problems += ["the manifests give nobody access: name those with the role bindings"] * (not grants)
+    if not grants:
+        problems.append("the manifests give nobody access: name those with the role bindings")
     age = (project.now.date() - review.date).total_seconds()
     if age > limit:
         problems.append(f"the review of {review.date} is older than {format_duration(limit)}")

@@ -81,7 +81,9 @@ def check_backups(project: Project) -> Result:
     environments = list_environments(project)
     covered = [each.summary.name for each in environments if "velero" in each.values]
     missing = [each.summary.name for each in environments if each.summary.production and "velero" not in each.values]
-    problems = [f"{name} has no Velero" for name in missing] or ["no environment has Velero"] * (not covered)
+    problems = [f"{name} has no Velero" for name in missing]
+    if not missing and not covered:
+        problems.append("no environment has Velero")
     return report_subject("volume-backups", list_eks_clusters(project), problems, backed_up=covered)
 
 

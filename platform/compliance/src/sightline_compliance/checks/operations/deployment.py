@@ -62,7 +62,8 @@ def check_admission(project: Project) -> Result:
         for name in read_declaration(env).applications
     }
     problems = [f"{name}: signatures are not enforced ({mode})" for name, mode in modes.items() if mode != "enforce"]
-    problems += ["production has no application"] * (not modes)
+    if not modes:
+        problems.append("production has no application")
     return report_subject("image-admission", list_eks_clusters(project), problems, modes=modes)
 
 
@@ -82,7 +83,7 @@ def check_gitops(project: Project) -> Result:
     """Report the findings about Argo CD. The hub has the Applications of all environments, so it must be examined."""
     environments = list_environments(project)
     applications = sum(len(env.of("Application")) for env in environments)
-    problems = ["no Application found: name a folder that includes the hub"] * (not applications)
+    problems = [] if applications else ["no Application found: name a folder that includes the hub"]
     revisions = {env.summary.name: env.summary.revision for env in environments}
     unchecked = [env.summary.name for env in environments if env.summary.digests is None]
     facts = {"applications": applications, "revisions": revisions, "edits_not_checked": unchecked}
@@ -117,7 +118,7 @@ def check_secrets(project: Project) -> Result:
 def check_injection(project: Project) -> Result:
     """Report an unsafe injector, and production without one."""
     injected = {env.summary.name: list(env.summary.injected) for env in _list_production(project)}
-    problems = ["no namespace in production has secrets injected"] * (not any(injected.values()))
+    problems = [] if any(injected.values()) else ["no namespace in production has secrets injected"]
     return report_subject("secret-injection", list_eks_clusters(project), problems, namespaces=injected)
 
 

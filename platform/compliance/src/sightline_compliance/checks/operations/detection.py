@@ -72,7 +72,8 @@ def check_clocks(project: Project) -> Result:
     series = query_metric(project, f"avg:ntp.offset{{env:{settings.env}}} by {{host}}", _CLOCKS_S)
     offsets = {scope: abs(values[-1]) for scope, values in series.items()}
     problems = [f"{scope} is off by {offset:.1f} s" for scope, offset in offsets.items() if offset > _OFFSET_S]
-    problems += [f"no host of env:{settings.env} reports ntp.offset"] * (not offsets)
+    if not offsets:
+        problems.append(f"no host of env:{settings.env} reports ntp.offset")
     return Result(count_of(len(offsets), "host"), problems, {"largest_offset_s": max(offsets.values(), default=None)})
 
 
@@ -125,7 +126,7 @@ def check_triage(project: Project) -> Result:
     incidents = _read_incidents(project)
     limit, now = project.operations.limits.triage, project.now.timestamp()
     raised = [each for each in incidents if each.status == "raised"]
-    problems = ["the console has no incident that was raised: does the detector send them there?"] * (not raised)
+    problems = [] if raised else ["the console has no incident that was raised: does the detector send them there?"]
     for each in raised:
         if each.judged_at is None:
             if now - each.received_at > limit:

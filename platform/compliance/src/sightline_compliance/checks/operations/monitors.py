@@ -127,7 +127,8 @@ def check_runbooks(project: Project) -> Result:
     problems = [describe(each).removeprefix(f"{project.root}/") for each in findings]
     pages = {PurePosixPath(name).stem for name in texts if PurePosixPath(name).name != runbooks.INDEX}
     problems += [f"{_name(each)} names none of the runbooks" for each in urgent if not pages & _list_pages(each)]
-    problems += ["no monitor is urgent"] * (not urgent)
+    if not urgent:
+        problems.append("no monitor is urgent")
     return Result(f"{count_of(len(urgent), 'urgent monitor')}, {count_of(len(pages), 'runbook')}", problems)
 
 

@@ -79,7 +79,9 @@ def _run_scenarios(texts: Texts, today: date) -> Result:
     alerting = [(slo, backend) for slo in slos for backend in slo.sli if burn_rate_alerts(slo, backend)]
     outcomes = [outcome for slo, backend in alerting for outcome in run(slo, slo.tests, backend)]
     untested = {slo.key for slo, _ in alerting} - {each.slo.key for each in outcomes}
-    problems = [f"{key} has no scenario" for key in sorted(untested)] + ["no SLO has an alert"] * (not alerting)
+    problems = [f"{key} has no scenario" for key in sorted(untested)]
+    if not alerting:
+        problems.append("no SLO has an alert")
     problems += [
         f"{each.slo.key} ({each.backend}): {each.test.name}: {problem}"
         for each in outcomes

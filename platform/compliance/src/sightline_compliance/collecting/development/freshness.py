@@ -66,7 +66,7 @@ def describe_version(project: Project) -> tuple[str, dict[str, Any]]:
     source = find_source(project) if project.development.source else None
     if source is None or not source.commit:
         return "; the version is unknown, as `development.source` names no git checkout", {}
-    changed = f" with {count_of(len(source.changed), 'uncommitted file')}" * bool(source.changed)
+    changed = f" with {count_of(len(source.changed), 'uncommitted file')}" if source.changed else ""
     return f"; at commit {source.commit[:12]}{changed}", source.describe()
 
 

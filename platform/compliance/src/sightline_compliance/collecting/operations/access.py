@@ -37,7 +37,7 @@ class Grant:
 
     def __str__(self) -> str:
         """Return the entry as the review has it."""
-        where = f", namespace: {self.namespace}" * bool(self.namespace)
+        where = f", namespace: {self.namespace}" if self.namespace else ""
         return f"{{cluster: {self.cluster}, holder: {self.holder}, role: {self.role}{where}}}"
 
 

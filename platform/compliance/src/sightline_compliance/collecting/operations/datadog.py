@@ -28,7 +28,7 @@ class _Recording:
 
     def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
         answer = self.transport.request(method, path, query=query, body=body)
-        asked = "?" * bool(query) + "&".join(f"{key}={value}" for key, value in query)
+        asked = "?" + "&".join(f"{key}={value}" for key, value in query) if query else ""
         self.project.record(f"{method} {answer.where}{asked}", json.dumps(answer.body, sort_keys=True).encode())
         return answer
 

@@ -23,7 +23,8 @@ _LAPSED = re.compile(r"the suppression of (\w+) ")
 
 def describe(finding: Diagnostic) -> str:
     """Return a finding as one line, with its place and its code."""
-    return f"{finding.span}: " * bool(finding.span) + f"{finding.message} ({finding.code})"
+    text = f"{finding.message} ({finding.code})"
+    return f"{finding.span}: {text}" if finding.span else text
 
 
 def find_code(finding: Diagnostic) -> str:

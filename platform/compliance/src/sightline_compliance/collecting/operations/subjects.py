@@ -62,7 +62,8 @@ def report_subject(name: str, clusters: Sequence[JudgedCluster], further: Iterab
         count_of(sum(1 for each in clusters for _ in templates(each.bundle)), "workload"),
     ]
     stacks = [each.environment.template for each in clusters if each.environment and each.environment.template]
-    counts += [count_of(sum(len(each.resources) for each in stacks), "AWS resource")] * bool(stacks)
+    if stacks:
+        counts.append(count_of(sum(len(each.resources) for each in stacks), "AWS resource"))
     summary = f"{', '.join(counts)} of {', '.join(each.name for each in clusters)}"
     if suppressed:
         summary += f"; {count_of(len(suppressed), 'suppression')}"

@@ -81,7 +81,9 @@ def report_subject(name: str, project: Project, further: Iterable[str] = (), **f
     facts |= {"suppressed": exceptions} if exceptions else {}
     estate = judged.estate
     summary = f"{count_of(len(estate.models), 'spec')}, {count_of(len(estate.bundle.manifests), 'object')}"
-    return Result(summary + f"; {count_of(len(exceptions), 'suppression')}" * bool(exceptions), problems, facts)
+    if exceptions:
+        summary += f"; {count_of(len(exceptions), 'suppression')}"
+    return Result(summary, problems, facts)
 
 
 def _collect(project: Project) -> Judgement:

@@ -45,7 +45,9 @@ def compare_templates(before: Json, after: Json) -> list[ObjectChange]:
             break
         replaced |= found
     rest = diff_fields(*({key: each[key] for key in each if key != "Resources"} for each in (before, after)))
-    return changes + [ObjectChange(Action.UPDATE, "template", "settings", fields=rest)] * bool(old and new and rest)
+    if old and new and rest:
+        changes.append(ObjectChange(Action.UPDATE, "template", "settings", fields=rest))
+    return changes
 
 
 def _compare(name: str, old: Json | None, new: Json | None, replaced: Collection[str]) -> ObjectChange:
@@ -96,7 +98,7 @@ def _mark(value: Any, replaced: Collection[str]) -> Any:
         case {"Fn::GetAtt": [str(name), attribute]} if name in replaced:
             return {"Fn::GetAtt": [f"{name} {_ANEW}", attribute]}
         case str() if "${" in value:
-            return re.sub(r"(?<=\$\{)\w+", lambda name: name[0] + f" {_ANEW}" * (name[0] in replaced), value)
+            return re.sub(r"(?<=\$\{)\w+", lambda name: f"{name[0]} {_ANEW}" if name[0] in replaced else name[0], value)
         case dict():
             return {key: _mark(each, replaced) for key, each in value.items()}
         case list():
@@ -126,5 +128,6 @@ def _find_fixed_name(kind: str, replacing: tuple[Pointer, ...], before: Json, af
 
 def _describe_loss(kind: str, policy: str | None) -> str:
     if policy and policy.startswith("Retain"):
-        return "STATEFUL: " * is_stateful(kind) + "the old resource is retained, outside of the stack"
+        prefix = "STATEFUL: " if is_stateful(kind) else ""
+        return f"{prefix}the old resource is retained, outside of the stack"
     return "STATEFUL: its data is lost" if is_stateful(kind) else ""

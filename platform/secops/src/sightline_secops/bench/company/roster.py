@@ -144,7 +144,8 @@ class Recruiter:
             on_call = (day // 7 + number) % 5 == 0 and role != "analyst"
             if on_call and random.random() < 0.2:
                 today[random.randrange(24)] = 3
-            today *= diligence * (not holiday <= day < holiday + 5 and (not joins or day >= joins))
+            absent = holiday <= day < holiday + 5 or (joins and day < joins)
+            today *= 0 if absent else diligence
         local = self._hours + 24 + offset
         return Actor(f"user-{self._numbers.pop()}", role, team, presence[local], tuple(addresses), whereabouts[local])
 

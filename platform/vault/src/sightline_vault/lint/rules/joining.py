@@ -84,9 +84,11 @@ def check_join_tls(estate: Estate) -> Iterator[Finding]:
     for config, _ in estate.configurations:
         for each, span in config.joins:
             plain = str(each.get("leader_api_addr", "https://")).startswith("http://")
-            missing = ["https"] * (plain or each.get("auto_join_scheme") == "http")
-            missing += ["a CA certificate"] * (not each.get("leader_ca_cert_file") and not each.get("leader_ca_cert"))
-            missing += ["a server name"] * (not each.get("leader_tls_servername"))
+            missing = ["https"] if plain or each.get("auto_join_scheme") == "http" else []
+            if not each.get("leader_ca_cert_file") and not each.get("leader_ca_cert"):
+                missing.append("a CA certificate")
+            if not each.get("leader_tls_servername"):
+                missing.append("a server name")
             if missing:
                 text = f"`retry_join` without {' and '.join(missing)}"
                 help_text = "set `leader_api_addr` with https, `leader_ca_cert_file` and `leader_tls_servername`"

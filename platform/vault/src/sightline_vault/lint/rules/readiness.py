@@ -101,7 +101,9 @@ _RESTARTING = ("liveness", "startup")
 def check_liveness(estate: Estate) -> Iterator[Finding]:
     """Check that the probes that cause restarts succeed for sealed, uninitialised and standby servers."""
     for server in estate.servers:
-        states = [SEALED, UNINITIALISED, *[STANDBY] * (server.replicas > 1)]
+        states = [SEALED, UNINITIALISED]
+        if server.replicas > 1:
+            states.append(STANDBY)
         for kind in _RESTARTING:
             if state := next((each for each in states if _fails(server.container, f"{kind}Probe", each)), None):
                 yield Finding(

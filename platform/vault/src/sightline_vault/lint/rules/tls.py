@@ -166,7 +166,7 @@ def check_certificate_names(estate: Estate) -> Iterator[Finding]:
         }
         missing = sorted(each for each in wanted if not {each, f"*.{each.partition('.')[2]}"} & names)
         for each in held[:1] if missing else ():
-            more = f" and {len(missing) - 1} more" * (len(missing) > 1)
+            more = f" and {len(missing) - 1} more" if len(missing) > 1 else ""
             help_text = "add the name of each pod to `dnsNames`"
             text = f"{each} has no {missing[0]}{more}, which servers use to join"
             yield Finding(text, each.at("spec", "dnsNames"), help=help_text, subject=each)
