@@ -31,6 +31,10 @@ def test_urls_without_a_login_are_unchanged(url):
     assert remove_login(url) == without_credentials(url) == mask_logins(url) == url
 
 
+def test_a_path_in_place_of_the_port_is_kept():
+    assert remove_login("git+ssh://git@host:team/repo@v1") == "git+ssh://host:team/repo@v1"
+
+
 def test_a_space_ends_a_url_only_in_a_message():
     assert remove_login("http://me:p w@host") == without_credentials("http://me:p w@host") == "http://host"
     assert mask_logins("http://host: ask ops@example.com") == "http://host: ask ops@example.com"

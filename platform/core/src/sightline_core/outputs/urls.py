@@ -1,8 +1,8 @@
 """Keeps the credentials of URLs out of output, in linear time.
 
 A login is the user and password, or a token, before `@`.
-A password should be percent-encoded, but often is not. It is found all the same, unless that makes another valid URL:
-`https://me:80/x@host` has the host `me` and no login.
+A password should be percent-encoded, but often is not. It is found all the same, unless that reads as another URL:
+`https://me:80/x@host` has the host `me` and no login, and `https://me:p@w/x@host` has the host `w`.
 """
 
 from __future__ import annotations
@@ -25,6 +25,9 @@ _SECRET_PARAMETER = re.compile(r"(?i)(?<=[?&])(?=[^=&#?]*(?:key|token|secret|pas
 def remove_login(url: str) -> str:
     """Return the same address without its login, to use or store it. Invalid URLs are accepted."""
     if _is_malformed(url):
+        if _LOGIN_IN_URL.match(url, url.find("://") + 3):
+            # Lock files have `git+ssh://git@host:team/repo@v1`, whose path must stay.
+            return _LOGIN_IN_URL.sub("", url, count=1)
         scheme, slashes, rest = url.partition("//")
         # The last `@` may be in a secret parameter, whose name must stay so that its value can be found.
         secret = _SECRET_PARAMETER.search(rest)

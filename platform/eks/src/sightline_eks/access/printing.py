@@ -5,6 +5,7 @@ from __future__ import annotations
 import textwrap
 from typing import TYPE_CHECKING
 
+from sightline_core.outputs import markdown
 from sightline_core.outputs.markdown import code
 from sightline_eks.access.entries import PREFIX
 from sightline_eks.access.escalations import ESCALATIONS
@@ -84,10 +85,9 @@ def _tabulate(title: str, columns: dict[str, Verbs]) -> list[str]:
 
 
 def _make_table(title: str, head: Sequence[str], rows: Sequence[Iterable[str]]) -> list[str]:
-    table = [f"| {' | '.join(row)} |" for row in (head, ["---"] * len(head), *rows)]
-    return ["", f"## {title}", "", *table] if rows else []
+    return ["", f"## {title}", "", *markdown.table(head, rows)] if rows else []
 
 
 def _quote(text: str) -> str:
     """Return a code span for a cell. In a table, a bar ends the cell even there."""
-    return code(text, _LONGEST).replace("|", r"\|")
+    return code(text, _LONGEST)

@@ -8,11 +8,11 @@ import subprocess
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.outputs.urls import mask_logins
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-_CREDENTIALS = re.compile(r"(?<=://)[^/\s]*@")
 _DECORATION = re.compile(r"\x1b\[[0-9;]*m|^\[[0-9]{4}\] +[A-Z]+ ", re.MULTILINE)
 """The colours, times and levels in the messages of syft and grype."""
 
@@ -45,13 +45,8 @@ def run_program(
         done = subprocess.run(command, env=environ, stdin=subprocess.DEVNULL, capture_output=True, check=False)  # noqa: S603 - no shell
     except OSError as error:
         raise SightlineError(failure, where=command[0], why=error.strerror or "") from error
-    said = _DECORATION.sub("", remove_credentials(done.stderr.decode(errors="replace"))).strip().splitlines()
+    said = _DECORATION.sub("", mask_logins(done.stderr.decode(errors="replace"))).strip().splitlines()
     if done.returncode:
         why = "\n".join(said[-6:])[-1500:] or f"exit code {done.returncode}"
         raise SightlineError(failure, where=where, why=why, help=fix)
     return done.stdout, said
-
-
-def remove_credentials(text: str) -> str:
-    """Return a text whose URLs have no user and no password."""
-    return _CREDENTIALS.sub("", text)

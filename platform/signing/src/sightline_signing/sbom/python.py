@@ -13,8 +13,9 @@ from packageurl import PackageURL
 from packaging.utils import canonicalize_name, canonicalize_version
 
 from sightline_core import atomic
+from sightline_core.outputs.urls import mask_logins, remove_login
 from sightline_signing.sbom.normal_form import SPEC_VERSION
-from sightline_signing.sbom.programs import remove_credentials, run_program
+from sightline_signing.sbom.programs import run_program
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -119,4 +120,4 @@ def _merge(first: Json | None, second: Json) -> Json:
 
 def _clean_url(url: str) -> str:
     # The query of a signed URL is a credential, too.
-    return remove_credentials(url).partition("?")[0]
+    return mask_logins(remove_login(url)).partition("?")[0]
