@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -15,6 +14,7 @@ from sightline_slo.compile import compile_specs
 from sightline_slo.gate import policy
 from sightline_slo.importing import pyrra
 from sightline_slo.specs.openslo.spec import KINDS
+from tests.support.check_pages import EXAMPLES
 
 from .documents import document, mutated
 from .test_schema import SEED, located
@@ -22,7 +22,6 @@ from .test_schema import SEED, located
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
 
-ROOT = Path(__file__).resolve().parents[3]
 SIZES = [
     150,
     pytest.param(1000, marks=pytest.mark.slow),
@@ -36,7 +35,7 @@ def written(value: Any) -> str:
 
 def openslo(choices: random.Random) -> str:
     """Return some objects of OpenSLO that name one another, one thing of them wrong."""
-    text = (ROOT / "tests/checks/examples/SLO080.yaml").read_text()
+    text = (EXAMPLES / "SLO080.yaml").read_text()
     values = list(yaml.safe_load_all(text.replace("payments-that-work\n", "payments-that-worked\n")))
     kind = choices.choice(["DataSource", "AlertPolicy", "AlertCondition", "AlertNotificationTarget", "SLO"])
     values.append(document(shape_of(KINDS[kind], camel=True), choices, choices.choice([0.0, 0.1])))
@@ -60,7 +59,7 @@ def test_openslo(number: int) -> None:
 def test_pyrra_and_policies(number: int) -> None:
     """An import and a gate read what somebody wrote by hand, too."""
     choices = random.Random(SEED)
-    right = yaml.safe_load((ROOT / "tests/checks/examples/GATE005.yaml").read_text())
+    right = yaml.safe_load((EXAMPLES / "GATE005.yaml").read_text())
     for _ in range(number):
         text = written(
             mutated(document(shape_of(pyrra.ObjectSpec, camel=True), choices, choices.choice([0.0, 0.05])), choices)

@@ -1,4 +1,4 @@
-# The format is in ../changing.py. tests/checks/examples has one more change for each code.
+# The format is in ../changing.py. tests/checks/eks.md has one more change for each code.
 - change: No template
   caught: EKS200
   write: null

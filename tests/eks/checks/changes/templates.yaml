@@ -1,4 +1,4 @@
-# The format is in ../changing.py. tests/checks/examples has one more change for each code.
+# The format is in ../changing.py. tests/checks/eks.md has one more change for each code.
 - change: IMDSv1 on the nodes
   caught: EKS101 CKV_AWS_79
   in: SystemLaunchTemplate

@@ -1,4 +1,0 @@
-version: sightline/compliance/v1
-system: shop
-keys: [{public: compliance.key.pub}]
-frameworks: [iso27001, sdf]

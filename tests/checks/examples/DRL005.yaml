@@ -1,7 +1,0 @@
-version: sightline/drills/v1
-drills:
-  - name: errors
-    service: billing
-    start: {command: ./fault on}
-    stop: {command: ./fault off}
-    fires: [{name: billing retries, within: 1m}]

@@ -1,2 +1,0 @@
-applications:
-  - {name: argocd, path: apps/billing}

@@ -1,3 +1,0 @@
-addons:
-  values:
-    argo-cd: {repoServer: {replicas: 3}}

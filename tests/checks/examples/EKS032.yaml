@@ -1,2 +1,0 @@
-sync_windows:
-  - {kind: deny, schedule: "0 16 * * 7", duration: 8h}

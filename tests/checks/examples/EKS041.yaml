@@ -1,2 +1,0 @@
-addons:
-  needs: [key-secrets.yaml]

@@ -1,3 +1,0 @@
-signing:
-  policy: signing.yaml
-  namespaces: {argocd: enforce}

@@ -1,5 +1,0 @@
-change: No flow logs
-caught: EKS104
-in: FlowLog
-delete:
-- ''

@@ -1,5 +1,0 @@
-change: A public endpoint
-caught: EKS110
-in: Cluster
-set:
-  Properties ResourcesVpcConfig EndpointPublicAccess: true

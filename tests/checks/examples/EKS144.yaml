@@ -1,8 +1,0 @@
-change: Two service accounts share a role
-caught: EKS144
-in: ExternalDnsRoleAssociation
-set:
-  Properties RoleArn:
-    Fn::GetAtt:
-    - KarpenterRole
-    - Arn

@@ -1,5 +1,0 @@
-change: No deletion protection
-caught: EKS151
-in: Cluster
-set:
-  Properties DeletionProtection: false

@@ -1,4 +1,0 @@
-change: No values for the injector
-caught: EKS200
-file: prod/kubernetes/vault-injector/values.yaml
-write: null

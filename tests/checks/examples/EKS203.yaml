@@ -1,3 +1,0 @@
-change: No checkov, with --require-tools
-caught: EKS203
-without: checkov

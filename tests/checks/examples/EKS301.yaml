@@ -1,6 +1,0 @@
-Resources:
-  developer:
-    Type: AWS::EKS::AccessEntry
-    Properties:
-      PrincipalArn: arn:aws:iam::222222222222:role/developer
-      KubernetesGroups: ["sightline:developer", "sightline:break-glass"]

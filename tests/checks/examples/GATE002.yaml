@@ -1,4 +1,0 @@
-version: sightline/gate-v1
-rules:
-  - name: spent
-    when: {no_data: false}

@@ -1,7 +1,0 @@
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata: {name: reader, namespace: shop}
-rules:
-  - apiGroups: [""]
-    resources: ["*"]
-    verbs: [get]

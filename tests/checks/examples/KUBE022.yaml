@@ -1,4 +1,0 @@
-apiVersion: v1
-kind: Secret
-metadata: {name: web, namespace: shop}
-stringData: {password: correct horse}

@@ -1,3 +1,0 @@
-version: sightline/project/v1
-name: billing
-slos: slo.yaml

@@ -1,9 +1,0 @@
-version: sightline/signing/v1
-signers:
-  ci: {key: {public: ci.pub}}
-rules:
-  - name: shop
-    images: [ghcr.io/acme/*]
-    signers: [ci]
-admission:
-  namespaces: {shop: enforce}

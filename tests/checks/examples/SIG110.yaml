@@ -1,3 +1,0 @@
-# Parts of a policy, and the evidence that registry.example.test/acme/app has at noon on 2025-06-01.
-rule: {max_age: 1d}
-evidence: [{by: ci@example.test, hours_ago: 48}]

@@ -1,2 +1,0 @@
-# The signed manifest of this release lists ../shop.whl.
-sightline verify release with-a-path

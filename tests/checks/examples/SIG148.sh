@@ -1,1 +1,0 @@
-sightline verify release with-images --skip-images

@@ -1,1 +1,0 @@
-certificate: {source_repository_uri: "https://github.com/acme/fork"}

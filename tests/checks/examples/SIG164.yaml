@@ -1,1 +1,0 @@
-certificate: {runner_environment: self-hosted}

@@ -1,1 +1,0 @@
-summary: {verifiedLevels: [SLSA_SOURCE_LEVEL_3]}

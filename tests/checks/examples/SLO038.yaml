@@ -1,9 +1,0 @@
-version: sightline/v1
-service: cart
-slos:
-  - name: availability
-    objective: 99.9
-    sli:
-      raw: {error_ratio_query: "avg(avg_over_time(cart_errors_ratio[{{.window}}]))"}
-    alerting:
-      annotations: {summary: "Ask {{team}}"}

@@ -1,3 +1,0 @@
-def test_home(page):
-    page.goto("/search")
-    assert page.inner_text("h1") == "Products"

@@ -1,3 +1,0 @@
-def test_home(page):
-    page.goto("/search")
-    page.keyboard.press("Entr")

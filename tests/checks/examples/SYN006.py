@@ -1,3 +1,0 @@
-class TestShop:
-    def test_home(self, page):
-        page.goto("/")

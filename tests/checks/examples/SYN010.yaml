@@ -1,5 +1,0 @@
-version: sightline/v1
-probes:
-  - name: health
-    http:
-      url: healthz

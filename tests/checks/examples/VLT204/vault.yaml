@@ -1,2 +1,0 @@
-# What Vault answers to reads, by path.
-get: {}

@@ -1,4 +1,0 @@
-# What Vault answers to reads, by path.
-get:
-  sys/auth:
-    kubernetes/: {type: kubernetes}

@@ -1,8 +1,0 @@
-# What is known of a refusal, as `sightline vault why --json` prints it.
-now: 1764000000
-cluster: prod
-issuers: {prod: "https://oidc.example/prod", nonprod: "https://oidc.example/nonprod"}
-mount: {path: kubernetes/prod, there: "yes", host: "https://prod.example", reviewer: set}
-role: {name: payments, there: "yes", service_accounts: [payments], namespaces: [shop], audience: vault, policies: [payments], source: Vault}
-token: {given: false}
-login: {tried: true, status: 400, errors: [missing jwt]}
