@@ -54,6 +54,11 @@ def unless_unset(want: Want) -> Want:
     return Want(f"unset or {want.text}", lambda node: node.value is None or want.holds(node))
 
 
+def allow_unset(settings: Mapping[str, Any]) -> dict[str, Want]:
+    """Want settings whose values are also the defaults."""
+    return {path: one_of(None, value) for path, value in settings.items()}
+
+
 EMPTY = Want("unset", lambda node: not node)
 SET = Want("set", bool)
 OFF = one_of(None, False)  # noqa: FBT003 - a value, not a switch

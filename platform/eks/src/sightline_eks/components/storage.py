@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import STORAGE_CLASS, Component
 
 if TYPE_CHECKING:
@@ -26,15 +27,14 @@ def build(env: Environment) -> Iterator[Component]:
         "apiVersion": "storage.k8s.io/v1",
         "kind": "StorageClass",
         "metadata": {"name": STORAGE_CLASS, "annotations": annotations},
-        "provisioner": "ebs.csi.aws.com",
+        "provisioner": fixed_settings.VOLUME_PROVISIONER,
         "parameters": {
             "type": "gp3",
             "encrypted": "true",
             "tagSpecification_1": f"env={env.name}",
             "tagSpecification_2": f"team={env.fleet.shared.team}",
         },
-        # A volume is created in the zone of its pod's node.
-        "volumeBindingMode": "WaitForFirstConsumer",
+        "volumeBindingMode": fixed_settings.VOLUME_BINDING_MODE,
         "allowVolumeExpansion": True,
         "reclaimPolicy": "Retain" if env.spec.production or env.spec.is_hub else "Delete",
     }

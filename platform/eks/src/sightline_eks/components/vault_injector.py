@@ -5,7 +5,8 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING
 
-from sightline_eks.model.component import INJECTION, ON_SYSTEM_NODES, Component, Flow, Namespace, Pods, Release, Webhook
+from sightline_eks.model import fixed_settings
+from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, Pods, Release, Webhook
 from sightline_eks.model.injection import auth_path, vault_address
 from sightline_eks.model.peers import HTTPS, Peers
 from sightline_kube.builders import CONTAINER_SECURITY, ZONE, build_object, build_pod_security, build_spread_constraint
@@ -77,9 +78,7 @@ def _configure_webhook() -> Json:
         "certs": {"secretName": _CERTIFICATE},
         "leaderElector": {"enabled": False},
         "webhook": {
-            # `Ignore` would start pods without their secrets. `Fail` only affects the namespaces that opt in.
-            "failurePolicy": "Fail",
-            "namespaceSelector": {"matchLabels": INJECTION},
+            **fixed_settings.INJECTOR_WEBHOOK,
             "timeoutSeconds": 5,
             "annotations": {"cert-manager.io/inject-ca-from": f"{NAME}/{_CERTIFICATE}"},
         },

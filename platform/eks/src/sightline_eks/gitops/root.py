@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.gitops.projects import list_kinds
 from sightline_eks.gitops.sources import DESCRIPTION, find_folder
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import (
     IN_CLUSTER,
     NAMESPACE,
@@ -29,7 +30,7 @@ if TYPE_CHECKING:
 _VERSION = "argoproj.io/v1alpha1"
 _HUB = {"name": IN_CLUSTER, "namespace": NAMESPACE}
 _SYNC_POLICY = {
-    "automated": {"prune": True, "selfHeal": True},
+    "automated": fixed_settings.AUTOMATED_SYNC,
     "syncOptions": [
         "ServerSideApply=true",
         "RespectIgnoreDifferences=true",
@@ -41,7 +42,7 @@ _SYNC_POLICY = {
     "retry": {"limit": 12, "refresh": True, "backoff": {"duration": "10s", "factor": 2, "maxDuration": "3m"}},
 }
 # `merge` keeps the version of a chart, and gives the revision to the sources in Git.
-_PATCH = """\
+SOURCES_PATCH = """\
 spec:
   ignoreDifferences: {{ toJson .ignoreDifferences }}
   sources:
@@ -107,9 +108,8 @@ def _build_set(env: Environment) -> Json:
         "generators": [
             {"git": {"repoURL": env.fleet.shared.repository, "revision": env.spec.revision, "files": files}}
         ],
-        # A revision without this environment has no components. That mistake must not empty the cluster.
-        "syncPolicy": {"preserveResourcesOnDeletion": True},
+        "syncPolicy": fixed_settings.APPLICATION_SET_SYNC,
         "template": template,
-        "templatePatch": _PATCH % json.dumps(env.spec.revision),
+        "templatePatch": SOURCES_PATCH % json.dumps(env.spec.revision),
     }
     return build_object(_VERSION, "ApplicationSet", env.name, spec=spec)

@@ -6,7 +6,9 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, between, expect, one_of, require
+from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, allow_unset, between, expect, one_of, require
+from sightline_eks.infrastructure.names import DISCOVERY
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import STORAGE_CLASS
 
 if TYPE_CHECKING:
@@ -34,13 +36,11 @@ def _count_hours(node: Node) -> int:
 def check_karpenter(env: Rendered) -> Iterator[Finding]:
     """Check each EC2NodeClass and NodePool."""
     summary = env.summary
-    discovery = [{"tags": {"karpenter.sh/discovery": summary.name}}]
+    discovery = [{"tags": {DISCOVERY: summary.name}}]
     pinned = Want(
         "an alias with a version", lambda node: bool(re.fullmatch(r"(al2023|bottlerocket)@v[\d.]+", node.text))
     )
     wanted = {
-        "metadataOptions.httpTokens": one_of(None, "required"),
-        "metadataOptions.httpPutResponseHopLimit": one_of(None, 1),
         "associatePublicIPAddress": False,
         "userData": EMPTY,
         "role": EMPTY,
@@ -51,6 +51,7 @@ def check_karpenter(env: Rendered) -> Iterator[Finding]:
         "blockDeviceMappings": SET,
     }
     for node_class in env.of("EC2NodeClass"):
+        yield from require(node_class["spec.metadataOptions"], allow_unset(fixed_settings.NODE_CLASS_METADATA))
         yield from require(node_class["spec"], wanted)
         for term in node_class["spec.amiSelectorTerms"]:
             yield from expect(term["alias"], pinned)
@@ -83,10 +84,10 @@ def check_storage(env: Rendered) -> Iterator[Finding]:
     """Check StorageClasses, claims, and the values of Velero."""
     summary = env.summary
     wanted = {
-        "provisioner": "ebs.csi.aws.com",
+        "provisioner": fixed_settings.VOLUME_PROVISIONER,
         "parameters.encrypted": "true",
         "reclaimPolicy": one_of("Retain", *["Delete"] * (not summary.production)),
-        "volumeBindingMode": "WaitForFirstConsumer",
+        "volumeBindingMode": fixed_settings.VOLUME_BINDING_MODE,
     }
     for storage_class in env.of("StorageClass"):
         yield from require(storage_class, wanted)

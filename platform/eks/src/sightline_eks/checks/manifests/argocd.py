@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, expect, flag, one_of, require
 from sightline_eks.checks.manifests.workloads import find_pod
-from sightline_eks.model.argocd import AGENT, ARGOCD, FOR_AGENTS, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
+from sightline_eks.model import fixed_settings
+from sightline_eks.model.argocd import AGENT, ARGOCD, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:
@@ -23,25 +24,22 @@ _NEVER = ("pprof-port", "kubeconfig", "namespace-create-enable", "enable-self-cl
 
 def _list_options(summary: Summary, name: str) -> dict[str, str | None]:
     """Return the options of a program whose defaults are unsafe; None for those that must not be given."""
-    common = {
+    common: dict[str, str | None] = {
         "namespace": NAMESPACE,
-        "destination-based-mapping": "true",
-        "label-selector": "=".join(FOR_AGENTS),
-        "tls-min-version": "tls1.3",
+        **fixed_settings.AGENT_ROUTING,
         "redis-tls-enabled": "true",
         **dict.fromkeys(_NEVER),
     }
     if name == AGENT:
         return common | {
             "agent-mode": "managed",
-            "creds": "mtls:",
+            **fixed_settings.AGENT_TLS,
             "server-address": summary.hosts.get("argocd-agent"),
             "allowed-namespaces": None,
         }
     return common | {
         "auth": f"mtls:subject:^CN=({'|'.join(summary.peers)}),OU=argocd-agent$",
-        "require-client-certs": "true",
-        "client-cert-subject-match": "true",
+        **fixed_settings.PRINCIPAL_TLS,
         "allowed-namespaces": NAMESPACE,
     }
 
@@ -75,7 +73,8 @@ def check_agents(env: Rendered) -> Iterator[Finding]:
         if secret["metadata.labels"].child("argocd.argoproj.io/secret-type").text == "cluster":
             spoke = secret["metadata.name"].text.removeprefix("cluster-")
             yield from expect(secret["stringData.name"], spoke if spoke in env.summary.peers else None)
-            yield from expect(secret["stringData.server"], f"https://{RESOURCE_PROXY}:9090?agentName={spoke}")
+            server = f"https://{RESOURCE_PROXY}:{fixed_settings.RESOURCE_PROXY_PORT}?agentName={spoke}"
+            yield from expect(secret["stringData.server"], server)
 
 
 def _read_options(arguments: Node) -> dict[str, tuple[str | None, Node]]:

@@ -6,9 +6,21 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_datadog.sites import SITES
-from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, Want, between, expect, flag, one_of, require
+from sightline_eks.checks.expecting import (
+    EMPTY,
+    NOT_OFF,
+    OFF,
+    Want,
+    allow_unset,
+    between,
+    expect,
+    flag,
+    one_of,
+    require,
+)
 from sightline_eks.checks.manifests.settings import list_options
 from sightline_eks.checks.manifests.vault import find_vault
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.injection import KV_MOUNT
 
 if TYPE_CHECKING:
@@ -41,9 +53,6 @@ def check_agent(env: Rendered) -> Iterator[Finding]:
         "global.secretBackend.enableGlobalPermissions": OFF,
         **{f"features.{name}.enabled": True for name in _ON},
         "features.orchestratorExplorer.scrubContainers": NOT_OFF,
-        "features.admissionController.mutateUnlabelled": OFF,
-        # This webhook sees all namespaces.
-        "features.admissionController.failurePolicy": one_of(None, "Ignore"),
         "features.remoteConfiguration.enabled": False,
         "override.nodeAgent.tolerations": Want(
             "a list with `operator: Exists`", lambda node: {"operator": "Exists"} in [each.value for each in node]
@@ -55,6 +64,7 @@ def check_agent(env: Rendered) -> Iterator[Finding]:
     }
     for agent in env.of("DatadogAgent"):
         yield from require(agent["spec"], wanted)
+        yield from require(agent["spec.features.admissionController"], allow_unset(fixed_settings.DATADOG_WEBHOOK))
         credentials = agent["spec.global.credentials"]
         for each in {each.key: each for each in (credentials["apiKey"], *credentials.entries())}.values():
             if not each.text.startswith(prefix):

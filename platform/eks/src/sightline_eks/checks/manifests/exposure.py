@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, SET, Want, expect, flag, one_of, require
 from sightline_eks.checks.templates.security_groups import list_group_rules
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.peers import HUB_PORTS
 from sightline_kube.flows.declared import Declared, DeclaredPeer
 from sightline_kube.flows.ports import Ports
@@ -52,7 +53,7 @@ def check_exposure(env: Rendered) -> Iterator[Finding]:
             yield from _check_hub_service(
                 service["metadata.annotations"], service["spec.loadBalancerSourceRanges"], summary
             )
-            yield from expect(service["spec.loadBalancerClass"], "service.k8s.aws/nlb")
+            yield from expect(service["spec.loadBalancerClass"], fixed_settings.LOAD_BALANCER_CLASS)
             for port in service["spec.ports"]:
                 yield from expect(port["port"], one_of(*HUB_PORTS.values()))
         else:
@@ -108,7 +109,9 @@ def _check_ingress(ingress: Node, summary: Summary) -> Iterator[Finding]:
     }
     for name, want in wanted.items():
         yield from expect(annotations.child(_ALB + name), want)
-    yield from require(ingress["spec"], {"ingressClassName": "alb", "defaultBackend": EMPTY, "tls": SET})
+    yield from require(
+        ingress["spec"], {"ingressClassName": fixed_settings.INGRESS_CLASS, "defaultBackend": EMPTY, "tls": SET}
+    )
     for host in hosts:
         yield from expect(host, in_zone)
     if public and ingress["metadata.namespace"].text not in summary.injected:

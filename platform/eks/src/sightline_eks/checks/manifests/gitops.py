@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from typing import TYPE_CHECKING
 
@@ -9,7 +10,9 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, expect, flag, one_of, require
 from sightline_eks.checks.reading.node import Node
 from sightline_eks.gitops.projects import APPLICATION_KINDS
+from sightline_eks.gitops.root import SOURCES_PATCH
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
 
 if TYPE_CHECKING:
@@ -19,11 +22,6 @@ if TYPE_CHECKING:
     from sightline_eks.checks.reading.summary import Part, Summary
 
 _LISTS = ("sourceRepos", "destinations", "clusterResourceWhitelist", "namespaceResourceWhitelist")
-_PATCH = re.compile(
-    r"spec: ignoreDifferences: \{\{ toJson \.ignoreDifferences \}\} sources: \{\{- range \.sources \}\} "
-    r'- \{\{ merge \(deepCopy \.\) \(dict "targetRevision" "([^"]*)"\) \| toJson \}\} \{\{- end \}\}'
-)
-"""A patch can change any field of an Application, so only the one that adds the sources is accepted."""
 _FILLED_AT_RUN_TIME = re.compile(r'[\w.\[\]?]*\.caBundle|select\(\.type == "kubernetes\.io/tls"\) \| \.data')
 
 
@@ -134,8 +132,8 @@ def _check_set(application_set: Node, summary: Summary) -> Iterator[Finding]:
         "sources": EMPTY,
     }
     yield from require(spec["template.spec"], wanted)
-    patch = _PATCH.fullmatch(" ".join(spec["templatePatch"].text.split()))
-    if patch is None or patch[1] != revision:
+    # A patch can change any field of an Application, so only the one that adds the sources is accepted.
+    if revision is None or spec["templatePatch"].text.split() != (SOURCES_PATCH % json.dumps(revision)).split():
         yield flag(
             spec["templatePatch"], f"does not just add the sources at `{revision}`", "run `sightline eks render`"
         )
@@ -184,7 +182,7 @@ def _compare(node: Node, wanted: object) -> Iterator[Finding]:
 )
 def check_healing(env: Rendered) -> Iterator[Finding]:
     """Check sync policies, strategies and ignored differences."""
-    wanted = {"selfHeal": True, "prune": True, "enabled": NOT_OFF, "allowEmpty": OFF}
+    wanted = {**fixed_settings.AUTOMATED_SYNC, "enabled": NOT_OFF, "allowEmpty": OFF}
     for spec in _list_applications(env):
         yield from require(spec["syncPolicy.automated"], wanted)
         yield from require(spec, {"ignoreDifferences": EMPTY, "syncPolicy.managedNamespaceMetadata": EMPTY})
@@ -192,11 +190,8 @@ def check_healing(env: Rendered) -> Iterator[Finding]:
             if option.text in {"Validate=false", "Replace=true", "Force=true", "CreateNamespace=true", "Prune=false"}:
                 yield flag(option, f"is `{option.text}`", "remove it")
     for each in env.of("ApplicationSet"):
-        settings = {
-            "strategy.type": one_of(None, "AllAtOnce"),
-            "syncPolicy.preserveResourcesOnDeletion": True,
-            "ignoreApplicationDifferences": EMPTY,
-        }
+        yield from require(each["spec.syncPolicy"], fixed_settings.APPLICATION_SET_SYNC)
+        settings = {"strategy.type": one_of(None, "AllAtOnce"), "ignoreApplicationDifferences": EMPTY}
         yield from require(each["spec"], settings)
     for description, _, _ in _read_descriptions(env):
         for ignored in description["ignoreDifferences"]:

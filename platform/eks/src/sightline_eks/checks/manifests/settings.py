@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import flag
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 _PRIVILEGES = {
     *("privileged", "allowPrivilegeEscalation", "hostNetwork", "hostPID", "hostIPC", "hostPath", "hostPort"),
-    *("hostProcess", "shareProcessNamespace", "sysctls", "hostAliases", "deployNodeAgent"),
+    *("hostPortConfig", "hostProcess", "shareProcessNamespace", "sysctls", "hostAliases", "deployNodeAgent"),
 }
 _GUARDS = {"runAsNonRoot", "readOnlyRootFilesystem"}
 _ADDITIONS = re.compile(
@@ -75,18 +75,30 @@ def check_privileges(env: Rendered) -> Iterator[Finding]:
 
 
 def _is_privilege(node: Node) -> bool:
-    key, parent = node.key, node.path[-2:-1]
-    switch: Any = node["enabled"].value if isinstance(node.value, dict) and "enabled" in node.value else node.value
-    return bool(
-        (key in _PRIVILEGES and switch)
-        or (key in _GUARDS and node.value is not True)
-        or (key in {"runAsUser", "runAsGroup"} and node.number == 0)
-        or (key == "procMount" and node.value != "Default")
-        or (key == "hostPortConfig" and switch)
-        or (parent == ("capabilities",) and (node.texts != ["ALL"] if key == "drop" else node.value))
-        or node["type"].text == "Unconfined"
-        or (key.endswith(("securityContext", "SecurityContext", "seccompProfile")) and node.value is None)
-    )
+    return _grants_access(node) or _removes_protection(node) or _changes_capabilities(node)
+
+
+def _grants_access(node: Node) -> bool:
+    if node.key in _PRIVILEGES:
+        has_switch = isinstance(node.value, dict) and "enabled" in node.value
+        return bool(node["enabled"] if has_switch else node)
+    return node.key in {"runAsUser", "runAsGroup"} and node.number == 0
+
+
+def _removes_protection(node: Node) -> bool:
+    if node.key in _GUARDS:
+        return node.value is not True
+    if node.key == "procMount":
+        return node.text != "Default"
+    if node.value is None:
+        return node.key.endswith(("securityContext", "SecurityContext", "seccompProfile"))
+    return node["type"].text == "Unconfined"
+
+
+def _changes_capabilities(node: Node) -> bool:
+    if node.path[-2:-1] != ("capabilities",):
+        return False
+    return node.texts != ["ALL"] if node.key == "drop" else bool(node)
 
 
 @rule(

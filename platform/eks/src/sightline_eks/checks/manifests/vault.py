@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, OFF, SET, between, expect, flag, one_of, require, unless_unset
 from sightline_eks.checks.manifests.workloads import find_pod
-from sightline_eks.model.component import INJECTION
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.injection import ANNOTATION_PREFIX, KV_MOUNT, VAULT
 from sightline_eks.model.peers import HUB_PORTS
 from sightline_kube.pods import templates
@@ -55,14 +55,13 @@ def check_injector(env: Rendered) -> Iterator[Finding]:
         "injector.authPath": f"auth/kubernetes/{env.summary.name}",
         "injector.revokeOnShutdown": True,
         "injector.certs.secretName": SET,
-        "injector.webhook.failurePolicy": "Fail",
-        "injector.webhook.namespaceSelector": {"matchLabels": INJECTION},
         "injector.webhook.objectSelector": one_of(None),
         "injector.webhook.timeoutSeconds": between(1, 10),
         "injector.logLevel": one_of(None, "info", "warn", "error"),
     }
     if (values := env.values.get("vault-injector")) is not None:
         yield from require(values, wanted)
+        yield from require(values["injector.webhook"], fixed_settings.INJECTOR_WEBHOOK)
         for each in values["injector.extraEnvironmentVars"].entries():
             yield from expect(each, EMPTY) if "CACERT" not in each.key else ()
 

@@ -10,6 +10,7 @@ import yaml
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, between, expect, flag, one_of, require
 from sightline_eks.checks.reading.node import Node
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.addresses import SERVICE_CIDR
 
 if TYPE_CHECKING:
@@ -18,7 +19,6 @@ if TYPE_CHECKING:
     from sightline_eks.checks.reading.rendered import Rendered
     from sightline_eks.checks.reading.template import Template
 
-_LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 _SKEW = 3
 """The number of minor versions that a kubelet may be behind the API server."""
 ADDONS = {"vpc-cni", "kube-proxy", "coredns", "eks-pod-identity-agent", "aws-ebs-csi-driver"}
@@ -33,15 +33,10 @@ ADDONS = {"vpc-cni", "kube-proxy", "coredns", "eks-pod-identity-agent", "aws-ebs
 )
 def check_endpoint(template: Template, _env: Rendered) -> Iterator[Finding]:
     """Require each setting, also where the endpoint is limited to some addresses."""
-    wanted = {
-        "ResourcesVpcConfig.EndpointPublicAccess": False,
-        "ResourcesVpcConfig.EndpointPrivateAccess": True,
-        "AccessConfig.AuthenticationMode": "API",
-        "AccessConfig.BootstrapClusterCreatorAdminPermissions": False,
-        "RemoteNetworkConfig": EMPTY,
-    }
     for cluster in template.properties("EKS::Cluster"):
-        yield from require(cluster, wanted)
+        yield from require(cluster["ResourcesVpcConfig"], fixed_settings.CLUSTER_ENDPOINT)
+        yield from require(cluster["AccessConfig"], fixed_settings.CLUSTER_ACCESS)
+        yield from expect(cluster["RemoteNetworkConfig"], EMPTY)
 
 
 @rule(
@@ -55,7 +50,8 @@ def check_logs(template: Template, _env: Rendered) -> Iterator[Finding]:
     """Report missing types of logs, filtered flow logs, and a short retention."""
     for cluster in template.properties("EKS::Cluster"):
         enabled = cluster["Logging.ClusterLogging.EnabledTypes"]
-        if missing := [name for name in _LOG_TYPES if all(each["Type"].text != name for each in enabled)]:
+        types = {log["Type"].text for log in enabled}
+        if missing := [name for name in fixed_settings.CLUSTER_LOGS if name not in types]:
             yield flag(enabled, f"lacks {', '.join(missing)}", "enable all five types")
     for log in template.properties("EC2::FlowLog"):
         wanted = {
@@ -86,8 +82,7 @@ def check_identity(template: Template, env: Rendered) -> Iterator[Finding]:
             "Version": summary.kubernetes,
             "KubernetesNetworkConfig.ServiceIpv4Cidr": str(SERVICE_CIDR),
             "KubernetesNetworkConfig.IpFamily": one_of(None, "ipv4"),
-            # With STANDARD, EKS upgrades the cluster by itself at the end of the support.
-            "UpgradePolicy.SupportType": one_of(None, "EXTENDED"),
+            "UpgradePolicy.SupportType": one_of(None, fixed_settings.SUPPORT_TYPE),
             "ComputeConfig.Enabled": OFF,
             "Force": EMPTY,
         }

@@ -9,6 +9,7 @@ from sightline_eks.checks.expecting import flag
 from sightline_eks.checks.reading.template import is_function
 from sightline_eks.checks.templates.cluster import ADDONS
 from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import SYSTEM_NODES
 
 if TYPE_CHECKING:
@@ -38,7 +39,6 @@ _SINGLE = ("EKS::Cluster", "EC2::VPC", "EC2::Instance", "SQS::Queue")
 _FROM_PARAMETERS = {"ImageId", "PeerVpcId", "VpcPeeringConnectionId"}
 """The properties whose values are only known at the deployment."""
 _CONDITIONAL = {"AWS::EC2::Route", "AWS::CertificateManager::Certificate"}
-_AMAZON_IMAGES = "/aws/service/ami-amazon-linux-latest/"
 
 
 @rule(
@@ -58,7 +58,7 @@ def check_static(template: Template, _env: Rendered) -> Iterator[Finding]:
         for node in resource.walk():
             if is_function(node.value) and node.key in _FROM_PARAMETERS and node["Ref"]:
                 default = template.root.child("Parameters", node["Ref"].text, "Default")
-                if default and not default.text.startswith(_AMAZON_IMAGES):
+                if default and not default.text.startswith(fixed_settings.AMAZON_IMAGES):
                     yield flag(default, "is not from AWS or from another stack", RENDER)
             elif (is_function(node.value) and not _is_argument(node.path)) or "{{resolve:" in node.text:
                 yield flag(node, "is not known before the deployment", "write the value itself")

@@ -11,6 +11,8 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, OFF, SET, Want, between, expect, flag, one_of, require, unless_unset
 from sightline_eks.checks.reading.template import refers_to
 from sightline_eks.infrastructure.instances import find_ami_type
+from sightline_eks.infrastructure.names import DISCOVERY
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import SYSTEM_NODES
 
 if TYPE_CHECKING:
@@ -39,7 +41,7 @@ def list_machines(template: Template) -> list[Node]:
 def check_metadata(template: Template, _env: Rendered) -> Iterator[Finding]:
     """Check all instances, and that node groups use the current version of their template."""
     for machine in list_machines(template):
-        yield from require(machine["MetadataOptions"], {"HttpTokens": "required", "HttpPutResponseHopLimit": 1})
+        yield from require(machine["MetadataOptions"], fixed_settings.INSTANCE_METADATA)
     for group in template.properties("EKS::Nodegroup"):
         used = group["LaunchTemplate"]
         if template.follow(used["Id"], "EC2::LaunchTemplate") is None:
@@ -78,7 +80,7 @@ def check_closed(template: Template, env: Rendered) -> Iterator[Finding]:
         yield from require(subnet, {"MapPublicIpOnLaunch": OFF, "AssignIpv6AddressOnCreation": OFF})
         # Karpenter launches nodes in the subnets with this tag.
         for tag in subnet["Tags"]:
-            if tag["Key"].text == "karpenter.sh/discovery" and subnet["CidrBlock"].text not in private:
+            if tag["Key"].text == DISCOVERY and subnet["CidrBlock"].text not in private:
                 yield flag(tag, "lets Karpenter start nodes in this subnet", "remove the tag")
     for address in template.properties("EC2::EIP"):
         yield from require(address, {"InstanceId": EMPTY})

@@ -9,6 +9,7 @@ from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import flag
 from sightline_eks.checks.reading.template import refers_to
 from sightline_eks.checks.templates.statements import has_wildcard, list_grants, list_permissions, read_bindings
+from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -55,12 +56,6 @@ _SAFE_ACTIONS = {
     "sqs": r"Get\w+|(Delete|Receive|Send)Message",
     "ssm": r"GetParameter|UpdateInstanceInformation",
     "ssmmessages": r"\w+",
-}
-_MANAGED = {
-    "eks.amazonaws.com": {"AmazonEKSClusterPolicy"},
-    "ec2.amazonaws.com": {"AmazonEKSWorkerNodePolicy", "AmazonEC2ContainerRegistryPullOnly"},
-    "kube-system/aws-node": {"AmazonEKS_CNI_Policy"},
-    "kube-system/ebs-csi-controller-sa": {"service-role/AmazonEBSCSIDriverPolicy"},
 }
 """AWS's policies by the service, or the service account, whose role may have them."""
 
@@ -152,7 +147,8 @@ def check_escalation(template: Template, env: Rendered) -> Iterator[Finding]:
 
 def _check_attached(template: Template) -> Iterator[Finding]:
     for role in template.properties("IAM::Role"):
-        allowed = {f"arn:aws:iam::aws:policy/{name}" for name in _MANAGED.get(_name_user(role), ())}
+        names = fixed_settings.MANAGED_POLICIES.get(_name_user(role), ())
+        allowed = {f"arn:aws:iam::aws:policy/{name}" for name in names}
         for policy in role["ManagedPolicyArns"]:
             if policy.text not in allowed:
                 yield flag(policy, f"is {policy.text.rpartition(':')[2]}", "remove it")

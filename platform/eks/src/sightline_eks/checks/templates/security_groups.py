@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.expecting import EMPTY, expect, flag
 from sightline_eks.checks.reading.template import refers_to
+from sightline_eks.infrastructure.names import DISCOVERY
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -142,7 +143,7 @@ def check_members(template: Template, env: Rendered) -> Iterator[Finding]:
                 yield flag(resource["SecurityGroupIds"], f"is not just the group `{name}`", "restore it")
             yield from expect(resource["SecurityGroups"], EMPTY)
     for group in template.properties("EC2::SecurityGroup"):
-        if any(tag["Key"].text == "karpenter.sh/discovery" for tag in group["Tags"]) != (names[group.owner] == "nodes"):
+        if any(tag["Key"].text == DISCOVERY for tag in group["Tags"]) != (names[group.owner] == "nodes"):
             yield flag(
                 group["Tags"], "gives Karpenter's nodes the wrong groups", "tag only the group `nodes` for discovery"
             )

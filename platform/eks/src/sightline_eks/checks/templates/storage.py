@@ -19,6 +19,7 @@ from sightline_eks.checks.expecting import (
     unless_unset,
 )
 from sightline_eks.checks.templates.nodes import list_machines
+from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -55,8 +56,8 @@ def check_encrypted(template: Template, _env: Rendered) -> Iterator[Finding]:
         yield from expect(queue["SqsManagedSseEnabled"], one_of(True))  # noqa: FBT003 - a value
     for machine in list_machines(template):
         disks = machine["BlockDeviceMappings"]
-        if all(disk["DeviceName"].text != "/dev/xvda" for disk in disks):
-            yield flag(disks, "lacks the root volume", "add /dev/xvda with `Encrypted: true`")
+        if all(disk["DeviceName"].text != fixed_settings.ROOT_DEVICE for disk in disks):
+            yield flag(disks, "lacks the root volume", f"add {fixed_settings.ROOT_DEVICE} with `Encrypted: true`")
         for disk in disks:
             yield from require(disk, {"Ebs.Encrypted": True, "Ebs.KmsKeyId": unless_unset(own_key)})
 

@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components.argocd.objects import REDIS_PORT, Workload, build_roles, build_workload, select
 from sightline_eks.components.argocd.values import SHOWN
-from sightline_eks.model.argocd import AGENT, ARGOCD_AGENT, CLIENT_TLS, FOR_AGENTS, NAMESPACE, REDIS
+from sightline_eks.model import fixed_settings
+from sightline_eks.model.argocd import AGENT, ARGOCD_AGENT, CLIENT_TLS, NAMESPACE, REDIS
 from sightline_eks.model.component import Component, Flow, Namespace
 from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
 
@@ -39,14 +40,12 @@ def _build_command(spoke: Environment) -> list[str]:
     options = {
         "namespace": NAMESPACE,
         "agent-mode": "managed",
-        "destination-based-mapping": "true",
-        "label-selector": "=".join(FOR_AGENTS),
+        **fixed_settings.AGENT_ROUTING,
         # A restored hub has the same Applications with new UIDs. By default the agent would delete its copies.
         "source-uid-mismatch-policy": "upsert",
         "server-address": spoke.fleet.host("argocd-agent"),
         "server-port": HUB_PORTS["argocd-agent"],
-        "creds": "mtls:",
-        "tls-min-version": "tls1.3",
+        **fixed_settings.AGENT_TLS,
         "tls-client-cert": "/tls/client/tls.crt",
         "tls-client-key": "/tls/client/tls.key",
         "root-ca-path": "/tls/client/ca.crt",

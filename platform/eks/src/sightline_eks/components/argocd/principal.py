@@ -16,7 +16,7 @@ from sightline_eks.components.argocd.objects import (
     build_workload,
     select,
 )
-from sightline_eks.model import argocd
+from sightline_eks.model import argocd, fixed_settings
 from sightline_eks.model.argocd import NAMESPACE, PRINCIPAL, REDIS, REDIS_PROXY, RESOURCE_PROXY
 from sightline_eks.model.component import Component, Flow, Namespace
 from sightline_eks.model.peers import HTTPS, HUB_PORTS, Peers
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 _PORTS = {
     "grpc": HUB_PORTS["argocd-agent"],
-    "resource-proxy": 9090,
+    "resource-proxy": fixed_settings.RESOURCE_PROXY_PORT,
     "redis-proxy": REDIS_PORT,
     "metrics": 8000,
     "healthz": 8003,
@@ -82,15 +82,12 @@ def _build_command(hub: Environment) -> list[str]:
     options = {
         "namespace": NAMESPACE,
         "allowed-namespaces": NAMESPACE,
-        "destination-based-mapping": "true",
-        "label-selector": "=".join(argocd.FOR_AGENTS),
+        **fixed_settings.AGENT_ROUTING,
         "listen-host": "0.0.0.0",
         "listen-port": _PORTS["grpc"],
         # The CA has no revocation list: an environment is locked out when its spec is removed.
         "auth": f"mtls:subject:^CN=({spokes}),OU={AGENTS_UNIT}$",
-        "require-client-certs": "true",
-        "client-cert-subject-match": "true",
-        "tls-min-version": "tls1.3",
+        **fixed_settings.PRINCIPAL_TLS,
         "tls-cert": "/tls/grpc/tls.crt",
         "tls-key": "/tls/grpc/tls.key",
         "root-ca-path": "/tls/grpc/ca.crt",
@@ -132,7 +129,7 @@ def _build_load_balancer(hub: Environment) -> Json:
     }
     service["spec"] |= {
         "type": "LoadBalancer",
-        "loadBalancerClass": "service.k8s.aws/nlb",
+        "loadBalancerClass": fixed_settings.LOAD_BALANCER_CLASS,
         "allocateLoadBalancerNodePorts": False,
         "loadBalancerSourceRanges": list(map(str, clients)),
     }

@@ -11,6 +11,7 @@ from sightline_eks.components import _addon
 from sightline_eks.components.datadog import checks, credentials
 from sightline_eks.components.datadog.pods import AGENTS, CLUSTER_AGENTS, NAME, OTLP_PORTS, RUNNERS
 from sightline_eks.components.datadog.sockets import APM_SOCKET, DOGSTATSD_SOCKET
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import ON_SYSTEM_NODES
 
 if TYPE_CHECKING:
@@ -99,8 +100,7 @@ def _list_features() -> Json:
         "orchestratorExplorer": {**_ON, "scrubContainers": True},
         "admissionController": {
             **_ON,
-            "failurePolicy": "Ignore",
-            "mutateUnlabelled": False,
+            **fixed_settings.DATADOG_WEBHOOK,
             "agentCommunicationMode": "csi",
             "validation": _OFF,
         },

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_eks.model import fixed_settings
+
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
@@ -34,10 +36,9 @@ def build_node_class(env: Environment) -> Json:
             "metadataOptions": {
                 "httpEndpoint": "enabled",
                 "httpProtocolIPv6": "disabled",
-                "httpTokens": "required",
-                "httpPutResponseHopLimit": 1,
+                **fixed_settings.NODE_CLASS_METADATA,
             },
-            "blockDeviceMappings": [{"deviceName": "/dev/xvda", "rootVolume": True, "ebs": disk}],
+            "blockDeviceMappings": [{"deviceName": fixed_settings.ROOT_DEVICE, "rootVolume": True, "ebs": disk}],
             "kubelet": {"maxPods": MAX_PODS},
             "tags": {"env": env.name, "team": env.fleet.shared.team},
         },

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components import _addon
 from sightline_eks.components.load_balancer_controller.permissions import list_statements
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import ON_SYSTEM_NODES, Component, Flow, Namespace, PodRole, Release, Webhook
 from sightline_eks.model.peers import HTTPS, Peers
 from sightline_kube.builders import STANDALONE_CONTAINER_SECURITY
@@ -25,7 +26,6 @@ if TYPE_CHECKING:
 
 NAME = "aws-load-balancer-controller"
 PODS = _addon.select_pods(NAME)
-INGRESS_CLASS = "alb"
 WEBHOOK_PORT = 9443
 _KINDS = (
     _addon.CRD,
@@ -74,7 +74,7 @@ def _build_values(env: Environment, image: ImageRef) -> Json:
         "defaultTargetType": "ip",
         "defaultLoadBalancerScheme": "internal",
         "defaultSSLPolicy": "ELBSecurityPolicy-TLS13-1-2-2021-06",
-        "ingressClass": INGRESS_CLASS,
+        "ingressClass": fixed_settings.INGRESS_CLASS,
         "ingressClassConfig": {"default": True},
         # With these annotations, an Ingress could add its rules to the load balancer of another namespace.
         "disableIngressClassAnnotation": True,

@@ -10,6 +10,7 @@ from sightline_eks.components.shop.credentials import annotate
 from sightline_eks.components.shop.services import DEREGISTRATION_S
 from sightline_eks.components.shop.stores import CONNECTIONS, count_connections
 from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, POSTGRES, SERVICES, STORE_PORTS, WORKLOADS
+from sightline_eks.model import fixed_settings
 from sightline_kube.builders import build_object
 
 if TYPE_CHECKING:
@@ -82,7 +83,7 @@ def _build_ingress(env: Environment, host: str, *, public: bool) -> Json:
     annotations = {f"alb.ingress.kubernetes.io/{name}": value for name, value in settings.items()}
     backend = {"service": {"name": ENTRANCE.name, "port": {"name": "http"}}}
     rule = {"host": host, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
-    spec = {"ingressClassName": "alb", "tls": [{"hosts": [host]}], "rules": [rule]}
+    spec = {"ingressClassName": fixed_settings.INGRESS_CLASS, "tls": [{"hosts": [host]}], "rules": [rule]}
     ingress = objects.build_object("networking.k8s.io/v1", "Ingress", ENTRANCE.name, spec)
     ingress["metadata"]["annotations"] = annotations
     return ingress

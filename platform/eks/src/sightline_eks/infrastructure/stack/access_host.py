@@ -13,7 +13,8 @@ from aws_cdk import aws_iam
 
 from sightline_aws import iam
 from sightline_eks.infrastructure.names import format_arn
-from sightline_eks.infrastructure.stack.base import name_role, trust_service, wait_for
+from sightline_eks.infrastructure.stack.base import as_arguments, name_role, trust_service, wait_for
+from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -40,7 +41,7 @@ def add_access_host(stack: Stack, network: Network, group: str, *, after: Sequen
         "AccessHostImage",
         type="AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>",
         description="The SSM parameter with the ID of the access host's image.",
-        default="/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-arm64",
+        default=f"{fixed_settings.AMAZON_IMAGES}al2023-ami-kernel-default-arm64",
     )
     kind = ec2.CfnInstance
     disk = kind.EbsProperty(volume_size=8, volume_type="gp3", encrypted=True, delete_on_termination=True)
@@ -52,9 +53,9 @@ def add_access_host(stack: Stack, network: Network, group: str, *, after: Sequen
         iam_instance_profile=profile.ref,
         subnet_id=network.subnets["nodes"][0],
         security_group_ids=[group],
-        block_device_mappings=[kind.BlockDeviceMappingProperty(device_name="/dev/xvda", ebs=disk)],
+        block_device_mappings=[kind.BlockDeviceMappingProperty(device_name=fixed_settings.ROOT_DEVICE, ebs=disk)],
         metadata_options=kind.MetadataOptionsProperty(
-            http_endpoint="enabled", http_tokens="required", http_put_response_hop_limit=1
+            http_endpoint="enabled", **as_arguments(fixed_settings.INSTANCE_METADATA)
         ),
         propagate_tags_to_volume_on_creation=True,
         tags=stack.tag_name("access"),

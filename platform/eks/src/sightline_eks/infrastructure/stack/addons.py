@@ -11,6 +11,7 @@ from sightline_aws import iam
 from sightline_eks.infrastructure.names import CNI_PODS, EBS_PODS, list_tags, name_resource
 from sightline_eks.infrastructure.needs import describe_host, name_account
 from sightline_eks.infrastructure.stack.base import name_role, wait_for
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import ON_SYSTEM_NODES
 from sightline_kube.builders import ZONE, build_spread_constraint
 
@@ -34,7 +35,7 @@ def add_node_addons(stack: Stack, cluster: eks.CfnCluster) -> list[eks.CfnAddon]
     proxy = _add_addon(stack, cluster, "kube-proxy")
     agent = _add_addon(stack, cluster, "eks-pod-identity-agent")
     cni = _add_addon(stack, cluster, "vpc-cni", _CNI)
-    _give_role(stack, cni, CNI_PODS, "AmazonEKS_CNI_Policy")
+    _give_role(stack, cni, CNI_PODS)
     wait_for(cni, [agent])
     return [proxy, agent, cni]
 
@@ -45,7 +46,7 @@ def add_cluster_addons(stack: Stack, cluster: eks.CfnCluster, *, after: CfnResou
     wait_for(dns, [after])
     controller = {**ON_SYSTEM_NODES, "extraVolumeTags": list_tags(stack.source)}
     volumes = _add_addon(stack, cluster, "aws-ebs-csi-driver", {"controller": controller})
-    _give_role(stack, volumes, EBS_PODS, "service-role/AmazonEBSCSIDriverPolicy")
+    _give_role(stack, volumes, EBS_PODS)
     # Its controller is only healthy when it resolves the name of EC2.
     wait_for(volumes, [dns])
 
@@ -63,9 +64,10 @@ def _add_addon(stack: Stack, cluster: eks.CfnCluster, name: str, values: Json | 
     )
 
 
-def _give_role(stack: Stack, addon: eks.CfnAddon, pods: PodRole, policy: str) -> None:
+def _give_role(stack: Stack, addon: eks.CfnAddon, pods: PodRole) -> None:
     trust = iam.trust_policy(pods, stack.source.spec.account, describe_host(stack.source).cluster_arn)
-    role = stack.add_role(name_role(pods.name), f"Pods of {name_account(pods)}", trust, managed=[policy])
+    policies = fixed_settings.MANAGED_POLICIES[name_account(pods)]
+    role = stack.add_role(name_role(pods.name), f"Pods of {name_account(pods)}", trust, managed=policies)
     addon.pod_identity_associations = [
         eks.CfnAddon.PodIdentityAssociationProperty(role_arn=role.attr_arn, service_account=pods.service_account)
     ]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 import aws_cdk as cdk
@@ -63,6 +64,11 @@ class Stack(cdk.Stack):
 def make_tags(tags: dict[str, str]) -> list[cdk.CfnTag]:
     """Return tags as most resources take them."""
     return [cdk.CfnTag(key=key, value=value) for key, value in tags.items()]
+
+
+def as_arguments(properties: Json) -> Json:
+    """Return CloudFormation properties as keyword arguments of the CDK: `HttpTokens` becomes `http_tokens`."""
+    return {re.sub("(?<=[a-z])(?=[A-Z])", "_", name).lower(): value for name, value in properties.items()}
 
 
 def name_role(name: str) -> str:

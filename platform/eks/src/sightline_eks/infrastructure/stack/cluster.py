@@ -9,8 +9,9 @@ from aws_cdk import aws_eks_v2 as eks
 from sightline_aws.names import identifier
 from sightline_eks.access.entries import POLICY_ARN, list_entries
 from sightline_eks.infrastructure.names import CLUSTER, format_arn
-from sightline_eks.infrastructure.stack.base import name_role, trust_service, wait_for
+from sightline_eks.infrastructure.stack.base import as_arguments, name_role, trust_service, wait_for
 from sightline_eks.infrastructure.stack.keys import add_log_group, add_secrets_key
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.addresses import SERVICE_CIDR
 
 if TYPE_CHECKING:
@@ -19,16 +20,15 @@ if TYPE_CHECKING:
     from sightline_eks.infrastructure.stack.base import Stack
     from sightline_eks.infrastructure.stack.network import Network
 
-_LOGS = ("api", "audit", "authenticator", "controllerManager", "scheduler")
-
 
 def add_cluster(stack: Stack, network: Network, group: str, logs_key: CfnKey) -> eks.CfnCluster:
     """Add the cluster, without any add-on, and its outputs."""
     env, kind = stack.source, eks.CfnCluster
     description = f"The control plane of {env.name}"
-    role = stack.add_role(name_role("cluster"), description, trust_service("eks"), managed=["AmazonEKSClusterPolicy"])
+    policies = fixed_settings.MANAGED_POLICIES["eks.amazonaws.com"]
+    role = stack.add_role(name_role("cluster"), description, trust_service("eks"), managed=policies)
     key = kind.ProviderProperty(key_arn=add_secrets_key(stack, role.attr_arn).attr_arn)
-    logs = kind.ClusterLoggingProperty(enabled_types=[kind.LoggingTypeConfigProperty(type=each) for each in _LOGS])
+    logs = [kind.LoggingTypeConfigProperty(type=name) for name in fixed_settings.CLUSTER_LOGS]
     cluster = kind(
         stack,
         CLUSTER,
@@ -38,21 +38,17 @@ def add_cluster(stack: Stack, network: Network, group: str, logs_key: CfnKey) ->
         resources_vpc_config=kind.ResourcesVpcConfigProperty(
             subnet_ids=network.subnets["control_plane"],
             security_group_ids=[group],
-            endpoint_private_access=True,
-            endpoint_public_access=False,
+            **as_arguments(fixed_settings.CLUSTER_ENDPOINT),
         ),
         kubernetes_network_config=kind.KubernetesNetworkConfigProperty(
             ip_family="ipv4", service_ipv4_cidr=str(SERVICE_CIDR)
         ),
-        access_config=kind.AccessConfigProperty(
-            authentication_mode="API", bootstrap_cluster_creator_admin_permissions=False
-        ),
+        access_config=kind.AccessConfigProperty(**as_arguments(fixed_settings.CLUSTER_ACCESS)),
         bootstrap_self_managed_addons=False,
         encryption_config=[kind.EncryptionConfigProperty(provider=key, resources=["secrets"])],
-        logging=kind.LoggingProperty(cluster_logging=logs),
+        logging=kind.LoggingProperty(cluster_logging=kind.ClusterLoggingProperty(enabled_types=logs)),
         deletion_protection=True,
-        # With STANDARD, EKS upgrades the cluster by itself at the end of the support, and the stack no longer fits it.
-        upgrade_policy=kind.UpgradePolicyProperty(support_type="EXTENDED"),
+        upgrade_policy=kind.UpgradePolicyProperty(support_type=fixed_settings.SUPPORT_TYPE),
         zonal_shift_config=kind.ZonalShiftConfigProperty(enabled=True),
     )
     # Otherwise EKS creates the group, without a key and a retention.

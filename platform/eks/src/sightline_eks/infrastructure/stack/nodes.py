@@ -10,7 +10,8 @@ from aws_cdk import aws_eks_v2 as eks
 
 from sightline_eks.infrastructure.instances import find_ami_type
 from sightline_eks.infrastructure.names import list_tags, name_resource
-from sightline_eks.infrastructure.stack.base import make_tags, name_role, trust_service, wait_for
+from sightline_eks.infrastructure.stack.base import as_arguments, make_tags, name_role, trust_service, wait_for
+from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
 
 if TYPE_CHECKING:
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
 
 def add_node_role(stack: Stack, name: str, description: str) -> CfnRole:
     """Add a role that lets nodes join and pull images. The CNI has a role of its own."""
-    policies = ["AmazonEKSWorkerNodePolicy", "AmazonEC2ContainerRegistryPullOnly"]
+    policies = fixed_settings.MANAGED_POLICIES["ec2.amazonaws.com"]
     return stack.add_role(name_role(name), description, trust_service("ec2"), managed=policies)
 
 
@@ -86,10 +87,9 @@ def _add_launch_template(stack: Stack, group: NodeGroup, security_group: str) ->
     tags = [*stack.tag_name(group.name), *make_tags(list_tags(stack.source))]
     data = kind.LaunchTemplateDataProperty(
         security_group_ids=[security_group],
-        block_device_mappings=[kind.BlockDeviceMappingProperty(device_name="/dev/xvda", ebs=disk)],
-        # With one hop, only pods in the host's network get the node's credentials.
+        block_device_mappings=[kind.BlockDeviceMappingProperty(device_name=fixed_settings.ROOT_DEVICE, ebs=disk)],
         metadata_options=kind.MetadataOptionsProperty(
-            http_endpoint="enabled", http_tokens="required", http_put_response_hop_limit=1
+            http_endpoint="enabled", **as_arguments(fixed_settings.INSTANCE_METADATA)
         ),
         tag_specifications=[
             kind.TagSpecificationProperty(resource_type=each, tags=tags)
