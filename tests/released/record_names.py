@@ -69,7 +69,11 @@ def _list_runner():
 
 def _list_named_variables(tree):
     for node in ast.walk(tree):
-        if isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "get":
+        if isinstance(node, ast.Call) and getattr(node.func, "id", "") in {"find_program", "require_program"}:
+            # `sightline_core.programs` reads these for its caller, as tests/core/test_programs.py shows.
+            program = node.args[0].value if isinstance(node.args[0], ast.Constant) else "*"
+            yield from ("PATH", f"SIGHTLINE_{program.upper().replace('-', '_')}")
+        elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "get":
             yield from re.findall(r"environ\.get\('(\w+)'", ast.unparse(node))
         elif isinstance(node, ast.JoinedStr | ast.Constant):
             text = "".join(

@@ -22,7 +22,7 @@ from sightline_core import yaml_text
 from sightline_core.rules import rules_in
 from sightline_eks.checks.edits import check_edits
 from sightline_eks.checks.judging import Options, check_budget, check_by_rules
-from sightline_eks.checks.programs import find_program
+from sightline_eks.checks.programs import find_tool
 from sightline_eks.checks.reading.files import read_files
 from sightline_eks.checks.reading.rendered import read_rendered
 from sightline_eks.checks.stock import sightline
@@ -115,7 +115,7 @@ def sample_files(name):
 
 def read(files, *, programs=False):
     """Parse files; with `programs`, by kubectl and helm."""
-    return read_rendered(files, *(find_program(each) if programs else None for each in ("kubectl", "helm")))
+    return read_rendered(files, *(find_tool(each) if programs else None for each in ("kubectl", "helm")))
 
 
 def find_own(change, files):

@@ -2,7 +2,8 @@
 
 import pytest
 
-from sightline_eks.checks.programs import find_program, name_variable
+from sightline_core.programs import name_variable
+from sightline_eks.checks.programs import find_tool
 
 TOOLS = ("cfn-lint", "checkov", "kubeconform", "kubectl", "helm")
 
@@ -16,5 +17,5 @@ def no_tools(monkeypatch):
 
 @pytest.fixture(scope="session")
 def _all_tools():
-    if missing := [name for name in TOOLS if find_program(name) is None]:
+    if missing := [name for name in TOOLS if find_tool(name) is None]:
         pytest.skip(f"no {', '.join(missing)}: run `make tools`")

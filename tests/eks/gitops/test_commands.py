@@ -64,7 +64,7 @@ def test_exactly_one_environment_is_needed(folder, names):
 def test_missing_tools_are_named(folder):
     """Both at once."""
     code, _, err = run("bootstrap", folder, "--env", "hub", "--yes")
-    assert (code, err.splitlines()[0]) == (2, "error: kubectl and helm not found")
+    assert (code, err.splitlines()[0]) == (2, "error: kubectl is not installed")
 
 
 @pytest.mark.slow

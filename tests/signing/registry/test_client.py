@@ -182,7 +182,7 @@ def test_the_file_is_used_if_the_store_has_nothing(tmp_path):
         ("[]", "", "is invalid"),
         ({"auths": {"a.example": {"auth": "hunter2"}}}, "", "is invalid"),
         ({"credsStore": "../test"}, "", "is invalid"),
-        ({"credsStore": "absent"}, "", "cannot run docker-credential-absent"),
+        ({"credsStore": "absent"}, "", "docker-credential-absent is not installed"),
         ({"credsStore": "test"}, "echo hunter2; exit 3", "exit code 3"),
         ({"credsStore": "test"}, "echo hunter2", "printed no login"),
     ],

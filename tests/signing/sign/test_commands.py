@@ -39,8 +39,8 @@ def choose(user, *arguments):
 @pytest.mark.parametrize(
     ("variables", "why"),
     [
-        ({"SIGHTLINE_COSIGN": None, "PATH": "/nowhere"}, "it is not on the PATH"),
-        ({"SIGHTLINE_COSIGN": "/nowhere/cosign"}, "SIGHTLINE_COSIGN is not a program"),
+        ({"SIGHTLINE_COSIGN": None, "PATH": "/nowhere"}, "cosign is not installed"),
+        ({"SIGHTLINE_COSIGN": "/nowhere/cosign"}, "SIGHTLINE_COSIGN names no program"),
         ({"STUB_VERSION": "v2.6.1"}, "this is cosign v2.6.1"),
     ],
 )

@@ -102,7 +102,7 @@ def test_without_promtool_the_command_says_that_it_was_not_run(
     monkeypatch.setenv("PATH", str(tmp_path))
     code = run(["slo", "test", str(SHOP), "--slo", "journeys-*", "--backend", "prometheus", "--export", str(tmp_path)])
     assert code == 0
-    assert "promtool not found" in capsys.readouterr().err
+    assert "promtool is not installed" in capsys.readouterr().err
     assert (tmp_path / "journeys-buying" / promtool.TESTS).exists()
     assert (tmp_path / "journeys-buying" / promtool.RULES).exists()
 

@@ -211,5 +211,5 @@ def test_real_kubectl_finds_and_replaces_the_pods(kube_apiserver: KubeApiServer,
     assert (count, deleted) == (3, ["vault-2", "vault-1", "vault-0"])
     with pytest.raises(SightlineError, match="kubectl failed"):
         cluster.delete("vault-9")
-    with pytest.raises(SightlineError, match="kubectl not found"):
+    with pytest.raises(SightlineError, match="cannot run kubectl"):
         Kubectl(spec, (str(tmp_path / "kubectl"),)).read_status()

@@ -1,20 +1,29 @@
-"""Asks Git about a folder."""
+"""Runs git in a folder."""
 
 from __future__ import annotations
 
 import os
-import subprocess
 from typing import TYPE_CHECKING
+
+from sightline_core.programs import ProgramResult, find_program, run_program
 
 if TYPE_CHECKING:
     from pathlib import Path
 
 
-def run_git(directory: Path, *arguments: str) -> str:
-    """Return the output of Git; empty if it fails or is not installed."""
-    command = ["git", "-C", str(directory), *arguments]
-    try:
-        done = subprocess.run(command, capture_output=True, check=False)  # noqa: S603 - fixed arguments
-    except OSError:
+def run_git(folder: Path, *arguments: str) -> ProgramResult:
+    """Run a command that only reads, and return its result whatever the exit code.
+
+    Raises:
+        SightlineError: See `run_program`.
+    """
+    # A repository's own settings could name a program as its monitor.
+    return run_program(["git", "--no-optional-locks", "-c", "core.fsmonitor=false", "-C", str(folder), *arguments])
+
+
+def query_git(folder: Path, *arguments: str) -> str:
+    """Return the stripped output of `run_git`; empty if git fails or is not installed."""
+    if find_program("git") is None:
         return ""
-    return os.fsdecode(done.stdout).strip()
+    result = run_git(folder, *arguments)
+    return "" if result.returncode else os.fsdecode(result.stdout).strip()

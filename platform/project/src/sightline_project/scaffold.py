@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.git import run_git
+from sightline_core.git import query_git
 from sightline_core.installation import portable_requirement
 from sightline_core.project.reading import read_project
 from sightline_project.templating import render_dashboard, render_project, render_workflow
@@ -60,11 +60,11 @@ def list_service_files(project: Project, services: Sequence[Service]) -> Iterato
 def build_workflow(project: Project) -> tuple[Path, str]:
     """Return the workflow of a project in the working directory; GitHub only reads it at the repository's root."""
     here = Path()
-    folder = run_git(here, "rev-parse", "--show-prefix").rstrip("/")
-    branch = run_git(here, "symbolic-ref", "--short", "refs/remotes/origin/HEAD").removeprefix("origin/")
+    folder = query_git(here, "rev-parse", "--show-prefix").rstrip("/")
+    branch = query_git(here, "symbolic-ref", "--short", "refs/remotes/origin/HEAD").removeprefix("origin/")
     if not branch:
         # Not the current branch, which may be that of a feature.
-        branch = run_git(here, "branch", "--list", "--format=%(refname:short)", "main", "master").partition("\n")[0]
+        branch = query_git(here, "branch", "--list", "--format=%(refname:short)", "main", "master").partition("\n")[0]
     name = f"sightline-{project.name}" if folder else "sightline"
     text = render_workflow(
         name,
@@ -73,4 +73,4 @@ def build_workflow(project: Project) -> tuple[Path, str]:
         folder=folder or ".",
         requirement=portable_requirement("datadog"),
     )
-    return Path(run_git(here, "rev-parse", "--show-cdup"), ".github/workflows", f"{name}.yml"), text
+    return Path(query_git(here, "rev-parse", "--show-cdup"), ".github/workflows", f"{name}.yml"), text

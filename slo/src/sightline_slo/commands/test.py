@@ -113,15 +113,16 @@ def _run_boundary_tests(slo: Slo, backend: Backend) -> list[list[str]]:
 
 def _run_promtool(slos: Sequence[Slo], export: str | None, console: Console) -> dict[str, str | None]:
     """Export the tests and, if promtool is installed, run them. Return promtool's output by SLO, None if it passed."""
+    from sightline_core.programs import find_program
     from sightline_slo.testing import promtool
 
     with tempfile.TemporaryDirectory(prefix="sightline-promtool-") as temporary:
         exported = promtool.export(slos, Path(export or temporary))
         for key, why in exported.skipped.items():
             console.note(f"skipped {key}: {why}")
-        tool = promtool.find()
+        tool = find_program("promtool")
         if tool is None:
-            console.note("promtool not found: set SIGHTLINE_PROMTOOL, or add it to PATH")
+            console.note("promtool is not installed: set SIGHTLINE_PROMTOOL, or add it to PATH")
             return {}
         return {folder.name: promtool.check(tool, folder) for folder in exported.folders}
 

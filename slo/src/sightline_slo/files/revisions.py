@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import json
-import shutil
-import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, check_size
+from sightline_core.git import run_git
 from sightline_slo.files.specs import make_selector
 
 if TYPE_CHECKING:
@@ -59,15 +58,10 @@ def _git(folder: Path, *arguments: str) -> str:
 
 
 def _run(folder: Path, *arguments: str) -> bytes:
-    git = shutil.which("git")
-    if git is None:
-        raise SightlineError("git is not installed", help="remove --against")
-    done = subprocess.run(  # noqa: S603 - only git is run, with a revision that it has verified
-        [git, "-C", str(folder), *arguments], capture_output=True, check=False, timeout=60
-    )
-    if done.returncode:
-        why = done.stderr.decode("utf-8", "replace").strip() or "no such revision"
+    result = run_git(folder, *arguments)
+    if result.returncode:
+        why = result.stderr.strip() or "no such revision"
         raise SightlineError(
             "cannot read the specs at the other revision", where=str(folder), why=why, help="use an existing revision"
         )
-    return done.stdout
+    return result.stdout

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import itertools
-import os
-import shutil
-import subprocess
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
 from sightline_core.atomic import write_text
-from sightline_core.errors import SightlineError
+from sightline_core.programs import run_program
 from sightline_core.yaml_text import dump
 from sightline_slo.backends.prometheus import rules
 from sightline_slo.evaluate.history import STEP_S
@@ -137,21 +134,11 @@ def counter_values(counts: NDArray[np.float64]) -> str:
     return " ".join(parts)
 
 
-def find() -> str | None:
-    """Return the path of promtool, from SIGHTLINE_PROMTOOL or PATH; None if it is not installed."""
-    return os.environ.get("SIGHTLINE_PROMTOOL") or shutil.which("promtool")
-
-
 def check(promtool: str, folder: Path) -> str | None:
     """Run the tests in a directory; return promtool's output if one fails, otherwise None.
 
     Raises:
         SightlineError: promtool cannot be run.
     """
-    try:
-        done = subprocess.run(  # noqa: S603 - the user chooses the program
-            [promtool, "test", "rules", TESTS], cwd=folder, capture_output=True, check=False, timeout=600
-        )
-    except (OSError, subprocess.TimeoutExpired) as error:
-        raise SightlineError("cannot run promtool", where=promtool, why=str(error)) from error
-    return None if done.returncode == 0 else (done.stdout + done.stderr).decode("utf-8", "replace")
+    result = run_program([promtool, "test", "rules", TESTS], cwd=folder)
+    return result.text + result.stderr if result.returncode else None

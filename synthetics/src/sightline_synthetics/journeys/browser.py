@@ -17,6 +17,7 @@ import psutil
 
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
+from sightline_core.programs import require_program
 from sightline_core.suggest import suggestion
 
 if TYPE_CHECKING:
@@ -39,15 +40,8 @@ def find_executable(environ: Mapping[str, str], which: Callable[[str], str | Non
     Raises:
         SightlineError: SIGHTLINE_CHROMIUM is not an executable file.
     """
-    named = environ.get(VARIABLE)
-    if named:
-        if not os.access(named, os.X_OK) or not Path(named).is_file():
-            raise SightlineError(
-                "browser not found",
-                where=f"{VARIABLE}={named}",
-                help=f"unset {VARIABLE}, or set it to the path of a Chromium",
-            )
-        return named
+    if environ.get(VARIABLE):
+        return require_program("chromium", environ)
     return next((path for path in map(which, ON_PATH) if path), None)
 
 

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.outputs import shell
+from sightline_core.programs import check_output
 from sightline_core.rendered import compare
 from sightline_eks.assembly import components_of
 from sightline_eks.bootstrap.endpoints import read_endpoint
-from sightline_eks.bootstrap.programs import run
 from sightline_eks.model.argocd import NAMESPACE
 from sightline_eks.model.reading import CA
 from sightline_eks.render.digests import strip_digests
@@ -80,8 +80,8 @@ def doubt_revision(env: Environment, rendered: Path) -> str:
     """
     revision, git = env.spec.revision, ("git", "-C", str(rendered))
     try:
-        differing = run(*git, "diff", "--name-only", f"{revision}^{{commit}}", "--", env.name)
-        differing += run(*git, "ls-files", "--others", "--exclude-standard", "--", env.name)
+        differing = check_output(*git, "diff", "--name-only", f"{revision}^{{commit}}", "--", env.name)
+        differing += check_output(*git, "ls-files", "--others", "--exclude-standard", "--", env.name)
     except SightlineError:
         return f"Argo CD deploys `{revision}`, which Git does not find here: check that it has these rendered files"
     if differing:

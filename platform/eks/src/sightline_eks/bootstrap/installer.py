@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, TypeVar
 from sightline_core import yaml_text
 from sightline_core.errors import SightlineError
 from sightline_core.located import load_all
-from sightline_eks.bootstrap.programs import ARGOCD_MANAGER, run
+from sightline_core.programs import check_output
+from sightline_eks.bootstrap.programs import ARGOCD_MANAGER
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -45,7 +46,7 @@ def render_chart(env: Environment, part: Component, release: Release, charts: Pa
     options = ("--include-crds", "--no-hooks", "--skip-tests", f"--kube-version={env.spec.cluster.version}.0")
     fix = "" if charts else "without access to the chart's repository, use --charts"
     command = ("helm", "template", part.name, *source, *_name_namespace(part), *options, "--values=-")
-    return run(*command, stdin=yaml_text.dump(release.values), fix=fix)
+    return check_output(*command, stdin=yaml_text.dump(release.values), fix=fix)
 
 
 def _find_chart(folder: Path, name: str, chart: Chart) -> Path:
@@ -54,7 +55,7 @@ def _find_chart(folder: Path, name: str, chart: Chart) -> Path:
     found = next((each.absolute() for each in places if each.exists()), None)
     if found is None:
         raise SightlineError(f"the chart `{chart.chart}` is missing", where=str(folder), help=f"run there: {fix}")
-    documents, _ = load_all(run("helm", "show", "chart", str(found)), str(found))
+    documents, _ = load_all(check_output("helm", "show", "chart", str(found)), str(found))
     has = " ".join(str(each.value.get(key)) for each in documents for key in ("name", "version"))
     if has != f"{chart.chart} {chart.version}":
         raise SightlineError(f"the chart is {has}, not {chart.chart} {chart.version}", where=str(found), help=fix)

@@ -6,10 +6,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.programs import require_program
 from sightline_eks.bootstrap.credentials import read_issued, read_repository_credentials
 from sightline_eks.bootstrap.guards import is_managed, verify_cluster
 from sightline_eks.bootstrap.installer import Installer, render_chart
-from sightline_eks.bootstrap.programs import Cluster, require
+from sightline_eks.bootstrap.programs import Cluster
 from sightline_eks.bootstrap.steps import Hub, Inputs, plan_steps
 
 if TYPE_CHECKING:
@@ -41,7 +42,8 @@ def prepare(env: Environment, settings: Settings) -> tuple[Plan[Step], Inputs]:
     """
     file = settings.repository_credentials
     repository = read_repository_credentials(file, env.fleet.shared.repository) if file else None
-    require("kubectl", "helm")
+    require_program("kubectl")
+    require_program("helm")
     cluster = Cluster(settings.context or env.name)
     marked = verify_cluster(env, cluster, settings.folder)
     hub = None if env.spec.is_hub else _reach_hub(env, settings)

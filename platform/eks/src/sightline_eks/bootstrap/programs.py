@@ -1,15 +1,12 @@
-"""Runs kubectl and helm with the permissions of the user. Objects and values go through standard input."""
+"""Runs kubectl with the permissions of the user. Objects go through standard input."""
 
 from __future__ import annotations
 
 import json
-import shutil
-import subprocess
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_core.errors import SightlineError
-from sightline_core.outputs import shell
+from sightline_core.programs import check_output
 
 if TYPE_CHECKING:
     from sightline_eks.model.component import Json
@@ -20,42 +17,6 @@ OWN_MANAGER = "sightline-bootstrap"
 """The manager of what is not in Git."""
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _TIMEOUT_S = 180
-
-
-def require(*programs: str) -> None:
-    """Check that programs are installed.
-
-    Raises:
-        SightlineError: One is not.
-    """
-    if missing := [name for name in programs if shutil.which(name) is None]:
-        raise SightlineError(f"{' and '.join(missing)} not found", help="install it, or add its folder to PATH")
-
-
-def run(*command: str, stdin: str = "", timeout_s: float = _TIMEOUT_S, fix: str = "") -> str:
-    """Return the output of a program.
-
-    Raises:
-        SightlineError: It failed. The error has its messages but not its output, which may be a Secret.
-    """
-    where = shell.command(*command)
-    try:
-        done = subprocess.run(  # noqa: S603 - kubectl, helm or git, without a shell
-            command,
-            input=stdin,
-            capture_output=True,
-            encoding="utf-8",
-            errors="replace",
-            check=False,
-            timeout=timeout_s,
-        )
-    except subprocess.TimeoutExpired as error:
-        raise SightlineError(f"{command[0]} does not answer", where=where, help=fix) from error
-    except OSError as error:
-        raise SightlineError(f"cannot start {command[0]}", where=where, why=str(error.strerror)) from error
-    if done.returncode:
-        raise SightlineError(f"{command[0]} failed", where=where, why=done.stderr.strip(), help=fix)
-    return done.stdout
 
 
 def build_apply(manager: str) -> tuple[str, ...]:
@@ -71,7 +32,9 @@ class Cluster:
 
     def run(self, *arguments: str, stdin: str = "", timeout_s: float = _TIMEOUT_S, fix: str = "") -> str:
         """Return the output of kubectl."""
-        return run("kubectl", f"--context={self.context}", *arguments, stdin=stdin, timeout_s=timeout_s, fix=fix)
+        return check_output(
+            "kubectl", f"--context={self.context}", *arguments, stdin=stdin, timeout_s=timeout_s, fix=fix
+        )
 
     def get(self, kind: str, namespace: str, name: str) -> Json | None:
         """Return an object, or None if it does not exist."""

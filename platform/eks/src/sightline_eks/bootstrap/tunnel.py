@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
+from sightline_core.programs import check_output
 from sightline_eks.bootstrap.endpoints import read_endpoint, read_output
-from sightline_eks.bootstrap.programs import run
 from sightline_eks.model.peers import HTTPS
 
 if TYPE_CHECKING:
@@ -61,10 +61,10 @@ def write_context(env: Environment, tunnel: Tunnel) -> None:
     Raises:
         SightlineError: A context of this name is for another cluster, or kubectl failed.
     """
-    contexts = json.loads(run("kubectl", "config", "view", "--output=json")).get("contexts") or []
+    contexts = json.loads(check_output("kubectl", "config", "view", "--output=json")).get("contexts") or []
     for each in contexts:
         if each["name"] == tunnel.context and (cluster := each["context"].get("cluster")) != env.prefix:
             fix = "choose another name with --context, or rename it with `kubectl config rename-context`"
             raise SightlineError(f"the context `{tunnel.context}` is in use", why=f"it is for `{cluster}`", help=fix)
     for command in tunnel.configuration:
-        run(*command)
+        check_output(*command)

@@ -15,7 +15,7 @@ from sightline_eks.access.rules import DECLARATION, check_access
 from sightline_eks.checks.codes import NOT_RUN, report
 from sightline_eks.checks.edits import check_edits
 from sightline_eks.checks.manifests.images import list_unresolved
-from sightline_eks.checks.programs import Outcome, ToolError, describe_missing, find_program
+from sightline_eks.checks.programs import Outcome, ToolError, describe_missing, find_tool
 from sightline_eks.checks.reading.rendered import read_rendered
 from sightline_eks.checks.stock import sightline
 from sightline_eks.checks.stock.cfn_lint import run_cfn_lint
@@ -73,7 +73,7 @@ class Judgement:
 
 def judge(folders: Sequence[Files], options: Options) -> Judgement:
     """Check the files of some environments."""
-    programs = {name: find_program(name) for name in _WITHOUT}
+    programs = {name: find_tool(name) for name in _WITHOUT}
     read = [read_rendered(files, programs["kubectl"], programs["helm"]) for files in folders]
     environments = [env for env, _ in read if env]
 
@@ -112,7 +112,7 @@ def list_stock_runs(environments: Sequence[Rendered], options: Options) -> list[
     }
 
     def run(name: str) -> Outcome:
-        if (program := find_program(name)) is None:
+        if (program := find_tool(name)) is None:
             return Outcome(name, "not run", describe_missing(name))
         try:
             return runs[name](program, environments)

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
-import subprocess
 import sys
 import tempfile
 from contextlib import contextmanager
@@ -13,6 +11,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
 from sightline_core import atomic
+from sightline_core.errors import SightlineError
+from sightline_core.programs import ProgramResult, find_program, name_variable, run_program
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -37,20 +37,15 @@ class Outcome:
     findings: Sequence[Sequence[Diagnostic]] = ()
 
 
-def name_variable(name: str) -> str:
-    """Return the environment variable that names a program."""
-    return f"SIGHTLINE_{name.upper().replace('-', '_')}"
-
-
-def find_program(name: str) -> str | None:
-    """Return a program: that of its variable, of this Python environment, of `make tools`, or of the PATH."""
-    if (named := os.environ.get(name_variable(name))) is not None:
-        found = shutil.which(named)
-    else:
+def find_tool(name: str) -> str | None:
+    """Return a program, also from this Python environment or `make tools`. An empty or wrong variable turns it off."""
+    if os.environ.get(name_variable(name)) == "":
+        return None
+    try:
         # Not the working directory's `.tools`, which may belong to the files that are checked.
-        folders = (Path(sys.executable).parent, Path(sys.prefix).parent / ".tools/bin", os.environ.get("PATH", ""))
-        found = shutil.which(name, path=os.pathsep.join(map(str, folders)))
-    return str(Path(found).absolute()) if found else None
+        return find_program(name, folders=(Path(sys.executable).parent, Path(sys.prefix).parent / ".tools/bin"))
+    except SightlineError:
+        return None
 
 
 def describe_missing(name: str) -> str:
@@ -68,7 +63,7 @@ def make_workspace(files: Mapping[str, str]) -> Iterator[Path]:
         yield Path(folder)
 
 
-def run_program(command: Sequence[str], folder: Path, **variables: str) -> subprocess.CompletedProcess[str]:
+def run_tool(command: Sequence[str], folder: Path, **variables: str) -> ProgramResult:
     """Run a program in a workspace, which is also its home.
 
     Raises:
@@ -77,24 +72,12 @@ def run_program(command: Sequence[str], folder: Path, **variables: str) -> subpr
     environment = {name: os.environ[name] for name in _INHERITED if name in os.environ}
     environment |= {"HOME": str(folder), "TMPDIR": str(folder), "AWS_EC2_METADATA_DISABLED": "true", **variables}
     try:
-        return subprocess.run(  # noqa: S603 - a program of `find_program`, without a shell
-            command,
-            cwd=folder,
-            env=environment,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            encoding="utf-8",
-            errors="replace",
-            timeout=TIMEOUT_SECONDS,
-            check=False,
-        )
-    except OSError as error:
-        raise ToolError(f"cannot start it: {error.strerror}") from error
-    except subprocess.TimeoutExpired as error:
-        raise ToolError(f"no answer in {TIMEOUT_SECONDS} s") from error
+        return run_program(command, environment, cwd=folder, timeout_s=TIMEOUT_SECONDS)
+    except SightlineError as error:
+        raise ToolError(f"{error.message}: {error.why}" if error.why else error.message) from error
 
 
-def describe_failure(done: subprocess.CompletedProcess[str]) -> str:
-    """Return the last words of a program."""
+def describe_failure(done: ProgramResult) -> str:
+    """Return the last line of a program's standard error."""
     lines = [line for line in done.stderr.splitlines() if line.strip() and not line.startswith("Use --debug")]
     return lines[-1].strip()[:400] if lines else f"exit code {done.returncode} without a readable answer"

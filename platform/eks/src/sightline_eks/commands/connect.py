@@ -5,7 +5,8 @@ It runs until you press Ctrl-C. It needs kubectl, the AWS CLI and its Session Ma
 
 from __future__ import annotations
 
-from pathlib import Path  # noqa: TC003 - click reads the annotations
+import os
+from pathlib import Path
 
 import click
 
@@ -36,7 +37,7 @@ def command(
     from sightline_core.envelope import dumps, envelope
     from sightline_core.errors import SightlineError
     from sightline_core.outputs import shell
-    from sightline_eks.bootstrap.programs import require
+    from sightline_core.programs import require_program
     from sightline_eks.bootstrap.tunnel import plan_tunnel, write_context
 
     console = Console.detect()
@@ -44,11 +45,18 @@ def command(
     tunnel = plan_tunnel(env, folder, context or env.name, port, profile)
     commands = [*tunnel.configuration, tunnel.session]
     if not dry_run:
-        require("kubectl", "aws", "session-manager-plugin")
+        require_program("kubectl")
+        session = [require_program("aws"), *tunnel.session[1:]]
+        # The AWS CLI looks for its plugin on PATH.
+        plugin_folder = str(Path(require_program("session-manager-plugin")).parent)
+        folders = os.get_exec_path()
+        if plugin_folder not in folders:
+            folders.insert(0, plugin_folder)
+        environ = {**os.environ, "PATH": os.pathsep.join(folders)}
         write_context(env, tunnel)
         console.note(f"in another terminal: {shell.command('kubectl', '--context', tunnel.context, 'get', 'nodes')}")
-        # The plugin's messages are not the result.
-        if subprocess.run(tunnel.session, stdout=_STDERR, check=False).returncode:  # noqa: S603 - validated outputs
+        # No timeout, as it runs until Ctrl-C. The plugin's messages are not the result.
+        if subprocess.run(session, env=environ, stdout=_STDERR, check=False).returncode:  # noqa: S603 - validated outputs
             fix = f"use a profile of the account {env.spec.account} that may start sessions, and a free --port"
             raise SightlineError("the session failed", where=shell.command(*tunnel.session), help=fix)
     if as_json:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.installation import EXTRAS, install_command
-from sightline_eks.checks.programs import describe_missing, find_program
+from sightline_eks.checks.programs import describe_missing, find_tool
 from sightline_project.doctor.verdicts import Verdict
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ def check_installation(areas: Collection[str]) -> Iterator[Verdict]:
         else:
             yield Verdict("failed", "extra", f"{extra} is not installed, for {user}", install_command(extra))
     for program, area in {name: user for user in areas for name in _PROGRAMS.get(user, ())}.items():
-        if find_program(program):
+        if find_tool(program):
             yield Verdict("ok", "program", program)
         else:
             yield Verdict("failed", "program", f"{describe_missing(program)}, for {area}", "add it to PATH")

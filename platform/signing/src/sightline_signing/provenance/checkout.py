@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-import subprocess
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
+from sightline_core.git import query_git, run_git
+from sightline_core.programs import require_program
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -36,12 +37,13 @@ def read_checkout(folder: Path) -> Checkout:
     Raises:
         SightlineError: Git is missing, or the folder is not in a repository with a commit.
     """
-    commit = _ask(folder, "rev-parse", "--verify", "HEAD")
-    status = _ask(folder, "status", "--porcelain", "--untracked-files=normal").splitlines()
+    require_program("git", fix="give --repository and --commit, install git")
+    commit = _read_git(folder, "rev-parse", "--verify", "HEAD")
+    status = _read_git(folder, "status", "--porcelain", "--untracked-files=normal").splitlines()
     untracked = sum(line.startswith("??") for line in status)
-    ref = _ask(folder, "symbolic-ref", "--quiet", "HEAD", needed=False)
-    tags = _ask(folder, "for-each-ref", "--points-at=HEAD", "--format=%(refname)", "refs/tags", needed=False)
-    origin = _ask(folder, "config", "--get", "remote.origin.url", needed=False)
+    ref = query_git(folder, "symbolic-ref", "--quiet", "HEAD")
+    tags = query_git(folder, "for-each-ref", "--points-at=HEAD", "--format=%(refname)", "refs/tags")
+    origin = query_git(folder, "config", "--get", "remote.origin.url")
     return Checkout(name_repository(origin), ref or tags.partition("\n")[0], commit, len(status) - untracked, untracked)
 
 
@@ -65,14 +67,10 @@ def name_repository(url: str) -> str:
     return f"{parts.scheme}://{host}{f':{port}' if port else ''}{path}"
 
 
-def _ask(folder: Path, *arguments: str, needed: bool = True) -> str:
-    fix = "run it in a checkout, or give --repository and --commit"
-    command = ["git", "--no-optional-locks", "-C", str(folder), *arguments]
-    try:
-        done = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)  # noqa: S603 - fixed arguments
-    except OSError as error:
-        raise SightlineError("cannot run git", why=error.strerror or "", help=fix) from error
-    if done.returncode and needed:
-        why = done.stderr.strip().partition("\n")[0]
+def _read_git(folder: Path, *arguments: str) -> str:
+    result = run_git(folder, *arguments)
+    if result.returncode:
+        why = result.stderr.strip().partition("\n")[0]
+        fix = "run it in a checkout, or give --repository and --commit"
         raise SightlineError("cannot find the commit", where=str(folder), why=why, help=fix)
-    return "" if done.returncode else done.stdout.rstrip()
+    return result.text.rstrip()

@@ -8,13 +8,13 @@ from __future__ import annotations
 import base64
 import json
 import re
-import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_core.programs import require_program, run_program
 from sightline_signing.registry.references import DOCKER_HUB, normalise_host
 
 if TYPE_CHECKING:
@@ -85,26 +85,14 @@ def _ask_helper(name: str, host: str, environ: Mapping[str, str]) -> Login | Non
         raise ValueError(name)
     program = f"docker-credential-{name}"
     fix = f"try it: echo {_name_server(host)} | {program} get"
-    try:
-        done = subprocess.run(  # noqa: S603 - the helper that the user configured, found in PATH as by Docker
-            [program, "get"],
-            input=_name_server(host).encode(),
-            capture_output=True,
-            env=environ,
-            timeout=_HELPER_TIMEOUT_S,
-            check=False,
-        )
-    except subprocess.TimeoutExpired:
-        raise SightlineError(f"{program} did not answer in {_HELPER_TIMEOUT_S} s", help=fix) from None
-    except OSError as error:
-        fix = "install it, or remove it from Docker's config.json"
-        raise SightlineError(f"cannot run {program}", why=error.strerror or "", help=fix) from error
-    if done.returncode and b"credentials not found" in done.stdout + done.stderr:
+    path = require_program(program, environ, fix="install it, remove it from Docker's config.json")
+    result = run_program([path, "get"], environ, stdin=_name_server(host), timeout_s=_HELPER_TIMEOUT_S, fix=fix)
+    if result.returncode and "credentials not found" in result.text + result.stderr:
         return None
-    if done.returncode:
-        raise SightlineError(f"{program} failed with exit code {done.returncode}", help=fix)
+    if result.returncode:
+        raise SightlineError(f"{program} failed with exit code {result.returncode}", help=fix)
     try:
-        answer = json.loads(done.stdout)
+        answer = json.loads(result.stdout)
         return Login(str(answer["Username"]), str(answer["Secret"])) if answer["Secret"] else None
     except (ValueError, TypeError, KeyError):
         raise SightlineError(f"{program} printed no login", help=fix) from None

@@ -11,7 +11,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
 from sightline_signing.registry.references import parse_image
 from sightline_signing.sbom.normal_form import SPEC_VERSION, normalise
-from sightline_signing.sbom.programs import find_program, run_program
+from sightline_signing.sbom.programs import require_tool, run_tool
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -39,10 +39,10 @@ def describe_image(name: str, environ: Mapping[str, str], *, platform: str | Non
         source, shown = f"registry:{image.repository}{reference}", image.repository
         if is_loopback(image.host):
             settings["SYFT_REGISTRY_INSECURE_USE_HTTP"] = "true"
-    command = [find_program("syft", environ), "scan", source, "--source-name", shown]
+    command = [require_tool("syft", environ), "scan", source, "--source-name", shown]
     command += ["--output", f"cyclonedx-json@{SPEC_VERSION}", *([f"--platform={platform}"] if platform else [])]
     fix = "check the name; for a private registry, run `docker login`"
-    output, _ = run_program(command, {**environ, **settings}, failure="syft cannot read the image", where=name, fix=fix)
+    output, _ = run_tool(command, {**environ, **settings}, failure="syft cannot read the image", where=name, fix=fix)
     try:
         return normalise(json.loads(output))
     except (ValueError, KeyError, AttributeError) as error:

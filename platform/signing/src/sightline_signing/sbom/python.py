@@ -15,7 +15,7 @@ from packaging.utils import canonicalize_name, canonicalize_version
 from sightline_core import atomic
 from sightline_core.outputs.urls import mask_logins, remove_login
 from sightline_signing.sbom.normal_form import SPEC_VERSION
-from sightline_signing.sbom.programs import run_program
+from sightline_signing.sbom.programs import run_tool
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -80,7 +80,7 @@ def _run_cyclonedx(kind: str, source: Path, environ: Mapping[str, str], *, where
     # PYTHONPATH would add packages that are not in the environment.
     kept = {name: value for name, value in environ.items() if kind != "environment" or name != "PYTHONPATH"}
     fix = "name a virtual environment, a lock file or a wheel"
-    output, _ = run_program(
+    output, _ = run_tool(
         [*command, "--output-reproducible", "--no-validate"], kept, failure="cannot list packages", where=where, fix=fix
     )
     return {"components": [], **json.loads(output)}

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core import atomic
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_time
-from sightline_signing.sbom.programs import find_program, run_program
+from sightline_signing.sbom.programs import require_tool, run_tool
 from sightline_signing.sbom.vex import SUPPRESSING, choose_statement
 from sightline_signing.unverified import pick, pick_list, pick_text
 
@@ -69,7 +69,7 @@ def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age:
     if not known:
         why = "no component has a package URL and a version"
         raise SightlineError("nothing to scan", where=str(sbom.file), why=why, help="create it with `sightline sbom`")
-    program = find_program("grype", environ)
+    program = require_tool("grype", environ)
     # Other settings of grype, such as `ignore` and `only-fixed`, would hide vulnerabilities without a trace.
     kept = {name: each for name, each in environ.items() if name.startswith("GRYPE_DB_") or name[:6] != "GRYPE_"}
     with tempfile.TemporaryDirectory(prefix="sightline-scan-") as folder:
@@ -79,7 +79,7 @@ def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age:
 
         def run(*arguments: str, failure: str, fix: str) -> tuple[bytes, list[str]]:
             command = [program, *arguments, "--config", str(settings)]
-            return run_program(command, kept | _SETTINGS, failure=failure, where="grype", fix=fix)
+            return run_tool(command, kept | _SETTINGS, failure=failure, where="grype", fix=fix)
 
         if update:
             run("db", "update", failure="cannot download the vulnerability database", fix="set GRYPE_DB_UPDATE_URL")

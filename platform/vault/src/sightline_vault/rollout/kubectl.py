@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
-import subprocess
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.errors import SightlineError
-from sightline_core.outputs import shell
+from sightline_core.programs import check_output
 from sightline_vault.model.naming import Naming
 from sightline_vault.rollout.steps import ClusterStatus, Pod
 
@@ -73,18 +70,9 @@ class Kubectl:
         return found
 
     def _run(self, *arguments: str) -> str:
-        if shutil.which(self.program[0]) is None:
-            raise SightlineError("kubectl not found", where=self.program[0], help="install it, or add it to PATH")
         command = [*self.program, f"--namespace={self.spec.namespace}", *arguments]
-        try:
-            done = subprocess.run(  # noqa: S603 - kubectl, with validated names
-                command, capture_output=True, text=True, check=False, timeout=_TIMEOUT_S
-            )
-        except subprocess.TimeoutExpired as error:
-            raise SightlineError("kubectl does not answer", where=shell.command(*command)) from error
-        if done.returncode:
-            raise SightlineError("kubectl failed", where=shell.command(*command), why=done.stderr.strip())
-        return done.stdout
+        # A credential plugin may need the terminal.
+        return check_output(*command, stdin=None, timeout_s=_TIMEOUT_S)
 
 
 def _belongs_to(pod: dict[str, Any], owner: dict[str, Any]) -> bool:

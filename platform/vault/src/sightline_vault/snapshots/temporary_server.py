@@ -23,6 +23,7 @@ from typing import TYPE_CHECKING, BinaryIO, TypeVar
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import ONCE
+from sightline_core.programs import require_program, run_program
 from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.model.naming import AUDIT_FOLDER
 from sightline_vault.render.server import Place, Places, text
@@ -105,21 +106,13 @@ def adapt_spec(spec: VaultClusterSpec, program: Path, folder: Path) -> VaultClus
     try:
         # The program writes a cache into its home, whatever the command.
         with tempfile.TemporaryDirectory(prefix=f"{_PREFIX}{os.getpid()}-", dir=folder) as home:
-            done = subprocess.run(  # noqa: S603 - the program that the caller names
-                [str(program), "version"],
-                env={"HOME": home, "PATH": os.environ.get("PATH", os.defpath)},
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                text=True,
-                errors="replace",
-                timeout=START_S,
-                check=False,
-            )
-    except (OSError, subprocess.TimeoutExpired) as error:
-        raise SightlineError("cannot run the vault program", where=str(program), why=str(error), help=advice) from error
-    match = _RELEASE.search(done.stdout)
+            environ = {"HOME": home, "PATH": os.environ.get("PATH", os.defpath)}
+            result = run_program([str(program), "version"], environ, timeout_s=START_S, fix=advice)
+    except OSError as error:
+        raise SightlineError("cannot write to the folder", where=str(folder), why=error.strerror or "") from error
+    match = _RELEASE.search(result.text)
     if match is None:
-        why = (done.stderr or done.stdout)[-500:]
+        why = (result.stderr or result.text)[-500:]
         raise SightlineError("the program does not tell its version", where=str(program), why=why, help=advice)
     software = replace(spec.software, product="vault" if match[1] == "Vault" else "openbao", version=match[2])
     return replace(spec, software=software, unauthenticated_generate_root=True)
@@ -249,15 +242,14 @@ def _free_ports() -> tuple[int, int]:
         return int(one.getsockname()[1]), int(other.getsockname()[1])
 
 
-def find_program(named: Path | None, candidates: tuple[str, ...]) -> Path:
-    """Return the path of the vault program: `named`, or the first candidate that exists.
+def find_server_program(given: Path | None, name: str, folder: Path) -> Path:
+    """Return the absolute path of Vault's or OpenBao's program: `given`, or else `name`, which may be in `folder`.
 
     Raises:
         SightlineError: The program does not exist.
     """
-    found = str(named) if named is not None else next(filter(None, map(shutil.which, candidates)), "")
-    if not found or not os.access(found, os.X_OK):
-        where = found or ", ".join(candidates)
-        raise SightlineError("vault program not found", where=where, help="use --program")
-    # The server runs in another directory.
-    return Path(found).absolute()
+    if given is None:
+        return Path(require_program(name, folders=[folder], fix="use --program"))
+    if not os.access(given, os.X_OK):
+        raise SightlineError("--program names no program", where=str(given))
+    return given.absolute()

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import os
-import subprocess
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
@@ -12,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.project.model import require
 from sightline_core.errors import SightlineError
+from sightline_core.git import run_git
 
 if TYPE_CHECKING:
     from sightline_compliance.project.model import Project
@@ -72,8 +72,8 @@ def _collect(project: Project) -> Source:
     if not folder.is_dir():
         raise SightlineError("no such folder", where=name, help="correct `development.source`")
     if any((each / ".git").exists() for each in (folder, *folder.parents)):
-        commit = _run_git(folder, "rev-parse", "--verify", "HEAD").strip()
-        listed = set(_run_git(folder, "ls-files", "-z").split("\0"))
+        commit = _read_git(folder, "rev-parse", "--verify", "HEAD").strip()
+        listed = set(_read_git(folder, "ls-files", "-z").split("\0"))
     else:
         listed = {Path(at, file).relative_to(folder).as_posix() for at, _, files in os.walk(folder) for file in files}
     evidence = Path(os.path.relpath((project.root / project.evidence).resolve(), folder)).as_posix()
@@ -86,10 +86,10 @@ def _collect(project: Project) -> Source:
         raise SightlineError("no source files", where=name, help="name a checkout in `development.source`")
     source = Source(name, files)
     if commit:
-        project.record(f"{name} (git commit {commit})", os.fsencode(_run_git(folder, "cat-file", "commit", commit)))
+        project.record(f"{name} (git commit {commit})", os.fsencode(_read_git(folder, "cat-file", "commit", commit)))
         # Committing the evidence must not make the reports outdated.
         paths = ["--", ".", f":(exclude,literal){evidence}"] if signed else ["--"]
-        last = _run_git(folder, "log", "-1", "--no-show-signature", "--format=%H %ct", commit, *paths).split()
+        last = _read_git(folder, "log", "-1", "--no-show-signature", "--format=%H %ct", commit, *paths).split()
         revision, time = (last[0], datetime.fromtimestamp(int(last[1]), UTC)) if last else (commit, None)
         source = Source(name, files, commit, _list_changed(folder, commit, files, listed), revision, time)
     if source.changed or not commit:
@@ -102,7 +102,7 @@ def _collect(project: Project) -> Source:
 
 def _list_changed(folder: Path, commit: str, files: tuple[str, ...], listed: set[str]) -> tuple[str, ...]:
     """Compare the bytes with the commit's. `git diff` could run the repository's filters."""
-    rows = (each.partition("\t") for each in _run_git(folder, "ls-tree", "-rz", commit).split("\0") if each)
+    rows = (each.partition("\t") for each in _read_git(folder, "ls-tree", "-rz", commit).split("\0") if each)
     blobs = {path: fields.split()[2] for fields, _, path in rows}
     algorithm = "sha1" if len(commit) == 40 else "sha256"
     changed = [
@@ -125,14 +125,9 @@ def _check_complete(folder: Path, listed: set[str], name: str) -> None:
         raise SightlineError("incomplete checkout", where=name, why=why, help="check out all files, or commit")
 
 
-def _run_git(folder: Path, *arguments: str) -> str:
-    # A repository's own settings could name a program as its monitor.
-    command = ["git", "--no-optional-locks", "-c", "core.fsmonitor=false", "-C", str(folder), *arguments]
-    try:
-        done = subprocess.run(command, capture_output=True, check=False, timeout=120)  # noqa: S603 - fixed arguments
-    except (OSError, subprocess.TimeoutExpired) as error:
-        raise SightlineError("cannot run git", why=str(error), help="install git") from error
-    if done.returncode:
-        why = done.stderr.decode(errors="replace").strip().partition("\n")[0]
+def _read_git(folder: Path, *arguments: str) -> str:
+    result = run_git(folder, *arguments)
+    if result.returncode:
+        why = result.stderr.strip().partition("\n")[0]
         raise SightlineError("git cannot read the source code", where=str(folder), why=why)
-    return os.fsdecode(done.stdout)
+    return os.fsdecode(result.stdout)

@@ -89,7 +89,7 @@ def _judge_plain(name: str, texts: Texts, flows: tuple[str, str] | None, profile
 
 
 def _collect_eks(project: Project) -> list[JudgedCluster]:
-    from sightline_eks.checks.programs import find_program
+    from sightline_eks.checks.programs import find_tool
     from sightline_eks.checks.selection import select
 
     folder = project.root / project.operations.eks
@@ -107,9 +107,7 @@ def _collect_eks(project: Project) -> list[JudgedCluster]:
         for path, text in near.texts.items():
             project.record(near.locate(path), text.encode())
         texts, unreadable = tuple(near.texts.items()), tuple(near.unreadable.items())
-        found.append(
-            _judge_eks(near.folder, near.name, (texts, unreadable), find_program("kubectl"), project.now.date())
-        )
+        found.append(_judge_eks(near.folder, near.name, (texts, unreadable), find_tool("kubectl"), project.now.date()))
     if not found:
         raise SightlineError("no environment found", where=project.operations.eks, help="run `sightline eks render`")
     return [replace(found[0], findings=[*of_specs, *found[0].findings]), *found[1:]]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_program
+from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_tool
 from sightline_vault.render.parts import read_chart
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ def expand_chart(files: Files, summary: Summary, component: str, helm: str) -> s
 @lru_cache(maxsize=8)
 def _run_helm(command: tuple[str, ...], files: tuple[tuple[str, str], ...]) -> str:
     with make_workspace(dict(files)) as workspace:
-        done = run_program(command, workspace)
+        done = run_tool(command, workspace)
     if done.returncode:
         raise ToolError(describe_failure(done))
-    return done.stdout
+    return done.text

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.located import Located
 from sightline_eks.checks.codes import BROKEN, report
-from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_program
+from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.reading.node import Node
 from sightline_eks.checks.reading.parsing import parse_document, parse_objects
 from sightline_kube.manifests import Manifest
@@ -81,10 +81,10 @@ def build_overlay(sources: Sources, folder: str, kubectl: str) -> list[Manifest]
 @lru_cache(maxsize=16)
 def _run_kustomize(kubectl: str, folder: str, texts: tuple[tuple[str, str], ...]) -> str:
     with make_workspace(dict(texts)) as workspace:
-        done = run_program([kubectl, "kustomize", f"./{folder}"], workspace)
+        done = run_tool([kubectl, "kustomize", f"./{folder}"], workspace)
     if done.returncode:
         raise ToolError(describe_failure(done).replace(f"{workspace}/", ""))
-    return done.stdout
+    return done.text
 
 
 def place_object(value: dict[str, Any], sources: Sources) -> Manifest:

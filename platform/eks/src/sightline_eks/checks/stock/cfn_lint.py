@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_eks.checks.codes import CFN_LINT, report
-from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_program
+from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.reading.node import Node
 from sightline_eks.checks.stock.copies import Copies, copy_template
 
@@ -32,9 +32,9 @@ def run_cfn_lint(program: str, environments: Sequence[Rendered]) -> Outcome:
             if env.template and env.summary.region == region:
                 copies.add(copy_template(env.template), (index, env.template))
         with make_workspace(copies.files) as folder:
-            done = run_program([program, "--format=json", f"--regions={region}", "--template", *copies.files], folder)
+            done = run_tool([program, "--format=json", f"--regions={region}", "--template", *copies.files], folder)
         try:
-            for match in json.loads(done.stdout):
+            for match in json.loads(done.text):
                 for index, template in copies.owners[match["Filename"]]:
                     rule, path = match["Rule"]["Id"], match["Location"]["Path"] or ()
                     node = Node.of("", template.written).child(*path)

@@ -6,7 +6,7 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from sightline_eks.checks.codes import CHECKOV, report
-from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_program
+from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.reading.node import Node
 from sightline_eks.checks.stock.accepted import REPLACED, is_accepted
 from sightline_eks.checks.stock.copies import FOLDER, Copies, copy_object, copy_template
@@ -46,9 +46,9 @@ def run_checkov(program: str, environments: Sequence[Rendered]) -> Outcome:
     command = [program, f"--directory={FOLDER}", "--framework=cloudformation,kubernetes", *_OFFLINE]
     command += ["--output=json", "--quiet", "--compact", f"--skip-check={','.join(REPLACED)}"]
     with make_workspace(copies.files) as folder:
-        done = run_program(command, folder, **_VARIABLES)
+        done = run_tool(command, folder, **_VARIABLES)
     try:
-        answer = json.loads(done.stdout)
+        answer = json.loads(done.text)
         for part in answer if isinstance(answer, list) else [answer]:
             if part["summary"]["parsing_errors"]:
                 raise ToolError(f"it cannot parse a file of {part['check_type']}")

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import group_by
 from sightline_eks.checks.codes import KUBECONFORM, report
-from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_program
+from sightline_eks.checks.programs import Outcome, ToolError, describe_failure, make_workspace, run_tool
 from sightline_eks.checks.reading.node import Node
 from sightline_eks.checks.stock.copies import FOLDER, Copies, copy_object
 from sightline_eks.checks.stock.schemas import read_built_in
@@ -72,9 +72,9 @@ def _validate(
     command = [program, "-strict", "-verbose", "-ignore-missing-schemas", "-output=json"]
     command += [f"-kubernetes-version={minor}.0", *(f"-schema-location={each}" for each in (_LOCAL, *locations))]
     with make_workspace({**files, **written}) as folder:
-        done = run_program([*command, FOLDER], folder)
+        done = run_tool([*command, FOLDER], folder)
     try:
-        results: list[dict[str, Any]] = json.loads(done.stdout)["resources"]
+        results: list[dict[str, Any]] = json.loads(done.text)["resources"]
         answered = {each["filename"] for each in results if each["status"]}
     except (ValueError, KeyError, TypeError) as error:
         raise ToolError(describe_failure(done)) from error

@@ -57,7 +57,7 @@ def command(
     from sightline_vault.snapshots import reporting
     from sightline_vault.snapshots.catalogue import NEWEST, find_entry
     from sightline_vault.snapshots.drill import DrillContext, drill
-    from sightline_vault.snapshots.temporary_server import find_program
+    from sightline_vault.snapshots.temporary_server import find_server_program
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)
@@ -72,7 +72,7 @@ def command(
             why = entry.why if entry else options.describe_missing(store, model, snapshot or NEWEST)
             reporting.report_drill_failure(why, metrics)
             return options.report_nothing(why, console, as_json=as_json)
-        found = find_program(program, (f"{PROGRAMS_FOLDER}/{name}", name))
+        found = find_server_program(program, name, Path(PROGRAMS_FOLDER))
         means = DrillContext(found, folder, access.open_kms(), os.environ, utc_now, tell=console.note)
         console.step(f"restoring {entry.key} into a temporary server")
         outcome = drill(store, entry, entry.manifest, model, means)

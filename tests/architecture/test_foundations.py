@@ -1,0 +1,46 @@
+"""Each foundation exists once: the code that marks a copy occurs only in the listed modules."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+
+# What to use: a regular expression that marks a copy, and the modules that may match it.
+FOUNDATIONS = {
+    "run_program": (
+        r"subprocess\.(run|call|check_\w+|get\w*output)\b|from subprocess import|os\.(system|popen)\(",
+        {
+            "sightline_core.programs",
+            "sightline_eks.commands.connect",  # runs in the terminal until Ctrl-C
+            "sightline_synthetics.probes.content",  # Python itself, in a session that Ctrl-C does not reach
+        },
+    ),
+    "find_program": (
+        r"shutil\.which|from shutil import .*which",
+        {
+            "sightline_core.programs",
+            "sightline_demo.reopening",  # prints a command for the user's shell
+            "sightline_drills.actions",  # the user's own commands have no override
+            "sightline_synthetics.journeys.browser",  # Chromium has several names, and one variable
+            "sightline_synthetics.recording.codegen",  # likewise
+        },
+    ),
+}
+
+
+@pytest.fixture(scope="module")
+def sources():
+    return {
+        ".".join(file.relative_to(folder).with_suffix("").parts): file.read_text()
+        for folder in (*ROOT.glob("[a-z]*/src"), *ROOT.glob("[a-z]*/*/src"))
+        for file in folder.glob("sightline_*/**/*.py")
+    }
+
+
+@pytest.mark.parametrize("foundation", FOUNDATIONS)
+def test_a_foundation_has_no_copy(foundation, sources):
+    """A listed module must match, too, so that neither a pattern nor an exception becomes stale."""
+    pattern, allowed = FOUNDATIONS[foundation]
+    assert {module for module, text in sources.items() if re.search(pattern, text)} == allowed, f"use {foundation}"
