@@ -5,17 +5,14 @@ from __future__ import annotations
 import pytest
 
 from sightline_aws.reading import read_needs
-from sightline_core.render import render
-from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
+from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
 
 
 @pytest.mark.parametrize("name", examples("NEED"))
 def test_the_bad_example_gives_the_output_on_the_page(name: str) -> None:
-    """There is one finding."""
     code, text = name.partition(".")[0], (EXAMPLES / name).read_text()
     _, findings = read_needs(text, name)
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, {name: text}))
+    assert_finding(code, findings, {name: text})
 
 
 @pytest.mark.parametrize("name", examples("NEED"))

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.diagnostics import Diagnostic, ordered
-from sightline_core.render import render
 from sightline_datadog.checking import check_paths
 from sightline_datadog.checks import check
 from sightline_datadog.directory import read
@@ -26,7 +25,7 @@ from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.stale import documents_of, refresh
 from sightline_datadog.testing.report import run_files
-from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
+from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
 
 from .remote import FAMILIES, Remote
 
@@ -55,14 +54,10 @@ def findings_of(folder: Path) -> tuple[list[Diagnostic], Mapping[str, str]]:
 
 
 @pytest.mark.parametrize("code", examples("DDC"))
-def test_the_bad_documents_give_this_code_alone_and_the_answer_of_the_page(
-    code: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """One fault gives one finding, at the file that the page shows."""
+def test_the_bad_documents_give_the_finding_on_the_page(code: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(EXAMPLES)
     findings, sources = findings_of(Path(code))
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, sources))
+    assert_finding(code, findings, sources)
 
 
 @pytest.mark.parametrize("code", [each for each in examples("DDC") if good(each)[0][0] == "json"])
@@ -99,14 +94,10 @@ def findings_of_a_plan(folder: Path) -> list[Diagnostic]:
 @pytest.mark.parametrize(
     "code", [code for code in examples("DDP") if not (EXAMPLES / code / "sightline.yaml").exists()]
 )
-def test_a_plan_that_must_not_be_done_says_this_and_the_answer_of_the_page(
-    code: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """One fault of a plan gives one finding."""
+def test_the_refused_plan_gives_the_finding_on_the_page(code: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(EXAMPLES)
     findings = findings_of_a_plan(Path(code))
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, {}))
+    assert_finding(code, findings, {})
 
 
 def monitor_type(query: str) -> str | None:
@@ -114,13 +105,11 @@ def monitor_type(query: str) -> str | None:
 
 
 @pytest.mark.parametrize("name", examples("DDQ"))
-def test_the_bad_query_gives_this_code_alone_and_the_answer_of_the_page(name: str) -> None:
-    """One fault gives one finding, at the character that the page shows."""
+def test_the_bad_query_gives_the_finding_on_the_page(name: str) -> None:
     text = (EXAMPLES / name).read_text(encoding="utf-8").strip()
     code = name.partition(".")[0]
     _, findings = checked_query(text, monitor_type(text), "<stdin>", 1)
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, {"<stdin>": text}))
+    assert_finding(code, findings, {"<stdin>": text})
 
 
 @pytest.mark.parametrize("name", examples("DDQ"))
@@ -131,15 +120,11 @@ def test_the_good_query_has_no_findings(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", examples("DDT"))
-def test_the_bad_test_gives_this_code_alone_and_the_answer_of_the_page(
-    name: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """One fault gives one finding, at the place that the page shows."""
+def test_the_bad_test_gives_the_finding_on_the_page(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(EXAMPLES)
     code = name.partition(".")[0]
     report = run_files([Path(name)])
-    assert [each.code for each in report.findings] == [code]
-    hold_answer(code, render(report.findings, report.sources))
+    assert_finding(code, report.findings, report.sources)
 
 
 @pytest.mark.parametrize("name", examples("DDT"))

@@ -8,13 +8,12 @@ from pathlib import Path
 import pytest
 
 from sightline_core.diagnostics import Diagnostic, ordered
-from sightline_core.render import render
 from sightline_kube.flows.prove import prove
 from sightline_kube.judging import judge
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_kube.runbooks import check
 from sightline_kube.runbooks.links import Folder
-from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
+from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
 
 TODAY = dt.date(2026, 11, 25)
 DECLARED = "flows.yaml"
@@ -35,12 +34,10 @@ def proven(texts: dict[str, str], *, mutate: bool) -> list[Diagnostic]:
 
 
 @pytest.mark.parametrize("name", [*examples("KUBE"), *examples("PSS")])
-def test_the_bad_manifest_gives_this_code_alone_and_the_answer_of_the_page(name: str) -> None:
-    """One fault gives one finding, at the place that the page shows."""
+def test_the_bad_manifest_gives_the_finding_on_the_page(name: str) -> None:
     code, text = name.partition(".")[0], (EXAMPLES / name).read_text()
     findings = judged(name, text)
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, {name: text}))
+    assert_finding(code, findings, {name: text})
 
 
 @pytest.mark.parametrize("name", [*examples("KUBE"), *examples("PSS")])
@@ -52,15 +49,11 @@ def test_the_good_manifest_has_no_findings(name: str) -> None:
 
 
 @pytest.mark.parametrize("code", examples("FLOW"))
-def test_the_bad_flows_give_this_code_alone_and_the_answer_of_the_page(
-    code: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """One fault gives one finding, at the place that the page shows."""
+def test_the_bad_flows_give_the_finding_on_the_page(code: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(EXAMPLES)
     texts = {str(each): each.read_text() for each in sorted(Path(code).iterdir())}
     findings = proven(texts, mutate=code == "FLOW005")
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, texts))
+    assert_finding(code, findings, texts)
 
 
 @pytest.mark.parametrize("code", examples("FLOW"))
@@ -71,15 +64,11 @@ def test_the_good_flows_have_no_findings(code: str) -> None:
 
 
 @pytest.mark.parametrize("name", examples("RUN"))
-def test_the_bad_runbook_gives_this_code_alone_and_the_answer_of_the_page(
-    name: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """One fault gives one finding, at the place that the page shows."""
+def test_the_bad_runbook_gives_the_finding_on_the_page(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(EXAMPLES)
     code, text = name.partition(".")[0], Path(name).read_text()
     findings = check({name: text}, Folder())
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, {name: text}))
+    assert_finding(code, findings, {name: text})
 
 
 @pytest.mark.parametrize("name", examples("RUN"))

@@ -14,7 +14,7 @@ from sightline_slo.files.specs import read
 from sightline_slo.gate import evaluation, policy
 from sightline_slo.model import Backend
 from sightline_slo.status.model import SloStatus, State
-from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
+from tests.support.check_pages import EXAMPLES, assert_finding, examples, good, hold_answer
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -40,11 +40,10 @@ def answered(name: str) -> tuple[Sequence[Diagnostic], str]:
 
 @pytest.mark.parametrize("name", [*examples("SLO"), *examples("CORE")])
 def test_the_bad_example_has_only_this_finding(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    """With the output that the page shows."""
     monkeypatch.chdir(EXAMPLES)
     code = name.partition(".")[0]
     findings, answer = answered(name)
-    assert [each.code for each in findings] == [code]
+    assert [finding.code for finding in findings] == [code]
     hold_answer(code, answer)
 
 
@@ -73,11 +72,9 @@ def judged(text: str, name: str) -> list[Diagnostic]:
 
 @pytest.mark.parametrize("name", examples("GATE"))
 def test_the_bad_policy_has_only_this_finding(name: str) -> None:
-    """With the output that the page shows."""
     code, text = name.partition(".")[0], (EXAMPLES / name).read_text()
     findings = judged(text, name)
-    assert [each.code for each in findings] == [code]
-    hold_answer(code, render(findings, {name: text}))
+    assert_finding(code, findings, {name: text})
 
 
 @pytest.mark.parametrize("name", examples("GATE"))

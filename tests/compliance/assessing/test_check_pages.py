@@ -7,9 +7,8 @@ from pathlib import Path
 import pytest
 
 from sightline_compliance.project.loading import load_configuration
-from sightline_core.render import render
 from sightline_signing.key_files import generate
-from tests.support.check_pages import EXAMPLES, examples, good, hold_answer
+from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
 
 GUIDE = (Path(__file__).parents[3] / "docs/compliance/README.md").read_text(encoding="utf-8")
 
@@ -31,9 +30,8 @@ def load(small):
 def test_the_bad_example_gives_the_output_on_the_page(name, load):
     """There is one finding, and unless that is a warning, no configuration."""
     code, reading = name.partition(".")[0], load(name, (EXAMPLES / name).read_text())
-    assert [each.code for each in reading.findings] == [code]
+    assert_finding(code, reading.findings, reading.sources)
     assert (reading.configuration is None) == (code not in {"CMP006", "CMP007"})
-    hold_answer(code, render(reading.findings, reading.sources))
 
 
 @pytest.mark.parametrize("name", examples("CMP"))

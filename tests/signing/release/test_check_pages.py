@@ -32,7 +32,6 @@ def follow(publisher, capsys):
 
 @pytest.mark.parametrize("name", NAMES)
 def test_the_bad_example_gives_the_output_on_the_page(follow, name):
-    """There is one finding."""
     code, (_, output) = name.partition(".")[0], follow((EXAMPLES / name).read_text())
     (finding,) = re.findall(r"^(?:error|warning)\[.*\n(?: .*\n)*", output, re.MULTILINE)
     assert code in finding
