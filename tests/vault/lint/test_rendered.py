@@ -101,6 +101,25 @@ def test_formatting_is_no_change() -> None:
     )
 
 
+@pytest.mark.parametrize(
+    ("before", "after", "codes"),
+    [
+        ('"alert",\n      "no data"', '"alert"', []),
+        ('"runbook:no-leader",\n    "service:vault"', '"service:vault", "runbook:no-leader"', []),
+        ('@pagerduty-vault"', '@pagerduty-vault\\n\\n"', []),
+        ('"alert",\n      "no data"', '"no data"', ["VLT165"]),
+        ('"runbook:no-leader",', "", ["VLT165"]),
+        ("@pagerduty-vault", "", ["VLT165"]),
+        ('"alert",\n      "no data"\n    ],', '"alert"], "timeout_h": 1,', ["VLT165"]),
+    ],
+)
+@pytest.mark.slow
+def test_monitors_of_an_older_version_are_no_change(before, after, codes):
+    """Other changes of the same fields, and changes after them, are still found."""
+    files = edited(MINIMAL, "observability/datadog/monitor.vault-no-leader.json", before, after)
+    assert [finding.code for finding in lint(files, TODAY).findings] == codes
+
+
 def test_the_output_of_an_older_version_is_one_warning() -> None:
     """Its copy of the spec lacks today's fields."""
     files = edited(MINIMAL, "values.yaml", "  unauthenticated_generate_root: false\n", "")

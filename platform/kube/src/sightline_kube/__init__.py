@@ -1,1 +1,1 @@
-"""Checks Kubernetes manifests, Pod Security Standards, network policies and runbooks."""
+"""Builds and checks Kubernetes manifests and network policies; checks Pod Security Standards and runbooks."""

@@ -10,6 +10,7 @@ import math
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.monitors import build_monitor
 from sightline_datadog.naming import normalize_tag
 from sightline_slo.windows import spell
 from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
@@ -46,36 +47,32 @@ def _watch_target(check: Check, policy: Policy, locations: Sequence[str]) -> dic
     needed = max(1, min(policy.min_locations, len(locations)))
     series = f"sum:{signals.JOURNEY_FAILING.name}{{{_filter(check, policy, locations)}}}"
     where = f" at {needed} or more of the locations {', '.join(locations)}" if len(locations) > 1 else ""
-    return {
-        "name": f"{check.name} is failing in {policy.env}",
-        "query": f"{_GAUGE_WINDOW}:{series} >= {needed}",
-        "message": _write_message(
-            check,
-            policy,
-            f"{check.name} failed in {FAILURES} of its last {OUT_OF} runs{where}. "
-            "Faults of the runner and errors in the script are not counted.",
-            f"The runs, with step, error and trace: {_point_to_runs(check, policy, 'cause:failed')}",
-            f"{check.name} is no longer failing{where}.",
-        ),
-        **_describe(check, policy, "failing", needed),
-    }
+    name = f"{check.name} is failing in {policy.env}"
+    query = f"{_GAUGE_WINDOW}:{series} >= {needed}"
+    message = _write_message(
+        check,
+        policy,
+        f"{check.name} failed in {FAILURES} of its last {OUT_OF} runs{where}. "
+        "Faults of the runner and errors in the script are not counted.",
+        f"The runs, with step, error and trace: {_point_to_runs(check, policy, 'cause:failed')}",
+        f"{check.name} is no longer failing{where}.",
+    )
+    return build_monitor(name, query, message, **_describe(check, policy, "failing"))
 
 
 def _watch_answers(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
     series = f"max:{signals.JOURNEY_BLIND.name}{{{_filter(check, policy, locations)}}} by {{location}}"
-    return {
-        "name": f"Monitoring is blind: {check.name} has no answer in {policy.env}",
-        "query": f"{_GAUGE_WINDOW}:{series} >= 1",
-        "message": _write_message(
-            check,
-            policy,
-            f"The last {BLIND_AFTER} runs of {check.name} at {{{{location.name}}}} ended with `runner_fault` or "
-            "`script_error`. This says nothing about the target, but an outage would not be seen from there.",
-            f"The runs, with their errors: {_point_to_runs(check, policy, 'status:warn')}",
-            f"{check.name} has answers again at {{{{location.name}}}}.",
-        ),
-        **_describe(check, policy, "blind", 1, new_group_delay=0),
-    }
+    name = f"Monitoring is blind: {check.name} has no answer in {policy.env}"
+    query = f"{_GAUGE_WINDOW}:{series} >= 1"
+    message = _write_message(
+        check,
+        policy,
+        f"The last {BLIND_AFTER} runs of {check.name} at {{{{location.name}}}} ended with `runner_fault` or "
+        "`script_error`. This says nothing about the target, but an outage would not be seen from there.",
+        f"The runs, with their errors: {_point_to_runs(check, policy, 'status:warn')}",
+        f"{check.name} has answers again at {{{{location.name}}}}.",
+    )
+    return build_monitor(name, query, message, **_describe(check, policy, "blind", new_group_delay=0))
 
 
 def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> dict[str, Any]:
@@ -83,19 +80,19 @@ def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> di
     window_s = min(math.ceil(_FLAKY_OUT_OF * check.every_s / 60) * 60, _LONGEST_WINDOW_S)
     needed = max(2, round(window_s / check.every_s * _FLAKY_RUNS / _FLAKY_OUT_OF))
     series = f"sum:{signals.JOURNEY_FLAKY.name}{{{_filter(check, policy, locations)}}} by {{location}}.as_count()"
-    return {
-        "name": f"{check.name} often needs a second try in {policy.env}",
-        "query": f"sum(last_{spell.datadog(window_s)}):{series} >= {needed}",
-        "message": _write_message(
-            check,
-            policy,
-            f"{needed} or more of the last {window_s // check.every_s} runs of {check.name} at {{{{location.name}}}} "
-            "passed only in their second try. Some users may get errors, as with one bad server of several.",
-            f"The runs, with the errors of their first tries: {_point_to_runs(check, policy, 'cause:flaky')}",
-            f"{check.name} passes in its first try again at {{{{location.name}}}}.",
-        ),
-        **_describe(check, policy, "flaky", needed, new_group_delay=0, on_missing_data="default"),
-    }
+    name = f"{check.name} often needs a second try in {policy.env}"
+    query = f"sum(last_{spell.datadog(window_s)}):{series} >= {needed}"
+    message = _write_message(
+        check,
+        policy,
+        f"{needed} or more of the last {window_s // check.every_s} runs of {check.name} at {{{{location.name}}}} "
+        "passed only in their second try. Some users may get errors, as with one bad server of several.",
+        f"The runs, with the errors of their first tries: {_point_to_runs(check, policy, 'cause:flaky')}",
+        f"{check.name} passes in its first try again at {{{{location.name}}}}.",
+    )
+    return build_monitor(
+        name, query, message, **_describe(check, policy, "flaky", new_group_delay=0, on_missing_data="default")
+    )
 
 
 def _watch_silence(check: Check, policy: Policy, location: str) -> dict[str, Any]:
@@ -109,19 +106,17 @@ def _watch_silence(check: Check, policy: Policy, location: str) -> dict[str, Any
     total = " + ".join(f"default_zero(sum:{metric.name}{{{where}}}.as_count())" for metric, where in counts)
     window = spell.datadog(math.ceil(max(find_longest_silence(check), _SHORTEST_SILENCE_S) / 60) * 60)
     place = f" from {location}" if location else ""
-    return {
-        "name": f"Monitoring is blind: {check.name} has no results{place} in {policy.env}",
-        "query": f"sum(last_{window}):{total} < 1",
-        "message": _write_message(
-            check,
-            policy,
-            f"No result of {check.name} has arrived{place} for {window}. The runner is down or overloaded, cannot "
-            "load the file, or cannot reach the intake. This says nothing about the target.",
-            "Look at the output of `sightline journeys serve`, and run `sightline journeys spool` on its host.",
-            f"Results of {check.name} arrive again{place}.",
-        ),
-        **_describe(check, policy, "blind", 1),
-    }
+    name = f"Monitoring is blind: {check.name} has no results{place} in {policy.env}"
+    query = f"sum(last_{window}):{total} < 1"
+    message = _write_message(
+        check,
+        policy,
+        f"No result of {check.name} has arrived{place} for {window}. The runner is down or overloaded, cannot "
+        "load the file, or cannot reach the intake. This says nothing about the target.",
+        "Look at the output of `sightline journeys serve`, and run `sightline journeys spool` on its host.",
+        f"Results of {check.name} arrive again{place}.",
+    )
+    return build_monitor(name, query, message, **_describe(check, policy, "blind"))
 
 
 def _filter(check: Check, policy: Policy, locations: Sequence[str]) -> str:
@@ -148,19 +143,12 @@ def _write_message(check: Check, policy: Policy, alert: str, where_to_look: str,
     return "\n".join(filter(None, (*lines, " ".join(policy.list_handles(check)))))
 
 
-def _describe(check: Check, policy: Policy, alert: str, threshold: int, **options: object) -> dict[str, Any]:
+def _describe(check: Check, policy: Policy, alert: str, **options: object) -> dict[str, Any]:
     tags = {"service:journeys", f"env:{policy.env}", f"journey:{check.name}", f"alert:{alert}", "severity:page"}
     if check.owner:
         tags.add(normalize_tag(f"owner:{check.owner.removeprefix('@')}"))
     return {
-        "type": "query alert",
         "tags": sorted({*tags, *check.tags}),
         "priority": 1 if alert == "failing" else 2,
-        "options": {
-            "thresholds": {"critical": threshold},
-            "require_full_window": False,
-            "include_tags": True,
-            "notify_audit": False,
-            **options,
-        },
+        "options": {"require_full_window": False, "include_tags": True, "notify_audit": False, **options},
     }

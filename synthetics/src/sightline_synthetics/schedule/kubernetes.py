@@ -8,6 +8,15 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from sightline_kube.builders import (
+    CONTAINER_SECURITY,
+    HOSTNAME,
+    ZONE,
+    build_object,
+    build_pod_security,
+    build_spread_constraint,
+)
+from sightline_kube.network_policies import build_network_policy, build_ports
 from sightline_synthetics.schedule.options import DATABASE_VARIABLE
 
 if TYPE_CHECKING:
@@ -53,21 +62,19 @@ class Deployment:
 
 def render_objects(deployment: Deployment) -> list[dict[str, Any]]:
     """Return the objects, which meet the Pod Security Standard `restricted` and hold no secret."""
-    selector = {"matchLabels": deployment.labels}
+    name, namespace, labels = deployment.name, deployment.namespace, deployment.labels
     port = {"name": "http", "port": PORT, "targetPort": "http"}
-    bodies: dict[tuple[str, str], dict[str, Any]] = {
-        ("v1", "ConfigMap"): _render_files(deployment.files),
-        ("v1", "Service"): {"spec": {"selector": deployment.labels, "ports": [port]}},
+    objects = [
+        build_object("v1", "ConfigMap", name, namespace, labels, **_render_files(deployment.files)),
+        build_object("v1", "Service", name, namespace, labels, spec={"selector": labels, "ports": [port]}),
         # No Deployment: the spool must outlast its pod.
-        ("apps/v1", "StatefulSet"): {"spec": _render_set(deployment)},
-        ("networking.k8s.io/v1", "NetworkPolicy"): {"spec": _render_policy(selector)},
-    }
-    if deployment.replicas > 1:
-        bodies["policy/v1", "PodDisruptionBudget"] = {"spec": {"maxUnavailable": 1, "selector": selector}}
-    metadata = {"name": deployment.name, "namespace": deployment.namespace, "labels": deployment.labels}
-    return [
-        {"apiVersion": version, "kind": kind, "metadata": metadata, **body} for (version, kind), body in bodies.items()
+        build_object("apps/v1", "StatefulSet", name, namespace, labels, spec=_render_set(deployment)),
+        _render_policy(name, namespace, labels),
     ]
+    if deployment.replicas > 1:
+        budget = {"maxUnavailable": 1, "selector": {"matchLabels": labels}}
+        objects.append(build_object("policy/v1", "PodDisruptionBudget", name, namespace, labels, spec=budget))
+    return objects
 
 
 def _name_key(path: str) -> str:
@@ -85,7 +92,6 @@ def _render_files(files: Mapping[str, bytes]) -> dict[str, Any]:
 
 
 def _render_set(deployment: Deployment) -> dict[str, Any]:
-    selector = {"matchLabels": deployment.labels}
     files: dict[str, Any] = {"name": deployment.name}
     # Only if a path is no key: with `items`, each new file changes the pod, and restarts it.
     if any(_name_key(path) != path for path in deployment.files):
@@ -96,15 +102,8 @@ def _render_set(deployment: Deployment) -> dict[str, Any]:
         "enableServiceLinks": False,
         # After the runs, the last results are sent.
         "terminationGracePeriodSeconds": 2 * GRACE_S,
-        "securityContext": {
-            "runAsNonRoot": True,
-            "runAsUser": USER,
-            "runAsGroup": USER,
-            "fsGroup": USER,
-            # Or each start would open the files of logins to the group.
-            "fsGroupChangePolicy": "OnRootMismatch",
-            "seccompProfile": {"type": "RuntimeDefault"},
-        },
+        # Persistent, or each start would open the files of logins to the group.
+        "securityContext": build_pod_security(USER, fs_group=USER, persistent=True),
         "containers": [_render_container(deployment)],
         "volumes": [
             {"name": "journeys", "projected": {"sources": sources}},
@@ -112,16 +111,13 @@ def _render_set(deployment: Deployment) -> dict[str, Any]:
         ],
     }
     if deployment.replicas > 1:
-        pod["topologySpreadConstraints"] = [
-            {"maxSkew": 1, "topologyKey": key, "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": selector}
-            for key in ("topology.kubernetes.io/zone", "kubernetes.io/hostname")
-        ]
+        pod["topologySpreadConstraints"] = [build_spread_constraint(key, deployment.labels) for key in (ZONE, HOSTNAME)]
     claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": deployment.storage}}}
     return {
         "serviceName": deployment.name,
         "replicas": deployment.replicas,
         "podManagementPolicy": "Parallel",
-        "selector": selector,
+        "selector": {"matchLabels": deployment.labels},
         "template": {"metadata": {"labels": deployment.labels}, "spec": pod},
         "volumeClaimTemplates": [{"metadata": {"name": "state"}, "spec": claim}],
     }
@@ -152,11 +148,7 @@ def _render_container(deployment: Deployment) -> dict[str, Any]:
             "requests": {"cpu": f"{500 * deployment.browsers}m", "memory": memory},
             "limits": {"memory": memory},
         },
-        "securityContext": {
-            "allowPrivilegeEscalation": False,
-            "readOnlyRootFilesystem": True,
-            "capabilities": {"drop": ["ALL"]},
-        },
+        "securityContext": CONTAINER_SECURITY,
         "volumeMounts": [
             {"name": "journeys", "mountPath": "/journeys", "readOnly": True},
             {"name": "state", "mountPath": "/state"},
@@ -165,16 +157,13 @@ def _render_container(deployment: Deployment) -> dict[str, Any]:
     }
 
 
-def _render_policy(selector: dict[str, Any]) -> dict[str, Any]:
+def _render_policy(name: str, namespace: str, labels: Mapping[str, str]) -> dict[str, Any]:
     """Let pods send beats, and let the browser reach everything but the cloud's metadata service."""
     pods: dict[str, Any] = {"namespaceSelector": {}}
     networks = {"0.0.0.0/0": "169.254.169.254/32", "::/0": "fd00:ec2::254/128"}
-    return {
-        "podSelector": selector,
-        "policyTypes": ["Ingress", "Egress"],
-        "ingress": [{"from": [pods], "ports": [{"port": PORT, "protocol": "TCP"}]}],
-        "egress": [{"to": [pods, *({"ipBlock": {"cidr": cidr, "except": [but]}} for cidr, but in networks.items())]}],
-    }
+    ingress = [{"from": [pods], "ports": build_ports(PORT)}]
+    egress = [{"to": [pods, *({"ipBlock": {"cidr": cidr, "except": [but]}} for cidr, but in networks.items())]}]
+    return build_network_policy(name, namespace, labels, ingress=ingress, egress=egress, labels=labels)
 
 
 def _escape(text: str) -> str:

@@ -6,6 +6,7 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs import shell
+from sightline_datadog.monitors import build_monitor
 from sightline_secops.running.health import REJECTED, RUNNING, SERVICE, SILENCE
 from sightline_secops.sigma.plain_text import disarm
 
@@ -32,17 +33,10 @@ def render_monitors(env: str, handles: Sequence[str], silence_s: float, folder: 
         return f'logs("{" ".join(tags)} {search}").index("*").rollup("count"){group}.last("1h") > 0'
 
     def build(name: str, priority: int, query: str, message: str, **options: Any) -> dict[str, Any]:
-        threshold = int(query.rpartition(" ")[2])
-        return {
-            "name": f"Security ({env}): {name}",
-            "type": "log alert" if query.startswith("logs(") else "query alert",
-            "query": query,
-            # Inside the condition, so that nobody is notified when the monitor recovers by the passing of time.
-            "message": "\n\n".join(filter(None, ["{{#is_alert}}", message, " ".join(handles), "{{/is_alert}}"])),
-            "priority": priority,
-            "tags": tags,
-            "options": {"thresholds": {"critical": threshold}, "require_full_window": False, **options},
-        }
+        # Inside the condition, so that nobody is notified when the monitor recovers by the passing of time.
+        message = "\n\n".join(filter(None, ["{{#is_alert}}", message, " ".join(handles), "{{/is_alert}}"]))
+        options = {"require_full_window": False, **options}
+        return build_monitor(f"Security ({env}): {name}", query, message, tags=tags, priority=priority, options=options)
 
     # Of a log's texts only the message is quoted: it is the one that cannot mention anybody.
     # A path with dots needs brackets: https://docs.datadoghq.com/monitors/notify/variables/

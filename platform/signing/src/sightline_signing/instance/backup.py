@@ -4,17 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_kube.builders import CONTAINER_SECURITY, build_object
 from sightline_signing.instance.aws import name_log_bucket
 from sightline_signing.instance.scripts import read_script
 from sightline_signing.instance.servers import (
     BACKUP,
-    CONTAINER_SECURITY,
     NAME_LABEL,
     POD_SECURITY,
     RESTORE,
     STORAGE,
     join_node,
-    make_object,
     request_resources,
 )
 
@@ -28,13 +27,13 @@ def make_backup(instance: Instance, log: Server, generation: int) -> Json:
     job = _make_job(instance, log, generation, BACKUP) | {"activeDeadlineSeconds": 3600}
     job["template"]["spec"]["affinity"] = join_node(log, generation)
     spec = {"schedule": "*/10 * * * *", "concurrencyPolicy": "Forbid", "jobTemplate": {"spec": job}}
-    return make_object("batch/v1", "CronJob", f"backup-{log.name(generation)}", instance, spec=spec)
+    return build_object("batch/v1", "CronJob", f"backup-{log.name(generation)}", instance.namespace, spec=spec)
 
 
 def make_restore(instance: Instance, log: Server, generation: int) -> Json:
     """Return the Job that fills the empty volume of a log."""
     job = _make_job(instance, log, generation, RESTORE) | {"ttlSecondsAfterFinished": 3600}
-    return make_object("batch/v1", "Job", f"restore-{log.name(generation)}", instance, spec=job)
+    return build_object("batch/v1", "Job", f"restore-{log.name(generation)}", instance.namespace, spec=job)
 
 
 def _make_job(instance: Instance, log: Server, generation: int, role: str) -> Json:

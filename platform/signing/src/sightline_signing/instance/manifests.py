@@ -8,17 +8,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_kube.builders import CONTAINER_SECURITY, build_object, build_service_account
 from sightline_signing.instance.servers import (
     AUTHORITIES,
     BACKUP,
-    CONTAINER_SECURITY,
     CTLOG,
     LOGS,
     POD_SECURITY,
     PUBLISHED,
     RESTORE,
     STORAGE,
-    make_object,
     request_resources,
 )
 
@@ -46,11 +45,8 @@ def make_shared(instance: Instance) -> list[Json]:
     """Return the objects that all generations share."""
     labels = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "warn", "audit")}
     return [
-        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": instance.namespace, "labels": labels}},
-        *(
-            make_object("v1", "ServiceAccount", name, instance, automountServiceAccountToken=False)
-            for name in (CTLOG.kind, BACKUP, RESTORE)
-        ),
+        build_object("v1", "Namespace", instance.namespace, labels=labels),
+        *(build_service_account(name, instance.namespace) for name in (CTLOG.kind, BACKUP, RESTORE)),
     ]
 
 
@@ -63,7 +59,7 @@ def make_ingress(instance: Instance) -> Json:
             path = {"path": "/", "pathType": "Prefix", "backend": backend}
             rules.append({"host": server.host(instance, generation), "http": {"paths": [path]}})
     spec = {"ingressClassName": "alb", "rules": rules}
-    ingress = make_object("networking.k8s.io/v1", "Ingress", "sigstore", instance, spec=spec)
+    ingress = build_object("networking.k8s.io/v1", "Ingress", "sigstore", instance.namespace, spec=spec)
     ingress["metadata"]["annotations"] = {f"alb.ingress.kubernetes.io/{key}": on for key, on in _LOAD_BALANCER.items()}
     return ingress
 
@@ -75,7 +71,9 @@ def make_volumes(instance: Instance, generation: int) -> list[Json]:
         "storageClassName": instance.storage_class,
         "resources": {"requests": {"storage": "20Gi"}},
     }
-    return [make_object("v1", "PersistentVolumeClaim", log.name(generation), instance, spec=spec) for log in LOGS]
+    return [
+        build_object("v1", "PersistentVolumeClaim", log.name(generation), instance.namespace, spec=spec) for log in LOGS
+    ]
 
 
 def make_servers(instance: Instance, generation: int) -> list[Json]:
@@ -93,9 +91,12 @@ def make_servers(instance: Instance, generation: int) -> list[Json]:
         for each in AUTHORITIES
     }
     return [
-        make_object("apps/v1", "Deployment", name, instance, spec=deployment),
-        make_object("v1", "Service", name, instance, spec=service),
-        *(make_object("policy/v1", "PodDisruptionBudget", of, instance, spec=spec) for of, spec in budgets.items()),
+        build_object("apps/v1", "Deployment", name, instance.namespace, spec=deployment),
+        build_object("v1", "Service", name, instance.namespace, spec=service),
+        *(
+            build_object("policy/v1", "PodDisruptionBudget", of, instance.namespace, spec=spec)
+            for of, spec in budgets.items()
+        ),
     ]
 
 

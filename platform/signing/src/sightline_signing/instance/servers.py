@@ -9,6 +9,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from sightline_kube.builders import HOSTNAME, build_pod_security
+
 if TYPE_CHECKING:
     from sightline_signing.policy.instance import Instance
 
@@ -16,20 +18,8 @@ Json = dict[str, Any]
 
 USER = 65533
 STORAGE = "/storage"
-POD_SECURITY: Json = {
-    "runAsNonRoot": True,
-    "runAsUser": USER,
-    "runAsGroup": USER,
-    "fsGroup": USER,
-    # Otherwise each backup would change the owner of each file of a log.
-    "fsGroupChangePolicy": "OnRootMismatch",
-    "seccompProfile": {"type": "RuntimeDefault"},
-}
-CONTAINER_SECURITY: Json = {
-    "allowPrivilegeEscalation": False,
-    "readOnlyRootFilesystem": True,
-    "capabilities": {"drop": ["ALL"]},
-}
+# Persistent, or each backup would change the owner of each file of a log.
+POD_SECURITY = build_pod_security(USER, fs_group=USER, persistent=True)
 NAME_LABEL = "app.kubernetes.io/name"
 
 
@@ -78,11 +68,6 @@ BACKUP, RESTORE = "log-backup", "log-restore"
 """The service accounts and labels of the jobs."""
 
 
-def make_object(api: str, kind: str, name: str, instance: Instance, **fields: Any) -> Json:
-    """Return an object in the instance's namespace."""
-    return {"apiVersion": api, "kind": kind, "metadata": {"name": name, "namespace": instance.namespace}, **fields}
-
-
 def request_resources(memory: str) -> Json:
     """Return the resources of a container."""
     return {"requests": {"cpu": "100m", "memory": memory}, "limits": {"memory": memory}}
@@ -90,5 +75,5 @@ def request_resources(memory: str) -> Json:
 
 def join_node(log: Server, generation: int) -> Json:
     """Return an affinity to the node of a log, the only one that can mount its volume."""
-    term = {"labelSelector": {"matchLabels": log.select(generation)}, "topologyKey": "kubernetes.io/hostname"}
+    term = {"labelSelector": {"matchLabels": log.select(generation)}, "topologyKey": HOSTNAME}
     return {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}

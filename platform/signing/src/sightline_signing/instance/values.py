@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_kube.builders import CONTAINER_SECURITY
 from sightline_signing.instance.servers import (
-    CONTAINER_SECURITY,
     CTLOG,
     FULCIO,
     POD_SECURITY,

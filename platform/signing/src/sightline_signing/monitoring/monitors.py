@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
 
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.monitors import RunbookMonitor
 from sightline_signing.admission.policies import PREFIX, TIMEOUT_S, list_namespaces
 from sightline_signing.monitoring.metrics import DURATIONS, RULES, SLOW_S, WEBHOOKS, Counts
 
@@ -40,50 +41,26 @@ class Routing:
         return f"{self.runbooks.rstrip('/')}/{runbook}.md"
 
 
-@dataclass(frozen=True, slots=True)
-class Monitor:
-    """A monitor whose query ends with its threshold. With `silent`, missing data is an alert, too."""
-
-    name: str
-    title: str
-    query: str
-    says: str
-    runbook: str = UNAVAILABLE
-    urgent: bool = False
-    silent: bool = False
-
-
-def list_monitors(admission: Admission, cluster: str) -> list[Monitor]:
+def list_monitors(admission: Admission, cluster: str) -> list[RunbookMonitor]:
     """Return the monitors for the modes that the namespaces have."""
     counts = Counts(cluster)
     return [*_watch_kyverno(admission, counts), *_watch_verdicts(admission, counts)]
 
 
-def name_key(monitor: Monitor, cluster: str) -> str:
+def name_key(monitor: RunbookMonitor, cluster: str) -> str:
     """Return the key of a monitor's document."""
-    return f"{SERVICE}-{monitor.name}-{cluster}"
+    return f"{SERVICE}-{monitor.key}-{cluster}"
 
 
-def build_document(monitor: Monitor, cluster: str, routing: Routing) -> Document:
+def build_document(monitor: RunbookMonitor, cluster: str, routing: Routing) -> Document:
     """Return a monitor in the form of Datadog's API."""
-    urgent = monitor.urgent and routing.pages
-    options: dict[str, Any] = {
-        "thresholds": {"critical": int(monitor.query.rpartition(" ")[2])},
-        "require_full_window": False,
-        "on_missing_data": "show_and_notify_no_data" if monitor.silent else "default",
-    }
-    if urgent:
-        options |= {"renotify_interval": 60, "renotify_statuses": ["alert", "no data"]}
-    paragraphs = (monitor.says, f"Runbook: {routing.link(monitor.runbook)}", " ".join(routing.notify))
-    body = {
-        "type": "query alert",
-        "name": f"Admission in {cluster}: {monitor.title}",
-        "query": monitor.query,
-        "message": "\n\n".join(filter(None, paragraphs)),
-        "tags": [f"env:{cluster}", f"runbook:{monitor.runbook}", f"service:{SERVICE}", f"team:{routing.team}"],
-        "priority": 1 if urgent else 3,
-        "options": options,
-    }
+    body = replace(monitor, page=monitor.page and routing.pages).build_body(
+        f"Admission in {cluster}",
+        runbook_url=routing.link(monitor.runbook),
+        notify=routing.notify,
+        tags=[f"env:{cluster}", f"service:{SERVICE}", f"team:{routing.team}"],
+        defaults={"on_missing_data": "default"},
+    )
     return Document(Kind.MONITOR, name_key(monitor, cluster), body)
 
 
@@ -102,45 +79,49 @@ def describe_failure(admission: Admission) -> str:
     return f"New pods in {enforced} start unverified (`on_failure: allow`): verify their images afterwards."
 
 
-def _watch_kyverno(admission: Admission, counts: Counts) -> Iterator[Monitor]:
+def _watch_kyverno(admission: Admission, counts: Counts) -> Iterator[RunbookMonitor]:
     effect, urgent = describe_failure(admission), bool(_list_names(admission, "enforce"))
-    yield Monitor(
+    yield RunbookMonitor(
         "unanswered",
         "Kyverno does not answer",
         # One call can be lost while a pod of Kyverno ends. With `allow`, even that one has let a pod pass.
         f"sum(last_10m):{_add(counts.unanswered)} > {0 if urgent and admission.on_failure == 'allow' else 2}",
         f"{{{{value}}}} calls of the API server got no answer in 10 minutes. {effect}",
-        urgent=urgent,
+        UNAVAILABLE,
+        page=urgent,
     )
     policy = choose_policy(admission)
-    yield Monitor(
+    yield RunbookMonitor(
         "silent",
         "no Kyverno reports the policy",
         f"max(last_10m):max:{RULES}{{kube_cluster_name:{counts.cluster},policy_name:{policy}}} < 1",
         f"If {policy} was deleted, no signature is checked. Otherwise Kyverno or its Datadog Agent is down. "
         f"While Kyverno is down: {effect}",
-        urgent=urgent,
-        silent=True,
+        UNAVAILABLE,
+        page=urgent,
+        alert_on_no_data=True,
     )
-    yield Monitor(
+    yield RunbookMonitor(
         "errors",
         "images cannot be verified",
         f"sum(last_10m):{_add(counts.errors)} > 0",
         f"Kyverno could not evaluate {{{{value}}}} rules in 10 minutes, as when a registry is away. {effect}",
-        urgent=urgent,
+        UNAVAILABLE,
+        page=urgent,
     )
     ended, in_time = (counts.count(DURATIONS, WEBHOOKS, f"upper_bound:{bound}") for bound in ("none", SLOW_S))
-    yield Monitor(
+    yield RunbookMonitor(
         "slow",
         "Kyverno is near its timeout",
         f"sum(last_30m):default_zero({ended}) - default_zero({in_time}) > 2",
         f"In 30 minutes, {{{{value}}}} calls took over {SLOW_S:g} seconds. After {TIMEOUT_S} seconds: {effect}",
+        UNAVAILABLE,
     )
 
 
-def _watch_verdicts(admission: Admission, counts: Counts) -> Iterator[Monitor]:
+def _watch_verdicts(admission: Admission, counts: Counts) -> Iterator[RunbookMonitor]:
     if enforced := _list_names(admission, "enforce"):
-        yield Monitor(
+        yield RunbookMonitor(
             "refused",
             "pods are refused",
             # A ReplicaSet tries again after up to 17 minutes.
@@ -148,11 +129,11 @@ def _watch_verdicts(admission: Admission, counts: Counts) -> Iterator[Monitor]:
             f"In 30 minutes, {{{{value}}}} requests for pods in {enforced} were refused: an image is not signed as the "
             "policy requires, or its signatures could not be read.",
             REFUSED,
-            urgent=True,
+            page=True,
         )
     if audited := _list_names(admission, "audit"):
         failed = counts.count_results("rule_result:fail", policy="audit")
-        yield Monitor(
+        yield RunbookMonitor(
             "violations",
             "audited pods would be refused",
             f"sum(last_1h):{_add(failed, counts.count_checks('warn'))} > 0",

@@ -40,7 +40,7 @@ def list_tests(admission: Admission, cluster: str) -> Iterator[dict[str, Any]]:
         (RULES, f"policy_name:{policy}"): "1x179",
     }
     for trouble in _list_troubles(policy):
-        if trouble.monitor in {"", *(each.name for each in monitors)}:
+        if trouble.monitor in {"", *(monitor.key for monitor in monitors)}:
             triggers = {"states": {"15m..59m": "OK", "75m..89m": trouble.state, "155m..179m": "OK"}}
             quiet = {"states": {"15m..179m": "OK"}}
             yield {
@@ -48,8 +48,8 @@ def list_tests(admission: Admission, cluster: str) -> Iterator[dict[str, Any]]:
                 "lasts": "3h",
                 "series": [_describe(cluster, *key, values) for key, values in (health | trouble.series).items()],
                 "expect": [
-                    {"monitor": name_key(each, cluster), **(triggers if each.name == trouble.monitor else quiet)}
-                    for each in monitors
+                    {"monitor": name_key(monitor, cluster), **(triggers if monitor.key == trouble.monitor else quiet)}
+                    for monitor in monitors
                 ],
             }
 

@@ -102,11 +102,29 @@ def _compare(file: str, text: str, expected: str) -> tuple[str, Span] | None:
 
 
 def _find_difference(found: Any, wanted: Any, path: Path) -> Path | None:
-    if found == wanted:
+    if found == wanted or _is_older_form(found, wanted, path):
         return None
     if isinstance(found, list) and isinstance(wanted, list):
         found, wanted = dict(enumerate(found)), dict(enumerate(wanted))
     if not isinstance(found, dict) or not isinstance(wanted, dict):
         return path
-    key = next(key for key in (*found, *wanted) if key not in found or key not in wanted or found[key] != wanted[key])
-    return _find_difference(found.get(key), wanted.get(key), (*path, key)) or (*path, key)
+    for key in found | wanted:
+        if key not in found or key not in wanted:
+            return (*path, key)
+        if difference := _find_difference(found[key], wanted[key], (*path, key)):
+            return difference
+    return None
+
+
+def _is_older_form(actual: Any, wanted: Any, path: Path) -> bool:
+    """Whether earlier versions rendered this value of a monitor or a NetworkPolicy, so that it is no change by hand."""
+    match path:
+        case ("tags",):
+            return bool(wanted and sorted(items(actual), key=str) == wanted)
+        case ("message",):
+            return bool(actual == f"{wanted}\n\n")
+        case ("options", "renotify_statuses"):
+            return bool(actual == ["alert"])
+        case (*_, "podSelector"):
+            return (actual, wanted) == ({"matchLabels": {}}, {})
+    return False

@@ -6,11 +6,10 @@ https://developer.hashicorp.com/vault/docs/deploy/reference/cluster-network-port
 
 from __future__ import annotations
 
-import ipaddress
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import group_by
-from sightline_kube.flows.world import NAME_LABEL
+from sightline_kube.network_policies import build_cidr_peers, build_network_policy, build_pod_peer, build_ports
 from sightline_vault.model.destinations import find_sockets, list_api_ports
 from sightline_vault.model.naming import (
     API_PORT,
@@ -24,7 +23,7 @@ from sightline_vault.model.naming import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from sightline_vault.model.cluster import VaultClusterSpec
 
@@ -61,104 +60,78 @@ class _Policies:
     def _policy(
         self, name: str, labels: Mapping[str, str], ingress: Sequence[Entry], egress: Sequence[Entry]
     ) -> dict[str, Any]:
-        # A direction without rules is left to the default denial: a second denial would hide the loss of the first.
-        types = [name for name, rules in (("Ingress", ingress), ("Egress", egress)) if rules or not labels]
-        return {
-            "apiVersion": "networking.k8s.io/v1",
-            "kind": "NetworkPolicy",
-            "metadata": {"name": name, "namespace": self.spec.namespace, "labels": dict(self.naming.common_labels)},
-            "spec": {
-                "podSelector": {"matchLabels": dict(labels)} if labels else {},
-                "policyTypes": types,
-                **({"ingress": list(ingress)} if ingress else {}),
-                **({"egress": list(egress)} if egress else {}),
-            },
-        }
+        namespace, common = self.spec.namespace, self.naming.common_labels
+        return build_network_policy(name, namespace, labels, ingress=ingress, egress=egress, labels=common)
 
     def _in(self) -> list[Entry]:
         naming, network = self.naming, self.network
         outside = [cidr for each in self.spec.clusters if not each.local for cidr in each.pod_cidrs]
         outside += self.spec.load_balancer.cidrs if self.spec.load_balancer else ()
         callers = [
-            *(_pods(each.labels, each.namespace) for each in self.spec.clients),
-            _pods(naming.snapshot_labels),
-            *([_pods(naming.injector_labels)] if network.injector else []),
-            _pods(network.datadog_labels, network.datadog_namespace),
-            *_blocks(outside),
+            *(build_pod_peer(each.labels, each.namespace) for each in self.spec.clients),
+            build_pod_peer(naming.snapshot_labels),
+            *([build_pod_peer(naming.injector_labels)] if network.injector else []),
+            build_pod_peer(network.datadog_labels, network.datadog_namespace),
+            *build_cidr_peers(outside),
         ]
         # A client may have the pods of another one, or of the Datadog Agent. The chart refuses a peer twice.
         callers = [each for index, each in enumerate(callers) if each not in callers[:index]]
         return [
-            {"from": [_pods(naming.labels)], "ports": _ports(API_PORT, CLUSTER_PORT)},
-            {"from": callers, "ports": _ports(API_PORT)},
+            {"from": [build_pod_peer(naming.labels)], "ports": build_ports(API_PORT, CLUSTER_PORT)},
+            {"from": callers, "ports": build_ports(API_PORT)},
         ]
 
     def _out(self) -> list[Entry]:
         sockets = dict.fromkeys(find_sockets(self.spec).values())
         return [
             self._dns(),
-            {"to": [_pods(self.naming.labels)], "ports": _ports(API_PORT, CLUSTER_PORT)},
+            {"to": [build_pod_peer(self.naming.labels)], "ports": build_ports(API_PORT, CLUSTER_PORT)},
             *(
-                {"to": _blocks(cidr for each in clusters for cidr in each.api_cidrs), "ports": _ports(*numbers)}
+                {
+                    "to": build_cidr_peers(cidr for each in clusters for cidr in each.api_cidrs),
+                    "ports": build_ports(*numbers),
+                }
                 for numbers, clusters in group_by(self.spec.clusters, list_api_ports).items()
             ),
             self._kms(),
             self._identity(),
             self._statsd(),
             *(
-                {"to": _blocks([each.cidr]) if each.cidr else [self._agents()], "ports": _ports(each.port)}
+                {
+                    "to": build_cidr_peers([each.cidr]) if each.cidr else [self._agents()],
+                    "ports": build_ports(each.port),
+                }
                 for each in sockets
             ),
         ]
 
     def _injector(self) -> dict[str, Any]:
-        local = _blocks(self.spec.local.api_cidrs)
+        local = build_cidr_peers(self.spec.local.api_cidrs)
         return self._policy(
             self.naming.injector,
             self.naming.injector_labels,
-            [{"from": local, "ports": _ports(INJECTOR_PORT)}],
-            [self._dns(), {"to": local, "ports": _ports(*list_api_ports(self.spec.local))}, self._servers()],
+            [{"from": local, "ports": build_ports(INJECTOR_PORT)}],
+            [self._dns(), {"to": local, "ports": build_ports(*list_api_ports(self.spec.local))}, self._servers()],
         )
 
     def _servers(self) -> Entry:
-        return {"to": [_pods(self.naming.labels)], "ports": _ports(API_PORT)}
+        return {"to": [build_pod_peer(self.naming.labels)], "ports": build_ports(API_PORT)}
 
     def _agents(self) -> Entry:
-        return _pods(self.network.datadog_labels, self.network.datadog_namespace)
+        return build_pod_peer(self.network.datadog_labels, self.network.datadog_namespace)
 
     def _statsd(self) -> Entry:
-        return {"to": [self._agents()], "ports": _ports(STATSD_PORT, protocol="UDP")}
+        return {"to": [self._agents()], "ports": build_ports(f"{STATSD_PORT}/UDP")}
 
     def _dns(self) -> Entry:
-        peer = _pods(self.network.dns_labels, self.network.dns_namespace)
-        return {"to": [peer], "ports": [*_ports(DNS_PORT, protocol="UDP"), *_ports(DNS_PORT)]}
+        peer = build_pod_peer(self.network.dns_labels, self.network.dns_namespace)
+        return {"to": [peer], "ports": build_ports(f"{DNS_PORT}/UDP", DNS_PORT)}
 
     def _kms(self) -> Entry:
-        return {"to": _blocks(self.network.kms_cidrs), "ports": _ports(HTTPS_PORT)}
+        return {"to": build_cidr_peers(self.network.kms_cidrs), "ports": build_ports(HTTPS_PORT)}
 
     def _s3(self) -> Entry:
-        return {"to": _blocks(self.network.s3_cidrs), "ports": _ports(HTTPS_PORT)}
+        return {"to": build_cidr_peers(self.network.s3_cidrs), "ports": build_ports(HTTPS_PORT)}
 
     def _identity(self) -> Entry:
-        return {"to": _blocks([self.network.pod_identity]), "ports": _ports(IDENTITY_PORT)}
-
-
-def _pods(labels: Mapping[str, str], namespace: str = "") -> Entry:
-    """Return a peer for pods with these labels. The default namespace is that of the policy."""
-    entry: Entry = {"podSelector": {"matchLabels": dict(labels)}}
-    return {"namespaceSelector": {"matchLabels": {NAME_LABEL: namespace}}, **entry} if namespace else entry
-
-
-def _blocks(cidrs: Iterable[str]) -> list[Entry]:
-    """Return peers for networks, with overlapping ones merged."""
-    networks = [ipaddress.ip_network(each) for each in cidrs]
-    merged = [
-        *ipaddress.collapse_addresses([each for each in networks if isinstance(each, ipaddress.IPv4Network)]),
-        *ipaddress.collapse_addresses([each for each in networks if isinstance(each, ipaddress.IPv6Network)]),
-    ]
-    return [{"ipBlock": {"cidr": str(each)}} for each in merged]
-
-
-def _ports(*numbers: int, protocol: str = "TCP") -> list[Entry]:
-    """Return port entries."""
-    return [{"port": each, "protocol": protocol} for each in numbers]
+        return {"to": build_cidr_peers([self.network.pod_identity]), "ports": build_ports(IDENTITY_PORT)}

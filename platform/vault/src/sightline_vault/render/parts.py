@@ -11,6 +11,7 @@ from sightline_aws.names import identifier
 from sightline_aws.needs import render as as_json
 from sightline_aws.policies import Arns, bucket_policy, key_policy
 from sightline_core.envelope import dumps
+from sightline_kube.builders import build_object, build_service_account
 from sightline_vault.aws import needs
 from sightline_vault.model.naming import Naming
 from sightline_vault.network import declaration, network_policies
@@ -116,8 +117,7 @@ def read_chart() -> dict[str, str]:
 
 
 def _build_namespace(names: Naming) -> dict[str, Any]:
-    metadata = {"name": names.spec.namespace, "labels": {**names.common_labels, **_PROFILE}}
-    return {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}
+    return build_object("v1", "Namespace", names.spec.namespace, labels={**names.common_labels, **_PROFILE})
 
 
 def build_reviewer(names: Naming) -> list[dict[str, Any]]:
@@ -126,21 +126,15 @@ def build_reviewer(names: Naming) -> list[dict[str, Any]]:
     The token is in a Secret, as only such a token does not expire. Its namespace gets no labels, as it may exist.
     """
     account, namespace, rbac = names.reviewer_account, names.spec.namespace, "rbac.authorization.k8s.io"
-    metadata = {"name": account, "namespace": namespace, "labels": names.common_labels}
+    labels = names.common_labels
+    binding = build_object(f"{rbac}/v1", "ClusterRoleBinding", f"{namespace}-{account}", labels=labels)
+    binding["roleRef"] = {"apiGroup": rbac, "kind": "ClusterRole", "name": "system:auth-delegator"}
+    binding["subjects"] = [{"kind": "ServiceAccount", "name": account, "namespace": namespace}]
+    token = build_object("v1", "Secret", account, namespace, labels, type="kubernetes.io/service-account-token")
+    token["metadata"]["annotations"] = {"kubernetes.io/service-account.name": account}
     return [
-        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}},
-        {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata, "automountServiceAccountToken": False},
-        {
-            "apiVersion": f"{rbac}/v1",
-            "kind": "ClusterRoleBinding",
-            "metadata": {"name": f"{namespace}-{account}", "labels": names.common_labels},
-            "roleRef": {"apiGroup": rbac, "kind": "ClusterRole", "name": "system:auth-delegator"},
-            "subjects": [{"kind": "ServiceAccount", "name": account, "namespace": namespace}],
-        },
-        {
-            "apiVersion": "v1",
-            "kind": "Secret",
-            "metadata": {**metadata, "annotations": {"kubernetes.io/service-account.name": account}},
-            "type": "kubernetes.io/service-account-token",
-        },
+        build_object("v1", "Namespace", namespace),
+        build_service_account(account, namespace, labels),
+        binding,
+        token,
     ]

@@ -9,8 +9,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
+from sightline_datadog.monitors import PAGE_PRIORITY, TICKET_PRIORITY, build_monitor
 from sightline_slo.backends.datadog.messages import budget_message, message, part_message, tags, title, traffic_message
-from sightline_slo.backends.output import number, plain
+from sightline_slo.backends.output import number
 from sightline_slo.backends.support import datadog_windows
 from sightline_slo.model import Backend, Events, Severity
 from sightline_slo.windows import spell
@@ -18,29 +19,24 @@ from sightline_slo.windows import spell
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_slo.model import Slo, TrafficAlert, Window
+    from sightline_slo.model import BudgetAlert, Slo, TrafficAlert, Window
 
-PRIORITY = {Severity.PAGE: 1, Severity.TICKET: 3}
+PRIORITY = {Severity.PAGE: PAGE_PRIORITY, Severity.TICKET: TICKET_PRIORITY}
+_OPTIONS = {"include_tags": True, "notify_audit": False}
 
 
 def monitors(slo: Slo) -> Iterator[Document]:
     """Yield the monitors of an SLO; parts come before their composite monitor."""
     for window in datadog_windows(slo):
-        key = window_key(slo, window)
-        parts = dict(_counts(slo, window))
-        if not parts:
-            yield _document(slo, key, {**_burn_rate(slo, window), **_notification(slo, window)})
-            continue
-        parts = {"burn": _burn_rate(slo, window), **parts}
-        for name, body in parts.items():
-            yield _document(slo, f"{key}-{name}", {**body, **_part_texts(slo, window, name)})
-        query = " && ".join(f"${{monitor:{key}-{name}}}" for name in parts)
-        options = {"include_tags": True, "notify_audit": False}
-        yield _document(
-            slo, key, {"type": "composite", "query": query, "options": options, **_notification(slo, window)}
-        )
+        key, query = window_key(slo, window), _burn_rate(slo, window)
+        if counts := dict(_counts(slo, window)):
+            parts = {"burn": query, **counts}
+            for part, part_query in parts.items():
+                yield _document(slo, f"{key}-{part}", _build_part(slo, window, part, part_query))
+            query = " && ".join(f"${{monitor:{key}-{part}}}" for part in parts)
+        yield _document(slo, key, _build_alert(slo, window.severity, title(slo, window), query, message(slo, window)))
     if slo.budget_alert is not None:
-        yield _document(slo, budget_key(slo), _budget(slo, slo.budget_alert.used_percent))
+        yield _document(slo, budget_key(slo), _budget(slo, slo.budget_alert))
     if slo.traffic_alert is not None and isinstance(sli := slo.sli[Backend.DATADOG], Events):
         yield _document(slo, traffic_key(slo), _traffic(slo, slo.traffic_alert, sli.total.text.strip()))
 
@@ -64,14 +60,13 @@ def _document(slo: Slo, key: str, body: dict[str, Any]) -> Document:
     return Document(Kind.MONITOR, key, body, slo.places.slo)
 
 
-def _burn_rate(slo: Slo, window: Window) -> dict[str, Any]:
+def _burn_rate(slo: Slo, window: Window) -> str:
     query = f'burn_rate("${{slo:{slo.key}}}").over("{slo.period}")'
     long, short = spell.datadog(window.long_s), spell.datadog(window.short_s)
-    query += f'.long_window("{long}").short_window("{short}") > {number(window.burn_rate)}'
-    return {"type": "slo alert", "query": query, "options": _options(window.burn_rate)}
+    return f'{query}.long_window("{long}").short_window("{short}") > {number(window.burn_rate)}'
 
 
-def _counts(slo: Slo, window: Window) -> Iterator[tuple[str, dict[str, Any]]]:
+def _counts(slo: Slo, window: Window) -> Iterator[tuple[str, str]]:
     sli = slo.sli[Backend.DATADOG]
     if not isinstance(sli, Events):
         return
@@ -82,54 +77,36 @@ def _counts(slo: Slo, window: Window) -> Iterator[tuple[str, dict[str, Any]]]:
         ("failures", bad, slo.guard.min_failures),
     ):
         if minimum is not None:
-            text = f"sum(last_{spell.datadog(window.long_s)}):{query} >= {minimum}"
-            yield name, {"type": "query alert", "query": text, "options": _options(minimum)}
+            yield name, f"sum(last_{spell.datadog(window.long_s)}):{query} >= {minimum}"
 
 
-def _options(critical: float) -> dict[str, Any]:
-    return {"thresholds": {"critical": plain(critical)}, "include_tags": True, "notify_audit": False}
+def _build_alert(slo: Slo, severity: Severity, name: str, query: str, text: str) -> dict[str, Any]:
+    labels = (f"{key}:{value}" for key, value in slo.alerts[severity].labels.items())
+    alert_tags = tags(slo, *labels, f"severity:{severity}")
+    return build_monitor(name, query, text, tags=alert_tags, priority=PRIORITY[severity], options=_OPTIONS)
 
 
-def _notification(slo: Slo, window: Window) -> dict[str, Any]:
-    return {"name": title(slo, window), "message": message(slo, window), **_routing(slo, window.severity)}
+def _build_part(slo: Slo, window: Window, part: str, query: str) -> dict[str, Any]:
+    name = f"{title(slo, window)}: {part}"
+    part_tags = tags(slo, f"severity:{window.severity}", f"part:{part}")
+    return build_monitor(name, query, part_message(slo, window), tags=part_tags, priority=None, options=_OPTIONS)
 
 
-def _routing(slo: Slo, severity: Severity) -> dict[str, Any]:
-    own = {f"{key}:{value}" for key, value in slo.alerts[severity].labels.items()}
-    return {"tags": tags(slo, *own, f"severity:{severity}"), "priority": PRIORITY[severity]}
-
-
-def _part_texts(slo: Slo, window: Window, part: str) -> dict[str, Any]:
-    return {
-        "name": f"{title(slo, window)}: {part}",
-        "message": part_message(slo, window),
-        "tags": tags(slo, f"severity:{window.severity}", f"part:{part}"),
-    }
-
-
-def _budget(slo: Slo, used: float) -> dict[str, Any]:
-    assert slo.budget_alert is not None  # noqa: S101 - checked by the caller
-    severity = slo.budget_alert.severity
-    return {
-        "type": "slo alert",
-        "name": f"{slo.alert_name}: {slo.key} has used {number(used)} % of its budget ({severity})",
-        "query": f'error_budget("${{slo:{slo.key}}}").over("{slo.period}") >= {number(used)}',
-        "message": budget_message(slo, slo.budget_alert),
-        **_routing(slo, severity),
-        "options": _options(used),
-    }
+def _budget(slo: Slo, alert: BudgetAlert) -> dict[str, Any]:
+    used = number(alert.used_percent)
+    name = f"{slo.alert_name}: {slo.key} has used {used} % of its budget ({alert.severity})"
+    query = f'error_budget("${{slo:{slo.key}}}").over("{slo.period}") >= {used}'
+    return _build_alert(slo, alert.severity, name, query, budget_message(slo, alert))
 
 
 def _traffic(slo: Slo, alert: TrafficAlert, total: str) -> dict[str, Any]:
     """Return the monitor that alerts if the query `total` is zero or has no points."""
+    name = f"{alert.name}: {slo.key} has no traffic ({alert.severity}, {alert.within})"
+    query = f"sum(last_{alert.within}):{total} <= 0"
+    body = _build_alert(slo, alert.severity, name, query, traffic_message(slo, alert))
     # `default` evaluates a missing sum or count as 0: https://docs.datadoghq.com/monitors/guide/on_missing_data/
     # `default_zero()` has no effect on an empty window, and waiting for a full window would skip the evaluation.
-    options = {**_options(0), "on_missing_data": "default", "require_full_window": False}
-    return {
-        "type": "query alert",
-        "name": f"{alert.name}: {slo.key} has no traffic ({alert.severity}, {alert.within})",
-        "query": f"sum(last_{alert.within}):{total} <= 0",
-        "message": traffic_message(slo, alert),
-        **_routing(slo, alert.severity),
-        "options": options | ({"evaluation_delay": alert.delay_s} if alert.delay_s else {}),
-    }
+    body["options"] |= {"on_missing_data": "default", "require_full_window": False}
+    if alert.delay_s:
+        body["options"]["evaluation_delay"] = alert.delay_s
+    return body

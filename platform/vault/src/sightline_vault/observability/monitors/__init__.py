@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
 from sightline_vault.model.naming import Naming
@@ -10,17 +10,32 @@ from sightline_vault.observability.monitors.data import watch_audit, watch_lease
 from sightline_vault.observability.monitors.servers import watch_keys, watch_raft, watch_servers
 
 if TYPE_CHECKING:
+    from sightline_datadog.monitors import RunbookMonitor
     from sightline_vault.model.cluster import VaultClusterSpec
-    from sightline_vault.observability.monitors.watch import Watch
 
 
-def watches(spec: VaultClusterSpec) -> list[Watch]:
+def watches(spec: VaultClusterSpec) -> list[RunbookMonitor]:
     """Return all monitors of a cluster, sorted by key."""
     subjects = (watch_servers, watch_raft, watch_keys, watch_audit, watch_leases, watch_snapshots)
     scope = ",".join(Naming(spec).tags[:2])
-    return sorted((each for subject in subjects for each in subject(spec, scope)), key=lambda each: each.key)
+    return sorted(
+        (monitor for subject in subjects for monitor in subject(spec, scope)), key=lambda monitor: monitor.key
+    )
 
 
 def documents(spec: VaultClusterSpec) -> list[Document]:
     """Return the monitors as Datadog documents. Their keys start with the cluster's name."""
-    return [Document(Kind.MONITOR, f"{spec.name}-{each.key}", each.body(spec)) for each in watches(spec)]
+    return [
+        Document(Kind.MONITOR, f"{spec.name}-{monitor.key}", _build_body(spec, monitor)) for monitor in watches(spec)
+    ]
+
+
+def _build_body(spec: VaultClusterSpec, monitor: RunbookMonitor) -> dict[str, Any]:
+    names = Naming(spec)
+    return monitor.build_body(
+        f"{spec.name} ({spec.env})",
+        runbook_url=names.runbook(monitor.runbook),
+        notify=spec.alerts.page if monitor.page else spec.alerts.ticket,
+        tags=names.tags,
+        defaults={"include_tags": False},
+    )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_datadog.monitors import RunbookMonitor, build_check_query
 from sightline_vault.observability.audit.ship import BEHIND, DENIED, RAW, USED
 from sightline_vault.observability.collect import METRICS
 from sightline_vault.observability.metric_map import (
@@ -14,7 +15,6 @@ from sightline_vault.observability.metric_map import (
     SNAPSHOT_TAKEN,
     datadog_name,
 )
-from sightline_vault.observability.monitors.watch import Watch, check
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -24,11 +24,11 @@ if TYPE_CHECKING:
 _BEHIND = 64 << 20
 
 
-def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
+def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]:
     """Yield the monitors for audit devices: Vault refuses all requests if it cannot write to any of them."""
     used = spec.alerts.audit_used_percent
     request, response = (datadog_name(f"vault_audit_log_{each}_failure") for each in ("request", "response"))
-    yield Watch(
+    yield RunbookMonitor(
         "audit-blocked",
         "no audit device can write",
         f"sum(last_5m):sum:{request}.count{{{at}}}.as_count() + sum:{response}.count{{{at}}}.as_count() > 0",
@@ -37,16 +37,16 @@ def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
         page=True,
     )
     # If no audit device can write, Vault also refuses the request for the metric above.
-    yield Watch(
+    yield RunbookMonitor(
         "metrics-refused",
         "a server refuses to return metrics",
-        check(METRICS, at, 3),
+        build_check_query(METRICS, at, 3),
         "{{pod_name.name}} refuses to return metrics: no audit device can write, or the login or token is refused.",
         "audit-blocked",
         page=True,
     )
     if spec.software.product == "vault":
-        yield Watch(
+        yield RunbookMonitor(
             "audit-device",
             "an audit device failed",
             f"sum(last_5m):sum:{datadog_name('vault_audit_sink_failure')}.count{{{at}}}.as_count() > 0",
@@ -54,7 +54,7 @@ def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
             "audit-blocked",
             page=True,
         )
-    yield Watch(
+    yield RunbookMonitor(
         "audit-volume",
         "the audit volume is almost full",
         f"max(last_5m):max:{USED}{{{at}}} > {used}",
@@ -63,17 +63,16 @@ def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
         page=True,
         warning=used * 0.8,
         # Without a file, no shipper runs.
-        silent=any(device.kind == "file" for device in spec.audit),
+        alert_on_no_data=any(device.kind == "file" for device in spec.audit),
     )
-    yield Watch(
+    yield RunbookMonitor(
         "audit-behind",
         "audit events are not shipped",
         f"min(last_10m):max:{BEHIND}{{{at}}} > {_BEHIND}",
         "{{value}} bytes of audit events have not been shipped for 10 minutes.",
         "audit-blocked",
-        page=False,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "audit-raw",
         "an audit device writes unhashed tokens",
         f"sum(last_5m):sum:{RAW}{{{at}}}.as_count() > 0",
@@ -81,7 +80,7 @@ def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
         "denied-requests",
         page=True,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "denied",
         "many requests are denied",
         f"sum(last_5m):sum:{DENIED}{{{at}}}.as_count() > {spec.alerts.denied_in_5m}",
@@ -92,11 +91,11 @@ def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     )
 
 
-def watch_leases(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
+def watch_leases(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]:
     """Yield the monitors for leases and tokens: too many of them cause an outage."""
     limits = spec.alerts
     leases = f"max:{datadog_name('vault_expire_num_leases')}{{{at},is_leader:true}}"
-    yield Watch(
+    yield RunbookMonitor(
         "leases",
         "too many leases",
         f"avg(last_15m):{leases} > {limits.leases}",
@@ -105,31 +104,28 @@ def watch_leases(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
         page=True,
         warning=limits.leases * 0.7,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "lease-growth",
         "the number of leases grows fast",
         f"change(avg(last_15m),last_4h):{leases} > {limits.leases_in_4h}",
         "The number of leases has grown by {{value}} in 4 hours.",
         "lease-explosion",
-        page=False,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "token-growth",
         "many tokens are created",
         f"sum(last_4h):sum:{datadog_name('vault_token_creation')}.count{{{at}}}.as_count() > {limits.tokens_in_4h}",
         "{{value}} tokens were created in 4 hours.",
         "lease-explosion",
-        page=False,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "irrevocable-leases",
         "leases cannot be revoked",
         f"min(last_30m):max:{datadog_name('vault_expire_num_irrevocable_leases')}{{{at},is_leader:true}} > 0",
         "{{value}} leases cannot be revoked: their credentials are still valid.",
         "lease-explosion",
-        page=False,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "root-token",
         "a root token was created",
         f"sum(last_15m):sum:{datadog_name('vault_token_create_root')}.count{{{at}}}.as_count() > 0",
@@ -139,11 +135,11 @@ def watch_leases(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     )
 
 
-def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
+def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]:
     """Yield the monitors for failed and missing snapshots and restore drills."""
     # Two missed intervals. For a count, missing data is zero.
     window = 2 * spec.snapshots.recovery_point_minutes
-    yield Watch(
+    yield RunbookMonitor(
         "snapshot-missing",
         "no snapshot was taken",
         f"sum(last_{window}m):sum:{SNAPSHOT_TAKEN}{{{at}}}.as_count() < 1",
@@ -151,15 +147,14 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
         "snapshot-missing",
         page=True,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "snapshot-failed",
         "a snapshot failed",
         f"sum(last_30m):sum:{SNAPSHOT_FAILED}{{{at}}}.as_count() > 0",
         "{{value}} snapshots could not be taken, verified or stored.",
         "snapshot-missing",
-        page=False,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "drill-failed",
         "a restore drill failed",
         f"sum(last_1h):sum:{DRILL_FAILED}{{{at}}}.as_count() > 0",
@@ -169,19 +164,17 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[Watch]:
     )
     _, _, day, _, weekday = (each in {"*", "?"} for each in spec.snapshots.drill_schedule.split())
     period, said = ("2d", "2 days") if day and weekday else ("8d", "8 days") if day else ("1mo", "a month")
-    yield Watch(
+    yield RunbookMonitor(
         "drill-missing",
         "no successful restore drill",
         f"sum(last_{period}):sum:{DRILL_PASSED}{{{at}}}.as_count() < 1",
         f"No restore drill has passed for {said}.",
         "drill-failed",
-        page=False,
     )
-    yield Watch(
+    yield RunbookMonitor(
         "restore-slow",
         "a restore takes too long",
         f"max(last_1h):max:{DRILL_SECONDS}{{{at}}} > {spec.snapshots.recovery_time_s}",
         f"The last restore drill took {{{{value}}}} s, but the objective is {spec.snapshots.recovery_time_s}.",
         "drill-failed",
-        page=False,
     )
