@@ -94,7 +94,7 @@ def test_no_history_is_exit_3_and_says_of_whom(tmp_path: Path, file: Path, capsy
     until = dt.datetime.fromtimestamp(NOON, dt.UTC)
     command = ["slo", "backtest", str(file), "--history", str(history), "--days", "1", "--until", str(NOON)]
     assert run(command) == 3
-    period = f"{until - dt.timedelta(days=1):%Y-%m-%d %H:%MZ} to {until:%Y-%m-%d %H:%MZ}"
+    period = f"{until - dt.timedelta(days=1):%Y-%m-%d %H:%M UTC} to {until:%Y-%m-%d %H:%M UTC}"
     assert f"no history for pay-success (datadog): {history} has no data from {period}" in capsys.readouterr().err
 
 

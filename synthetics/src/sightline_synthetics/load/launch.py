@@ -134,6 +134,13 @@ def require_reachable(target: str) -> None:
     client.stream("GET", target)[1].close()
 
 
+def describe_target(target: str) -> str:
+    """Return a target without anything that could be its login. Its query stays, as baselines compare it."""
+    target = remove_login(target)
+    # A space would end the URL, as it does in a message.
+    return mask_logins("%20".join(target.split())) if "@" in target else target
+
+
 def require_listening(target: str) -> None:
     """Check that an HTTP target accepts connections. No request is sent: certificates and paths are the locustfile's.
 
@@ -146,7 +153,7 @@ def require_listening(target: str) -> None:
             address = (parts.hostname or "", parts.port or (443 if parts.scheme == "https" else 80))
             socket.create_connection(address, timeout=5).close()
     except (OSError, ValueError) as error:
-        where = mask_logins(remove_login(target))
+        where = describe_target(target)
         raise SightlineError("no response from the target", where=where, why=str(error), help=_UNREACHABLE) from error
 
 

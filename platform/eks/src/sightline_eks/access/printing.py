@@ -6,7 +6,6 @@ import textwrap
 from typing import TYPE_CHECKING
 
 from sightline_core.outputs import markdown
-from sightline_core.outputs.markdown import code
 from sightline_eks.access.entries import PREFIX
 from sightline_eks.access.escalations import ESCALATIONS
 from sightline_eks.access.resources import READ, split
@@ -89,5 +88,5 @@ def _make_table(title: str, head: Sequence[str], rows: Sequence[Iterable[str]]) 
 
 
 def _quote(text: str) -> str:
-    """Return a code span for a cell. In a table, a bar ends the cell even there."""
-    return code(text, _LONGEST)
+    """Return a code span for a cell."""
+    return markdown.code(text, _LONGEST)

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 from locust.runners import STATE_MISSING, MasterRunner
 
-from sightline_core.outputs.urls import mask_logins, remove_login
 from sightline_synthetics.load.baseline import read_baseline
 from sightline_synthetics.load.in_locust import FINISH, SHARE, START
+from sightline_synthetics.load.launch import describe_target
 from sightline_synthetics.load.tally import Tally
 from sightline_synthetics.load.verdict import Run, Worker, find_clear_failure
 
@@ -54,7 +54,7 @@ class Controller:
         self._nonce = secrets.token_hex(4)
         environment = runner.environment
         hosts = [environment.host] if environment.host else [each.host for each in environment.user_classes]
-        self._targets = sorted({mask_logins(remove_login(str(host))) for host in hosts if host})
+        self._targets = sorted({describe_target(str(host)) for host in hosts if host})
         self._objectives = objectives
         self._baseline = read_baseline(settings, users, ", ".join(self._targets)) if settings.baseline else None
         self._aborted, self._next_look = "", settings.abort_after

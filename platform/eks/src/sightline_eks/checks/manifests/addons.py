@@ -86,7 +86,7 @@ def check_storage(env: Rendered) -> Iterator[Finding]:
     wanted = {
         "provisioner": fixed_settings.VOLUME_PROVISIONER,
         "parameters.encrypted": "true",
-        "reclaimPolicy": one_of("Retain", *["Delete"] * (not summary.production)),
+        "reclaimPolicy": one_of("Retain") if summary.production else one_of("Retain", "Delete"),
         "volumeBindingMode": fixed_settings.VOLUME_BINDING_MODE,
     }
     for storage_class in env.of("StorageClass"):
@@ -153,7 +153,7 @@ def check_controllers(env: Rendered) -> Iterator[Finding]:
             "domainFilters": [summary.dns_zone],
             "txtOwnerId": summary.stack,
             "registry": one_of(None, "txt"),
-            "policy": one_of("upsert-only", "create-only", *["sync"] * (not summary.production)),
+            "policy": one_of("upsert-only", "create-only", *([] if summary.production else ["sync"])),
         },
         "metrics-server": {"apiService.insecureSkipTLSVerify": False},
         "karpenter": {"settings.clusterName": summary.name, "settings.interruptionQueue": f"{summary.stack}-karpenter"},

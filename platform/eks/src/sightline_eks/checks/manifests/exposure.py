@@ -100,9 +100,13 @@ def _check_ingress(ingress: Node, summary: Summary) -> Iterator[Finding]:
             node.value is None or node.text.startswith(("ELBSecurityPolicy-TLS13-1-2", "ELBSecurityPolicy-TLS13-1-3"))
         ),
     )
+    schemes, groups = ["internal"], [f"{summary.stack}-ingress"]
+    if public:
+        schemes.append("internet-facing")
+        groups.append(f"{summary.stack}-ingress-public")
     wanted = {
-        "scheme": one_of(None, "internal", *["internet-facing"] * public),
-        "security-groups": one_of(f"{summary.stack}-ingress", *[f"{summary.stack}-ingress-public"] * public),
+        "scheme": one_of(None, *schemes),
+        "security-groups": one_of(*groups),
         "ssl-redirect": "443",
         "listen-ports": Want("a list with HTTPS on 443", lambda node: '"HTTPS":443' in node.text.replace(" ", "")),
         "ssl-policy": modern,
@@ -156,4 +160,5 @@ def check_webhooks(env: Rendered) -> Iterator[Finding]:
             ports = {
                 each.port for each in summary.webhooks if each.pods.namespace == summary.components[name].namespace
             }
-            yield from expect(env.values[name][path], one_of(*sorted(ports), *[None] * (default in ports)))
+            unset = [None] if default in ports else []
+            yield from expect(env.values[name][path], one_of(*sorted(ports), *unset))

@@ -103,7 +103,9 @@ def check_sources(env: Rendered) -> Iterator[Finding]:
     for each in env.of("Application"):
         name, spec = each["metadata.name"].text, each["spec"]
         target, component = (summary.hub, ROOT) if name == ROOT else (name.removesuffix(f"-{PROJECTS}"), PROJECTS)
-        revisions = [summary.revisions.get(target), *["HEAD"] * (name == ROOT)]
+        revisions = [summary.revisions.get(target)]
+        if name == ROOT:
+            revisions.append("HEAD")
         source = {"repoURL": summary.repository, "path": f"{summary.path}/{target}/kubernetes/{component}/manifests"}
         yield from _compare(spec["source"], source | {"targetRevision": one_of(*revisions)})
         destination = {"name": IN_CLUSTER, "namespace": NAMESPACE}

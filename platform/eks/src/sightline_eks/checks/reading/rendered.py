@@ -157,7 +157,8 @@ def _compare_files(files: Files, summary: Summary, declared: Node) -> Iterator[D
     expected = {path: declared.child(DIGESTS, path) for path in summary.digests or ()}
     expected |= {f"{own}/{each}": declared["name"] for each in (SUMMARY, TEMPLATE, FLOWS)}
     for name, part in summary.components.items():
-        paths = ["values.yaml"] * bool(part.chart) + [f"manifests/{each}" for each in part.manifests]
+        paths = ["values.yaml"] if part.chart else []
+        paths += [f"manifests/{each}" for each in part.manifests]
         paths = [*(f"{own}/kubernetes/{name}/{each}" for each in paths), *part.files]
         expected |= dict.fromkeys(paths, declared.child("components", name))
     for path in sorted(expected.keys() - files.texts.keys() - files.unreadable.keys()):
