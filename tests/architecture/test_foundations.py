@@ -9,6 +9,8 @@ ROOT = Path(__file__).resolve().parents[2]
 
 # What to use: a regular expression that marks a copy, and the modules that may match it.
 FOUNDATIONS = {
+    "dump_junit": (r'Element\([^)]*"test(suite|case)|</test(suite|case)', {"sightline_core.outputs.junit"}),
+    "the GitHub client": (r"application/vnd\.github|X-GitHub-Api-Version", {"sightline_datadog.forge.github"}),
     "run_program": (
         r"subprocess\.(run|call|check_\w+|get\w*output)\b|from subprocess import|os\.(system|popen)\(",
         {

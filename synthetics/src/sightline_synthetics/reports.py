@@ -6,12 +6,11 @@ import sys
 from collections import Counter
 from pathlib import Path
 from typing import TYPE_CHECKING
-from xml.etree import ElementTree as ET
 
 from sightline_core.counts import count_of
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
-from sightline_core.formats.junit import replace_invalid
 from sightline_core.outputs import shell
+from sightline_core.outputs.junit import JunitCase, JunitProblem, dump_junit
 from sightline_core.outputs.log import visible
 from sightline_synthetics import codes
 from sightline_synthetics.results import Cause
@@ -92,30 +91,23 @@ def describe_run(check: Check, result: RunResult) -> Diagnostic | None:
 
 def render_junit(results: Sequence[RunResult], findings: Sequence[Diagnostic]) -> str:
     """Return a test case for each run, error in a file and omission. Only the target's faults are failures."""
-    suite = ET.Element("testsuite", name="journeys")
+    cases = []
     numbers = Counter[str]()
     for result in results:
         numbers[result.journey] += 1
         number = numbers[result.journey]
         name = result.journey if number == 1 else f"{result.journey} ({number})"
-        case = ET.SubElement(
-            suite, "testcase", classname=result.kind, name=name, time=f"{result.duration_ms / 1000:.3f}"
-        )
+        problem = None
         if result.cause in _JUNIT:
             message = (result.error or "").partition("\n")[0]
-            problem = ET.SubElement(case, _JUNIT[result.outcome], type=result.reason or result.outcome, message=message)
-            problem.text = format_result(result)
+            reason = result.reason or result.outcome
+            problem = JunitProblem(_JUNIT[result.outcome], reason, message, format_result(result))
         # Jenkins and GitLab show the files that are named in this way.
         attached = [f"[[ATTACHMENT|{Path(path)}]]" for path in result.evidence.values()]
-        ET.SubElement(case, "system-out").text = "\n".join([*map(format_step, result.steps), *attached])
+        output = "\n".join([*map(format_step, result.steps), *attached])
+        cases.append(JunitCase(result.kind, name, problem, output, result.duration_ms / 1000))
     for finding in findings:
         if finding.is_error or finding.code == codes.LEFT_OUT:
-            case = ET.SubElement(suite, "testcase", classname="file", name=str(finding.span or finding.code))
-            ET.SubElement(case, "error" if finding.is_error else "skipped", type=finding.code, message=finding.message)
-    totals = {"tests": "testcase", "failures": "testcase/failure", "errors": "testcase/error"}
-    attributes = {name: str(len(suite.findall(path))) for name, path in totals.items()}
-    suite.attrib |= attributes
-    root = ET.Element("testsuites", attributes, name="sightline journeys run")
-    root.append(suite)
-    ET.indent(root)
-    return f'<?xml version="1.0" encoding="UTF-8"?>\n{replace_invalid(ET.tostring(root, "unicode"))}\n'
+            problem = JunitProblem("error" if finding.is_error else "skipped", finding.code, finding.message)
+            cases.append(JunitCase("file", str(finding.span or finding.code), problem))
+    return dump_junit("sightline journeys run", [("journeys", cases)])

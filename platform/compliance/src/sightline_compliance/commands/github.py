@@ -41,7 +41,7 @@ def command(out: Path, file: Path, *, as_json: bool) -> int:
     live = replace(require(development.github, "development.github"), responses="")
     project = Project(configuration.root, _options.read_clock(), os.environ, replace(development, github=live))
     responses, refused = project.once(connect), {}
-    with closing(responses.http):
+    with closing(responses):
         Repository(project).get()
         for check in (each for module in (access, alerts, branches) for each in list_checks(module)):
             try:

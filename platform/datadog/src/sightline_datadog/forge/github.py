@@ -67,11 +67,26 @@ def resolve(environ: Mapping[str, str], repository: str | None = None) -> Place:
 
 
 class GitHub:
-    """A client for one repository."""
+    """A client for one repository. `environment_proxy` is that of `HttpClient`."""
 
-    def __init__(self, place: Place) -> None:
+    def __init__(self, place: Place, *, environment_proxy: bool = False) -> None:
         self._place = place
-        self._http = HttpClient("GitHub", timeout_s=TIMEOUT_S, retry=_RETRY)
+        self._http = HttpClient("GitHub", timeout_s=TIMEOUT_S, retry=_RETRY, environment_proxy=environment_proxy)
+
+    def send(self, method: str, path: str, body: object = None) -> Response:
+        """Send a request to any path of the API, and return the response whatever its status.
+
+        Raises:
+            SightlineError: there was no response.
+        """
+        headers = {
+            "Accept": "application/vnd.github+json",
+            "Authorization": f"Bearer {self._place.token}",
+            "User-Agent": "sightline",
+            "X-GitHub-Api-Version": _VERSION,
+        }
+        data = None if body is None else json.dumps(body).encode()
+        return self._http.request(method, self._place.api + path, body=data, headers=headers)
 
     def request(self, method: str, path: str, body: object = None) -> Any:
         """Send a request to `/repos/OWNER/NAME` + `path`, and return the decoded JSON of the response.
@@ -79,7 +94,7 @@ class GitHub:
         Raises:
             SightlineError: there was no response, or an error or a redirect.
         """
-        return self._send(method, path, body)[0]
+        return self._request_json(method, path, body)[0]
 
     def pages(self, path: str) -> Iterator[dict[str, Any]]:
         """Yield the entries of all pages of a list; `path` must contain a query.
@@ -89,22 +104,20 @@ class GitHub:
         """
         number, more = 1, True
         while more:
-            found, headers = self._send("GET", f"{path}&per_page={PAGE}&page={number}", None)
+            found, headers = self._request_json("GET", f"{path}&per_page={PAGE}&page={number}", None)
             yield from found
             number += 1
             # The link itself is not followed, because it could lead to another host.
             more = bool(found) and 'rel="next"' in headers.get("link", "")
 
-    def _send(self, method: str, path: str, body: object) -> tuple[Any, Mapping[str, str]]:
-        where = f"{self._place.api}/repos/{self._place.repository}{path}"
-        headers = {
-            "Accept": "application/vnd.github+json",
-            "Authorization": f"Bearer {self._place.token}",
-            "User-Agent": "sightline",
-            "X-GitHub-Api-Version": _VERSION,
-        }
-        data = None if body is None else json.dumps(body).encode()
-        answer = self._http.request(method, where, body=data, headers=headers)
+    def close(self) -> None:
+        """Close the connections."""
+        self._http.close()
+
+    def _request_json(self, method: str, path: str, body: object) -> tuple[Any, Mapping[str, str]]:
+        path = f"/repos/{self._place.repository}{path}"
+        where = self._place.api + path
+        answer = self.send(method, path, body)
         if answer.ok:
             try:
                 return (answer.json() if answer.data else None), answer.headers

@@ -11,8 +11,7 @@ from sightline_compliance.collecting.development.freshness import check_time
 from sightline_compliance.collecting.development.inputs import parse_time, read_json
 from sightline_compliance.project.model import require
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient, RetryPolicy
-from sightline_datadog.forge.github import PAGE, TIMEOUT_S, resolve
+from sightline_datadog.forge.github import PAGE, GitHub, resolve
 from sightline_signing.unverified import pick, pick_text
 
 if TYPE_CHECKING:
@@ -20,11 +19,9 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from sightline_compliance.project.model import Project
-    from sightline_datadog.forge.github import Place
 
 VERSION = "sightline/github-responses/v1"
 _MOST_PAGES = 100
-_RETRY = RetryPolicy(attempts=4, first_s=0.5, statuses=frozenset({502, 503, 504}), methods=frozenset({"GET"}))
 _NEXT = re.compile(r'<[^>?]*\?([^>#]*)>;\s*rel="next"')
 _KEPT = """
     actor_id actor_type admin allow_deletions allow_force_pushes apps author_association base branch_policies
@@ -53,15 +50,12 @@ class RefusedError(SightlineError):
 
 @dataclass(slots=True)
 class Responses:
-    """The responses of a run by path, as `{status, body, next}`. Without a `place` there are only saved ones."""
+    """The responses of a run by path, as `{status, body, next}`. Without a `client` there are only saved ones."""
 
     repository: str
     time: datetime
-    place: Place | None
+    client: GitHub | None
     known: dict[str, Any] = field(default_factory=dict)
-    http: HttpClient = field(
-        default_factory=lambda: HttpClient("GitHub", timeout_s=TIMEOUT_S, retry=_RETRY, environment_proxy=True)
-    )
 
     def find(self, path: str) -> Any:
         """Return the response for a path; GitHub is asked once.
@@ -70,20 +64,23 @@ class Responses:
             SightlineError: There is none, or the token is invalid or over its rate limit.
         """
         if path not in self.known:
-            if self.place is None:
+            if self.client is None:
                 raise SightlineError("no saved response", where=path, help="run `sightline compliance github` again")
-            self.known[path] = self._request(self.place, path)
+            self.known[path] = self._request(self.client, path)
         return self.known[path]
+
+    def close(self) -> None:
+        """Close the connections to GitHub."""
+        if self.client:
+            self.client.close()
 
     def dump(self) -> str:
         """Return the file that `development.github.responses` names."""
         head = {"version": VERSION, "repository": self.repository, "time": self.time.isoformat()}
         return json.dumps({**head, "responses": self.known}, indent=1) + "\n"
 
-    def _request(self, place: Place, path: str) -> dict[str, Any]:
-        headers = {"Accept": "application/vnd.github+json", "Authorization": f"Bearer {place.token}"}
-        headers |= {"User-Agent": "sightline", "X-GitHub-Api-Version": "2022-11-28"}
-        answer = self.http.request("GET", place.api + path, headers=headers)
+    def _request(self, client: GitHub, path: str) -> dict[str, Any]:
+        answer = client.send("GET", path)
         limited = answer.headers.get("x-ratelimit-remaining") == "0" or "retry-after" in answer.headers
         if not answer.ok and (limited or answer.status not in {403, 404, 409, 422}):
             fix = "try again later" if limited else "check GITHUB_TOKEN, GITHUB_API_URL and the repository's name"
@@ -119,7 +116,8 @@ def connect(project: Project) -> Responses:
     """
     settings = require(project.development.github, "development.github")
     if not (name := settings.responses):
-        return Responses(settings.repository, project.now, resolve(project.environ, settings.repository))
+        client = GitHub(resolve(project.environ, settings.repository), environment_proxy=True)
+        return Responses(settings.repository, project.now, client)
     saved, fix = read_json(project, name), "write it with `sightline compliance github`"
     time, known = parse_time(pick(saved, "time")), pick(saved, "responses")
     if pick(saved, "version") != VERSION or time is None or not isinstance(known, dict):
@@ -142,7 +140,7 @@ class Repository:
         self._project, self._responses = project, project.once(connect)
         self.time = self._responses.time
         self.label = self.settings.repository
-        if self._responses.place is None:
+        if self._responses.client is None:
             self.label += f" (responses saved on {self.time:%Y-%m-%d})"
 
     def get(self, path: str = "") -> Any:
@@ -176,7 +174,7 @@ class Repository:
     def _find(self, path: str) -> Any:
         path = path if path.startswith("/") else f"/repos/{self.settings.repository}/{path}".rstrip("/")
         response = self._responses.find(path)
-        if self._responses.place:
+        if self._responses.client:
             # One subject for all responses that a check read: there can be thousands.
             name = f"GitHub's responses about {self.settings.repository}"
             self._project.record(name, json.dumps([self._project.inputs.get(name), path, response]).encode())
