@@ -1,4 +1,4 @@
-# For the repositories of others: pre-commit installs this revision into an environment of its own.
+# Hooks for other repositories: pre-commit installs this revision into its own environment.
 - id: sightline-slo-validate
   name: sightline slo validate
   description: Read and check SLO specs.
@@ -7,5 +7,5 @@
   language_version: python3
   files: (^|/)slos?/.*\.ya?ml$
   types: [yaml]
-  # A key that stands in two files is seen only where one process reads both.
+  # One process must read all files to find duplicate keys.
   require_serial: true

@@ -1,4 +1,4 @@
-# Two commands matter: `make demo` and `make test`. Both install what they need.
+# Start with `make demo` or `make test`. Both install what they need.
 .DEFAULT_GOAL := help
 SHELL := /bin/sh
 PY := .venv/bin/python
@@ -7,7 +7,7 @@ PACKAGES := $(wildcard platform/*/src services/*/src) slo/src synthetics/src das
 SOURCES := platform slo synthetics dashboards services tests benchmarks
 ARGS ?=
 BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
-# What `make tools` built is found before an older one of the machine.
+# Prefer the programs of `make tools` to the system's.
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 # Without cached bytecode, every process that a test starts compiles its imports again.
 unexport PYTHONDONTWRITEBYTECODE
@@ -17,7 +17,7 @@ QUICK := $(PY) -m pytest -m "not slow" --hypothesis-profile quick -q -rsfE
 
 .PHONY: help demo test test-all pytest test-slow test-long test-platform test-platform-next test-signing test-signing-short test-release test-kubernetes test-containers test-promtool test-isolated lint format docs types install browser tools lock update bench images release compose-test clean
 
-help: # lists the targets whose comment has two signs
+help: # list the main targets: those whose comment starts with a double hash
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' Makefile
 
 demo: install browser ## run the shop, break it, and show the alert and its cause (ARGS="--no-quick", "--telemetry otel", …)
@@ -33,14 +33,14 @@ pytest: install browser # one step of .ci/run or test-all; pytest exits with 5 i
 	@$(BROWSER) $(if $(OFFLINE),.make/offline) $(CLEAN) $(PY) -m pytest -m "$(MARKERS)" -q -rsfE --durations=10 $(ARGS) \
 		$(if $(MAY_BE_EMPTY),|| [ $$? -eq 5 ])
 
-test-slow: install browser # what takes longer: real processes end to end
+test-slow: install browser # the slow and the end-to-end tests
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "slow and not long and not e2e and not real_servers" -n 2 -q -rs --durations=10 $(ARGS)
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "e2e and not (real_servers or long)" -q -rs --durations=10 $(ARGS)
 
 test-long: install browser # the long forms of slow tests (minutes each)
 	@$(BROWSER) $(CLEAN) $(PY) -m pytest -m "long" -n 2 -q -rs --durations=10 $(ARGS)
 
-test-platform: install # against real servers (Vault, kube-apiserver, helm, …), where `make tools` has built them
+test-platform: install # against real servers (Vault, kube-apiserver, helm, …), after `make tools`
 	@$(CLEAN) $(PY) -m pytest -m "real_servers and not long" --ignore tests/signing -q -rs --durations=10 $(ARGS)
 
 test-platform-next: install # the tests of Vault against the newer Vault of `make tools`
@@ -51,7 +51,7 @@ test-signing: install # all tests of signing: a private Sigstore, Vault, KMS and
 	@.make/tools
 	@.make/offline $(CLEAN) $(PY) -m pytest -q -rs --durations=10 $(or $(ARGS),tests/signing)
 
-test-signing-short: install # those of them with real servers that take seconds, where `make tools` has built the servers
+test-signing-short: install # the short signing tests with real servers, after `make tools`
 	@.make/offline $(CLEAN) $(PY) -m pytest -m "real_servers and not long" -q -rs --durations=10 $(or $(ARGS),tests/signing)
 
 test-release: install # build the release twice, then sign, verify and install it (root, Docker, minutes)
@@ -60,7 +60,7 @@ test-release: install # build the release twice, then sign, verify and install i
 test-kubernetes: install # install Vault in a Kubernetes with real kubelets (root, minutes; see CONTRIBUTING.md)
 	@$(CLEAN) $(PY) -m pytest tests/vault/kubernetes/test_installation.py -q -rs --durations=10 $(ARGS)
 
-test-containers: install # PostgreSQL, Redis, Datadog's test agent and a collector in containers, where a Docker engine is
+test-containers: install # PostgreSQL, Redis, Datadog's test agent and a collector in containers (needs Docker)
 	@$(CLEAN) .make/test-containers $(ARGS)
 
 test-promtool: install # the rules of each kind of SLI, and every exported test of the shop's SLOs, by promtool (minutes)
@@ -68,7 +68,7 @@ test-promtool: install # the rules of each kind of SLI, and every exported test 
 	@$(CLEAN) $(PY) -m pytest tests/slo/promtool -q -rs
 	@$(CLEAN) .venv/bin/sightline slo test slo/specs/shop --promtool $(ARGS)
 
-test-isolated: install browser # the tests of each extra in an environment that holds no other
+test-isolated: install browser # the tests of each extra in an environment with only that extra
 	@$(BROWSER) $(CLEAN) $(PY) .make/isolated $(ARGS)
 
 lint: install ## ruff, mypy, import-linter, deptry
@@ -88,7 +88,7 @@ format: install ## format the code, and apply the fixes of ruff
 docs: install ## build the manual as a site, strictly (ARGS=serve shows it)
 	@$(PY) .make/docs $(ARGS)
 
-install: .venv/.installed # the virtual environment; the console's bundle, where its source was changed
+install: .venv/.installed # create the virtual environment, and rebuild the console if its source has changed
 	@$(PY) .make/console
 
 .venv/.installed: requirements.lock pyproject.toml .make/python
@@ -101,10 +101,10 @@ browser: install # find or install a Chromium
 tools: ## install the servers and checkers that tests use (ARGS="vault helm", or ARGS=--ci for those of .ci/run)
 	@.make/tools $(ARGS)
 
-lock: install # resolve the dependencies anew
+lock: install # upgrade the locked dependencies
 	@.make/lock --upgrade
 
-update: install browser # write the golden files anew; those of extended tests only with ARGS (ARGS=tests/eks)
+update: install browser # rewrite the golden files; those of extended tests only with ARGS (ARGS=tests/eks)
 	@SIGHTLINE_UPDATE_GOLDEN=1 $(BROWSER) $(CLEAN) $(PY) -m pytest -q -m "not (e2e or real_servers$(if $(ARGS),, or extended))" $(ARGS)
 
 bench: install ## the benchmarks, one table each
@@ -116,7 +116,7 @@ images: # build the container images (ARGS="vault-helper --registry registry.exa
 release: install # build the release of this commit in dist/ (ARGS="build", "sbom", "sign", or --help)
 	@$(CLEAN) $(PY) .make/release $(ARGS)
 
-compose-test: install # start the shop in containers and see an SLO with data, where a Docker engine is
+compose-test: install # start the shop in containers and check that an SLO gets data (needs Docker)
 	@$(CLEAN) .make/compose-test
 
 clean: ## remove what make built

@@ -1,4 +1,4 @@
-# The same shop in containers: six services from one Dockerfile, PostgreSQL, Redis and the local backend,
+# The sample shop in containers: six services from one Dockerfile, PostgreSQL, Redis and the local backend,
 # with SLOs, a dashboard and customers. See docs/start/compose.md.
 #
 #   docker-compose up --build                      the console is at http://127.0.0.1:4280 (key: local), the shop at :4300
@@ -6,8 +6,8 @@
 #   docker-compose --env-file services/collector.env --profile otel up       to the local backend, by a collector
 #   docker-compose --profile journeys up --build                             with the shop's journeys, around the clock
 #
-# Every port is published on loopback only. The agent protocols have no keys, so the backend opens them with an explicit
-# flag, on the network that only these containers share.
+# Ports are published on loopback only. The agent protocols have no authentication, so the backend needs an explicit flag
+# to serve them on the containers' private network.
 
 x-service: &service
   restart: unless-stopped
@@ -189,7 +189,7 @@ services:
       - ./services/postgres-init.sql:/docker-entrypoint-initdb.d/init.sql:ro
       - postgres:/var/lib/postgresql/data
     healthcheck:
-      # By TCP: while the databases are made, the server answers on its socket alone, and then starts again.
+      # Check over TCP: during initialisation, the server listens only on its Unix socket, and then restarts.
       test: ["CMD", "pg_isready", "-h", "127.0.0.1", "-U", "shop", "-d", "storefront"]
       interval: 5s
       timeout: 3s

@@ -7,7 +7,7 @@ network_saved=""
 save_network() {
     for rules in $firewalls; do
         "$rules-save" >"$work/$rules" 2>/dev/null || true
-        # What is not there yet is restored as empty.
+        # Add the missing tables, so that restoring empties them.
         grep -q '^\*filter' "$work/$rules" || printf '*filter\n:FORWARD ACCEPT [0:0]\nCOMMIT\n' >>"$work/$rules"
         grep -q '^\*nat' "$work/$rules" || printf '*nat\nCOMMIT\n' >>"$work/$rules"
         grep -q '^\*raw' "$work/$rules" || printf '*raw\nCOMMIT\n' >>"$work/$rules"
@@ -23,7 +23,7 @@ restore_network() {
     sysctl -q -w "net.ipv4.ip_forward=$forwarding" || true
 }
 
-# Use the engine that answers; as root with dockerd installed, start a private one. Without either, exit with 3.
+# Use the running engine; as root with dockerd installed, start a private one. Without either, exit with 3.
 # After `start_engine host`, containers need `--network host`, and a private engine leaves the firewall alone.
 start_engine() {
     if docker info >/dev/null 2>&1; then return; fi
@@ -65,7 +65,7 @@ stop_engine() {
 
 pull_image() { [ -z "${SIGHTLINE_DEBOOTSTRAP:-}" ] && docker pull --quiet "$1" >/dev/null 2>&1; }
 
-# A mirror behind a private certificate: a build needs the bundle that this machine's own clients use.
+# If a mirror has a private CA, builds need the host's CA bundle.
 copy_ca_bundle() {
     bundle=${PIP_CERT:-${SSL_CERT_FILE:-}}
     if [ -n "$bundle" ] && [ -f "$bundle" ]; then mkdir -p .docker && cp "$bundle" .docker/ca-bundle.crt; fi

@@ -9,7 +9,7 @@ FROM ${BASE_IMAGE} AS build
 COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
-# uv's own metadata has the time of the installation.
+# uv's installer metadata has a timestamp, which would make every build different.
 ENV UV_NO_INSTALLER_METADATA=1
 ARG EXTRAS="otel ddtrace postgres"
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.

@@ -9,7 +9,7 @@ FROM ${BASE_IMAGE} AS build
 COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
-# uv's own metadata has the time of the installation.
+# uv's installer metadata has a timestamp, which would make every build different.
 ENV UV_NO_INSTALLER_METADATA=1
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
@@ -44,7 +44,7 @@ ENV PATH=/opt/venv/bin:$PATH \
     SIGHTLINE_CHROMIUM=/usr/bin/chromium-headless-shell \
     SIGHTLINE_JOURNEYS=/journeys \
     SIGHTLINE_JOURNEYS_STATE=/state
-# A number, so that Kubernetes can see that it is not root.
+# A numeric ID, so that Kubernetes can verify runAsNonRoot.
 USER 10001
 VOLUME /state
 ENTRYPOINT ["tini", "--", "sightline", "journeys"]

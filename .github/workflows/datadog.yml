@@ -1,6 +1,6 @@
 name: datadog
-# What is in Datadog is what main says: SLOs with their alerts and gates, and dashboards. A pull request, a fork's or not, is
-# planned against what the last push kept, on the branch `datadog-snapshot`: it sees no key. Drift is looked for on work days.
+# Pushes SLOs, their alerts and gates, and dashboards from main to Datadog, and checks for drift on weekdays.
+# Pull requests get no keys: they are planned against the snapshot of the last push, on the branch `datadog-snapshot`.
 on:
   pull_request:
     paths: ["slo/**", "dashboards/**", "platform/core/**", "platform/datadog/**", "platform/project/**", "requirements.lock", ".sightline.yaml", ".github/workflows/datadog.yml"]
@@ -11,7 +11,7 @@ on:
     - cron: "17 6 * * 1-5"
   workflow_dispatch:
 permissions: {}
-# A push is never cut off: the next one waits for it. Drift has a queue of its own: of several that wait, GitHub keeps one.
+# A push is never cancelled; the next one waits. Drift checks have their own group, as GitHub keeps one pending run per group.
 concurrency:
   group: datadog-${{ github.event_name == 'pull_request' && github.ref || github.event_name }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      # There is none before the first push.
+      # The branch does not exist before the first push.
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         continue-on-error: true
         with:
@@ -35,7 +35,7 @@ jobs:
           persist-credentials: false
       - run: make --no-print-directory .venv/.installed
       - run: .venv/bin/sightline check
-      # The log has the whole plan; what is wrong with it fails the job, what it changes does not.
+      # The log has the full plan. Errors fail the job; changes do not.
       - if: hashFiles('kept/snapshot.json') != ''
         run: |
           code=0
@@ -52,7 +52,7 @@ jobs:
             plan.md
             plan.xml
   comment:
-    # A fork's token may not write: its plan stands in the summary of the job above alone.
+    # A fork's token is read-only, so its plan is only in the summary of the job above.
     if: ${{ !cancelled() && github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name == github.repository }}
     needs: plan
     runs-on: ubuntu-24.04
@@ -88,7 +88,7 @@ jobs:
           persist-credentials: false
       - run: make --no-print-directory .venv/.installed
       - run: .venv/bin/sightline check
-      # What is applied is what the log shows: a saved plan is refused where anything moved since.
+      # Apply the plan that the log shows. A saved plan is refused if its objects have changed since.
       - run: |
           .venv/bin/sightline plan --project shop --allow-changes --out plan.json
           .venv/bin/sightline datadog apply plan.json --yes
@@ -112,7 +112,7 @@ jobs:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           name: snapshot
-      # A branch of one commit and one file: nobody's history, and no file of main's.
+      # An orphan branch with one commit, which holds only the snapshot.
       - run: |
           file=$(git hash-object -w snapshot.json)
           tree=$(printf '100644 blob %s\tsnapshot.json\n' "$file" | git mktree)
@@ -150,7 +150,7 @@ jobs:
           name: drift
           path: drift.md
   issue:
-    # No answer (2) is no news of drift: the job above has failed, and the issue stays as it is.
+    # Exit code 2 is an error, not drift: the job above has failed, and the issue is left unchanged.
     if: ${{ !cancelled() && (needs.drift.outputs.code == '0' || needs.drift.outputs.code == '1') }}
     needs: drift
     runs-on: ubuntu-24.04

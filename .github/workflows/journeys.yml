@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 20
     permissions:
       contents: read
-    # On the job, so that the statuses of other deployments do not displace a run that waits.
+    # Set on the job, so that status events of other deployments do not cancel a pending run.
     concurrency:
       group: journeys-staging
     steps:

@@ -75,7 +75,7 @@ jobs:
     permissions:
       contents: read
     outputs:
-      # A later job could replace an artifact, but not this. Both copies must give the same value.
+      # A later job could replace an artifact, but not a job's output. Both builds must give the same value.
       manifest: ${{ steps.build.outputs.manifest }}
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0

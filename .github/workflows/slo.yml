@@ -1,7 +1,7 @@
 name: slo
-# Validate and comment on a pull request; datadog.yml pushes from main. No pull request has keys, and none is needed: what
-# merging changes is compiled from both revisions here. A fork's token may not write, so its plan stands in the job's
-# summary alone.
+# Validates SLOs and comments on the pull request; datadog.yml pushes from main.
+# No keys are needed, because the changes are found by compiling both revisions.
+# A fork's token is read-only, so its plan is only in the job's summary.
 on:
   pull_request:
     paths: ["slo/**", "dashboards/**", "platform/core/**", "platform/datadog/**", "requirements.lock", ".github/workflows/slo.yml"]
@@ -40,7 +40,7 @@ jobs:
           persist-credentials: false
           fetch-depth: 0
       - run: make --no-print-directory .venv/.installed
-      # A history of what was measured, kept by whoever measures, makes the comment say what would have paged.
+      # If the repository has a history of the SLIs, the comment also shows which alerts would have paged.
       - if: hashFiles('slo/history.parquet') != ''
         run: .venv/bin/sightline slo backtest slo/specs --history slo/history.parquet --against "origin/$BASE" --json > backtest.json
         env:

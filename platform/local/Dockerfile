@@ -6,7 +6,7 @@ FROM ${BASE_IMAGE} AS build
 COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE README.md pyproject.toml requirements.lock /build/
 WORKDIR /build
-# uv's own metadata has the time of the installation.
+# uv's installer metadata has a timestamp, which would make every build different.
 ENV UV_NO_INSTALLER_METADATA=1
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
     && python3 -m venv --without-pip /opt/venv && python3 -m venv tools \
@@ -33,7 +33,7 @@ ENV PATH=/opt/venv/bin:$PATH PYTHONUNBUFFERED=1
 USER sightline
 VOLUME /data
 EXPOSE 4280 8126 4317 4318 8125/udp
-# A bare interpreter takes a tenth of the time that one with an HTTP client takes, and it is asked day and night.
+# A plain socket: importing an HTTP client would take ten times as long, on every check.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 \
     CMD ["python", "-ISc", "import socket,sys;s=socket.create_connection(('127.0.0.1',4280),2);s.sendall(b'GET /healthz HTTP/1.0\\r\\nHost: 127.0.0.1\\r\\n\\r\\n');sys.exit(b' 200 ' not in s.recv(32))"]
 ENTRYPOINT ["sightline", "local", "serve", "--data", "/data", "--host", "0.0.0.0"]

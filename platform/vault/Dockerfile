@@ -9,9 +9,9 @@ FROM ${BASE_IMAGE} AS build
 COPY LICENSE .docke[r]/ca-bundle.cr[t] /build/ca/
 COPY LICENSE pyproject.toml requirements.lock /build/
 WORKDIR /build
-# uv's own metadata has the time of the installation.
+# uv's installer metadata has a timestamp, which would make every build different.
 ENV UV_NO_INSTALLER_METADATA=1
-# Bytecode without times, by one process: that of uv's workers depends on what each has compiled before.
+# Reproducible bytecode: no timestamps, and one process, as the output of uv's workers depends on what they compiled before.
 ENV COMPILE="python3 -m compileall -q --invalidation-mode checked-hash"
 # Dependencies first, for the build cache, in the versions of the lock file; uv itself is checked by its hash.
 RUN if [ -f ca/ca-bundle.crt ]; then export PIP_CERT=/build/ca/ca-bundle.crt SSL_CERT_FILE=/build/ca/ca-bundle.crt; fi \
@@ -47,7 +47,7 @@ COPY --from=build /opt/venv /opt/venv
 ENV PATH=/opt/venv/bin:$PATH \
     PYTHONUNBUFFERED=1 \
     SIGHTLINE_DEBUG=1
-# Numbers, so that Kubernetes can see that it is not root.
+# Numeric IDs, so that Kubernetes can verify runAsNonRoot.
 USER 100:1000
 # Fails the build if a command needs a package that is not installed.
 RUN python3 -c 'import pkgutil, sightline_vault as v; [__import__(m.name) for m in pkgutil.walk_packages(v.__path__, "sightline_vault.")]'

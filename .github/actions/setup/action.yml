@@ -1,4 +1,4 @@
-# For repositories that hold only specs: see docs/start/ci.md. It installs this very revision, which `uses:` names.
+# For repositories that hold only specs: see docs/start/ci.md. Installs the revision that `uses:` names.
 name: Set up Sightline
 description: Install the command `sightline`, for SLOs, monitors and dashboards as code
 inputs:

@@ -1,4 +1,4 @@
-# Stand-ins for the official postgres and redis images where no registry can be reached: Debian's own servers behind
+# Stand-ins for the official postgres and redis images, for machines without a registry: Debian's servers, with
 # the few conventions of those images that docker-compose.yml uses.
 ARG BASE_IMAGE
 FROM ${BASE_IMAGE}

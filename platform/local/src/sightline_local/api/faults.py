@@ -1,16 +1,16 @@
-"""A bad day at the vendor's, asked for by a test: `PUT /api/local/v1/faults` with `{"faults": [...], "latency": ...}`.
+"""Fault injection for tests: `PUT /api/local/v1/faults` with `{"faults": [...], "latency": ...}`.
 
-It replaces what was asked before, so an empty list ends it; `GET` shows the rules with what is left of them. The first
-rule of the list that takes a request decides. A rule is an object of:
+`PUT` replaces all rules, so an empty list removes them. `GET` shows the rules with their remaining counts. The first
+rule that matches a request applies. A rule has these keys:
 
 | key | meaning |
 |---|---|
 | `kind` | see below |
 | `path` | the beginning of a path, or all of it as a pattern where it has a `*` (`/api/v1/*/validate`) |
 | `method` | empty: any |
-| `skip` | let so many requests pass before (0) |
-| `times` | hit so many (1); `null`: without end |
-| `probability` | hit each with this chance (1.0), by dice from `seed` (0): the same requests, the same hits |
+| `skip` | the number of requests to let pass first (0) |
+| `times` | the number of requests to affect (1); `null`: unlimited |
+| `probability` | the chance that a request is affected (1.0), reproducible by `seed` (0) |
 | `seconds` | the wait of `slow`, the reset of `429`; fractions are kept (1.0) |
 
 | kind | what the client sees | was it done? |
@@ -65,7 +65,7 @@ class Rule:
     seconds: float
     probability: float
     seed: int
-    dice: random.Random = field(repr=False)
+    generator: random.Random = field(repr=False)
 
     def takes(self, method: str, path: str) -> bool:
         """Say whether this request is hit, and count it."""
@@ -74,7 +74,7 @@ class Rule:
         if self.skip:
             self.skip -= 1
             return False
-        if self.dice.random() >= self.probability:
+        if self.generator.random() >= self.probability:
             return False
         if self.times is not None:
             self.times -= 1
@@ -84,19 +84,19 @@ class Rule:
         return fnmatch.fnmatchcase(path, self.path) if "*" in self.path else path.startswith(self.path)
 
     def shown(self) -> dict[str, Any]:
-        """Return it as it could be asked for again, with what is left of it."""
-        return {name: getattr(self, name) for name in self.__slots__ if name != "dice"}
+        """Return the rule in the form of the API, with its remaining counts."""
+        return {name: getattr(self, name) for name in self.__slots__ if name != "generator"}
 
 
 @dataclass(slots=True)
 class Faults:
-    """What a test asked for, kept in memory: a backend that was started anew has none."""
+    """The active faults. They are kept in memory, so a restart removes them."""
 
     rules: list[Rule] = field(default_factory=list)
     latency: str | None = None
 
     def routes(self) -> list[Route]:
-        """Return the route by which faults are asked for."""
+        """Return the routes that set and show the faults."""
         return [
             Route(CONTROL, self._set, methods=["PUT"]),
             Route(CONTROL, self._show, methods=["GET"]),
@@ -143,7 +143,7 @@ def _rule(given: dict[str, Any]) -> Rule:
         _between(given, "seconds", MAX_SLOW_S),
         _between(given, "probability", 1.0),
         seed,
-        random.Random(seed),  # noqa: S311 - dice that fall the same way again are what is wanted
+        random.Random(seed),  # noqa: S311 - must be reproducible
     )
 
 

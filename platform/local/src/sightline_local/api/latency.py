@@ -1,4 +1,4 @@
-"""How late the vendor answers: the medians of recorded requests, by route.
+"""The latency of Datadog's API: the medians of recorded requests, by route.
 
 Measured over the `duration` of the recordings in DataDog/terraform-provider-datadog, `datadog/tests/cassettes`
 (2026-08); recordings that say 0 ms are left out. Lists of dashboards, SLOs and tests are in none of them: they are
@@ -68,7 +68,7 @@ _MS = (
     ("PUT", r"/api/v2/deployment_gates", 120),
     ("DELETE", r"/api/v2/deployment_gates", 130),
 )
-"""(method, beginning of the path, median in ms); the first that fits holds."""
+"""(method, beginning of the path, median in ms); the first match applies."""
 
 _ROUTES = tuple((method, re.compile(path), ms / 1000) for method, path, ms in _MS)
 
