@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-MODULES = sorted(each for each in (ROOT / "platform/tools").iterdir() if each.is_dir())
+MODULES = sorted(each for each in (ROOT / "tests/support/tools").iterdir() if each.is_dir())
 MAIN = 'package main\n\nfunc main() { println("one") }\n'
 
 
@@ -25,7 +25,7 @@ class Checkout:
         (self.root / ".make").mkdir(parents=True)
         for name in ("tools", "within"):
             shutil.copy(ROOT / ".make" / name, self.root / ".make" / name)
-        self.module = self.root / "platform/tools/pair"
+        self.module = self.root / "tests/support/tools/pair"
         for name in ("first", "second"):
             (self.module / "cmd" / name).mkdir(parents=True)
             (self.module / "cmd" / name / "main.go").write_text(MAIN)
@@ -167,7 +167,7 @@ def test_a_strict_run_fails_and_names_every_missing_program(checkout: Checkout) 
 
 
 def test_ci_takes_a_package_instead_of_a_build(checkout: Checkout) -> None:
-    (checkout.root / "platform/tools/conda-forge-ci.txt").write_text("first suite 2.0.1 first\n")
+    (checkout.root / "tests/support/tools/conda-forge-ci.txt").write_text("first suite 2.0.1 first\n")
     checkout.program("micromamba", 'mkdir -p "$4/bin"; echo "$8" > "$4/bin/first"; chmod +x "$4/bin/first"')
     assert checkout.run("--ci", SIGHTLINE_TEST_STRICT="1").returncode == 0
     assert {path.name: path.read_text() for path in checkout.bin.iterdir()} == {"first": "suite==2.0.1\n"}
@@ -180,14 +180,14 @@ def test_the_smallest_module_is_built_first(checkout: Checkout) -> None:
     (checkout.module.with_name("tiny") / "go.mod").write_text("module tiny.invalid\n\ngo 1.21\n\ntool tiny.invalid/a\n")
     (checkout.module.parent / "order.txt").write_text("# a comment\ntiny 1\n")
     assert re.findall(r"^no (\w+) ", checkout.run().stderr, re.MULTILINE) == ["tiny", "first", "second"]
-    listed = re.findall(r"^(\S+) (\d+)$", (ROOT / "platform/tools/order.txt").read_text(), re.MULTILINE)
+    listed = re.findall(r"^(\S+) (\d+)$", (ROOT / "tests/support/tools/order.txt").read_text(), re.MULTILINE)
     assert listed == sorted(listed, key=lambda line: int(line[1]))
     assert sorted(name for name, _ in listed) == [module.name for module in MODULES]
 
 
 def test_a_program_of_conda_forge_is_installed_once_or_named(checkout: Checkout) -> None:
     """Without micromamba, or if it fails, the tests skip. It is asked for the pinned version, and not a second time."""
-    (checkout.root / "platform/tools/conda-forge.txt").write_text("# name, package, version\nnewer first 2.0.1\n")
+    (checkout.root / "tests/support/tools/conda-forge.txt").write_text("# name, package, version\nnewer first 2.0.1\n")
     if shutil.which("micromamba", path=checkout.environment()["PATH"]) is None:
         assert "no newer 2.0.1, and no micromamba on the PATH" in checkout.run("newer").stderr
     checkout.program("micromamba", "echo not found; exit 1")
@@ -205,7 +205,7 @@ def test_a_program_of_conda_forge_is_installed_once_or_named(checkout: Checkout)
 @pytest.mark.slow
 def test_a_python_program_gets_an_environment_once_or_is_named(checkout: Checkout) -> None:
     """A failure to install it fails nothing. Its hashes are required, and another lock gives another environment."""
-    lock, uv = checkout.root / "platform/tools/linter.lock", checkout.root / ".venv/bin/uv"
+    lock, uv = checkout.root / "tests/support/tools/linter.lock", checkout.root / ".venv/bin/uv"
     lock.write_text("linter==1.0\n")
     done = checkout.run("linter")
     assert (done.returncode, "no linter, as uv could not install it" in done.stderr) == (0, True)
@@ -221,7 +221,7 @@ def test_a_python_program_gets_an_environment_once_or_is_named(checkout: Checkou
     assert not list(checkout.cache.glob("sightline/tools/.*"))
 
 
-@pytest.mark.parametrize("lock", sorted(ROOT.glob("platform/tools/*.lock")), ids=lambda path: path.name)
+@pytest.mark.parametrize("lock", sorted(ROOT.glob("tests/support/tools/*.lock")), ids=lambda path: path.name)
 def test_every_python_program_is_pinned(lock: Path) -> None:
     """Its lock has the program, a version and a hash for each package, and no address."""
     entries = lock.read_text().replace("\\\n", "").splitlines()

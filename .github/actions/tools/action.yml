@@ -19,5 +19,5 @@ runs:
     - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
       with:
         path: ~/.cache/sightline/tools
-        key: tools-${{ inputs.cache }}-${{ hashFiles('platform/tools/**') }}
+        key: tools-${{ inputs.cache }}-${{ hashFiles('tests/support/tools/**') }}
         restore-keys: tools-${{ inputs.cache }}-

@@ -1,1 +1,1 @@
-"""Makes the labelled sets in platform/secops/datasets/vault, on a real Vault that it starts on loopback."""
+"""Makes the labelled sets in tests/secops/datasets/vault, on a real Vault that it starts on loopback."""

@@ -17,7 +17,7 @@ from .recording import format_time
 from .scenario import list_modules, load_scenarios
 from .world import DAY, DAYS
 
-PUBLISHED = Path(__file__).parents[3] / "platform/secops/datasets/vault"
+PUBLISHED = Path(__file__).parents[3] / "tests/secops/datasets/vault"
 
 
 def check_set(folder, module):

@@ -44,7 +44,7 @@ def test_all_is_pinned_and_no_input_is_part_of_a_script():
     """Each input reaches a variable, and cosign is the version that the tests run."""
     assert re.fullmatch(r"sigstore/cosign-installer@[0-9a-f]{40}", INSTALLER["uses"])
     assert INSTALLER["with"] == {"cosign-release": TESTED_VERSION}
-    assert f"cosign/v3 {TESTED_VERSION} " in (CHECKOUT / "platform/tools/cosign/go.mod").read_text()
+    assert f"cosign/v3 {TESTED_VERSION} " in (CHECKOUT / "tests/support/tools/cosign/go.mod").read_text()
     assert "${{" not in INSTALL["run"] + SIGN["run"]
     assert set(SIGN["env"].values()) == {f"${{{{ inputs.{name} }}}}" for name in ACTION["inputs"]}
 

@@ -76,8 +76,8 @@ def _locate(manifest: Mapping[str, Any]) -> str:
 
 
 def read_version(program: str = "kyverno") -> str:
-    """Return the version that a folder of platform/tools pins, such as 1.18.2."""
-    text = (CHECKOUT / "platform" / "tools" / program / "go.mod").read_text()
+    """Return the version that a folder of tests/support/tools pins, such as 1.18.2."""
+    text = (CHECKOUT / "tests/support/tools" / program / "go.mod").read_text()
     return str(re.findall(rf"{re.escape(_MODULE)} v(\S+)", text)[0])
 
 

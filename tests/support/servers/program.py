@@ -36,7 +36,9 @@ def missing(*names: str) -> str:
 
 
 def _list_conda_programs() -> set[str]:
-    return {line.partition(" ")[0] for line in (CHECKOUT / "platform/tools/conda-forge.txt").read_text().splitlines()}
+    return {
+        line.partition(" ")[0] for line in (CHECKOUT / "tests/support/tools/conda-forge.txt").read_text().splitlines()
+    }
 
 
 def need(name: str) -> str:
