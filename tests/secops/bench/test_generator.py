@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from sightline_secops.bench import development, held_out, reserve, unseen
+from sightline_secops.bench.attacks import ATTACK_SETS
 from sightline_secops.bench.company.records import build_record
 from sightline_secops.bench.company.roster import DAY, PLATFORM, REGIONS, Recruiter
 from sightline_secops.bench.company.steps import Call, aws, kube
@@ -117,7 +117,7 @@ def test_kinds(episodes, count):
 
 def test_sets_share_no_kind():
     """No kind is in two sets."""
-    names = Counter(script.__name__ for each in (development, unseen, held_out, reserve) for script in each.SCRIPTS)
+    names = Counter(script.__name__ for scripts in ATTACK_SETS.values() for script in scripts)
     assert set(names.values()) == {1}
 
 

@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING, Any, Literal
 import numpy as np
 
 from sightline_core.garbage import pause_collection
-from sightline_secops.bench import development, held_out, reserve, unseen
+from sightline_secops.bench.attacks import ATTACK_SETS
+from sightline_secops.bench.attacks.basic import slow_poisoning
 from sightline_secops.bench.company.background import Background, Habit, form_habits
 from sightline_secops.bench.company.chores import CHORES, PREPARE_ROLL_OUT
 from sightline_secops.bench.company.requests import ROW, Index
@@ -35,13 +36,6 @@ EPISODES_PER_RUN = 10
 MIN_DAYS = 5
 POISONING = "slow-poisoning"
 
-_SCRIPTS = {
-    "development": development.SCRIPTS,
-    "unseen": unseen.SCRIPTS,
-    "held-out": held_out.SCRIPTS,
-    "reserve": reserve.SCRIPTS,
-    "none": (),
-}
 _FIRST_MONDAY = dt.datetime(2026, 3, 2, tzinfo=dt.UTC).timestamp()
 _SHADOW_HOURS = int(Settings().shadow_s // HOUR)
 _HOURS_AT_ONCE = 6
@@ -139,7 +133,7 @@ def generate(
     attacks = [_play(script, stage) for script in _choose_scripts(episodes, seed)]
     if poisoning:
         stage.now = start + _SHADOW_HOURS * HOUR
-        attacks.append(_play(development.slow_poisoning, stage))
+        attacks.append(_play(slow_poisoning, stage))
     attacks = [(script, rows[rows["time"] < start + days * DAY]) for script, rows in attacks]
     told = [_tell(script, rows, index) for script, rows in attacks]
 
@@ -156,7 +150,7 @@ def generate(
 
 def _choose_scripts(episodes: Episodes, seed: int) -> list[Script]:
     """Take turns, so that consecutive seeds play every script equally often."""
-    scripts = _SCRIPTS[episodes]
+    scripts = ATTACK_SETS[episodes]
     return [scripts[(seed * EPISODES_PER_RUN + turn) % len(scripts)] for turn in range(EPISODES_PER_RUN) if scripts]
 
 

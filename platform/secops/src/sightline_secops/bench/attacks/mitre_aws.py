@@ -1,4 +1,4 @@
-"""The held-out attacks in AWS. A comment names each one's techniques in MITRE ATT&CK."""
+"""The set `held-out`: attacks in AWS. Comments name their techniques in MITRE ATT&CK."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The attacks that may be looked at while the detector is developed."""
+"""The attacks of the set `development`."""
 
 from __future__ import annotations
 

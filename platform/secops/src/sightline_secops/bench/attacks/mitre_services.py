@@ -1,4 +1,4 @@
-"""The held-out attacks on Kubernetes, Vault and customers. A comment names each one's techniques in MITRE ATT&CK."""
+"""The set `held-out`: attacks on Kubernetes, Vault and customers. Comments name their techniques in MITRE ATT&CK."""
 
 from __future__ import annotations
 

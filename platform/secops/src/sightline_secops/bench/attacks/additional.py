@@ -1,4 +1,4 @@
-"""Attacks that the first detector had not seen. Today's was developed with them; `reserve` has the unseen ones."""
+"""The attacks of the set `unseen`."""
 
 from __future__ import annotations
 
