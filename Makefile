@@ -4,7 +4,9 @@ SHELL := /bin/sh
 PY := .venv/bin/python
 CLEAN := .make/clean-env
 PACKAGES := $(wildcard platform/*/src services/*/src) slo/src synthetics/src dashboards/src
-SOURCES := platform slo synthetics dashboards services tests benchmarks
+# The Python scripts have no suffix, so ruff needs their names.
+SCRIPTS := $(shell grep -ls '^.!/usr/bin/env python' .make/*)
+SOURCES := platform slo synthetics dashboards services tests benchmarks $(SCRIPTS)
 ARGS ?=
 BROWSER := SIGHTLINE_CHROMIUM="$$(cat .tools/chromium)"
 # Prefer the programs of `make tools` to the system's.
