@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_datadog.evaluate.message import Message, fault_messages, message
+from sightline_datadog.evaluate.message import Message, message
 from sightline_datadog.evaluate.message_eval import NoValueError, evaluate
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.evaluate.states import GroupState, Notification, Occasion, State
@@ -167,7 +167,7 @@ def test_what_nobody_knows_is_reported_and_not_swallowed() -> None:
     text = "{{cluster.name}} {{#is_allert}}x{{/is_allert}} {{#is_alert}}y {{/is_warning}} {{eval 'nope(value)'}}"
     made = said(text)
     assert made.text.startswith("{{cluster.name}}")
-    assert set(fault_messages(made.faults)) == {
+    assert {fault.message for fault in made.faults} == {
         "unknown variable `cluster.name` for this monitor",
         "unknown condition `is_allert`",
         "`{{#is_alert}}` is not closed",

@@ -44,22 +44,9 @@ class Instrument:
         return self.name
 
     @property
-    def datadog_type(self) -> str:
-        """The metric type at Datadog."""
-        return {"counter": "count", "distribution": "distribution", "gauge": "gauge"}[self.kind]
-
-    @property
     def prometheus_name(self) -> str:
         """The name in Prometheus 3 after OTLP ingestion, without `_bucket` for a histogram."""
         return prometheus_name(self.name, self.unit, self.kind)
-
-    @property
-    def prometheus_names(self) -> tuple[str, ...]:
-        """All its series names in Prometheus."""
-        base = self.prometheus_name
-        return (
-            tuple(f"{base}{end}" for end in ("_bucket", "_count", "_sum")) if self.kind == "distribution" else (base,)
-        )
 
     @property
     def max_series(self) -> int:

@@ -115,6 +115,23 @@ def _find_environment(specs: tuple[str, ...], given: str) -> Environment:
     return env
 
 
+def compile_revision(
+    specs: tuple[str, ...],
+    variables: tuple[str, ...],
+    include: tuple[str, ...],
+    exclude: tuple[str, ...],
+    revision: str,
+) -> Compiled:
+    """Compile the specs at a Git revision; findings are ignored."""
+    from sightline_slo.compile import Options, compile_specs
+    from sightline_slo.files.revisions import at_revision
+
+    values = dict(variable.split("=", 1) for variable in variables)
+    return compile_specs(
+        at_revision(specs, revision, include, exclude), Options(variables=values, **reading_options()[0])
+    )
+
+
 def reading_options() -> tuple[dict[str, Any], list[Diagnostic], Mapping[str, str]]:
     """Return the fields of `compile.Options` that --plugins, --windows and --default-period set.
 

@@ -19,9 +19,16 @@ KINDS = (Kind.METRIC, Kind.SLO, Kind.SLO_CORRECTION, Kind.MONITOR)
 
 
 def run_with_documents(
-    specs: tuple[tuple[str, ...], ...], project: str, flags: dict[str, Any], run: Callable[[PushRequest, Console], int]
+    run: Callable[[PushRequest, Console], int],
+    *,
+    specs: tuple[str, ...],
+    variables: tuple[str, ...],
+    include: tuple[str, ...],
+    exclude: tuple[str, ...],
+    project: str,
+    **flags: Any,
 ) -> int:
-    """Compile specs, then call `run` with a request to push them; `specs` are the arguments of `read_and_compile`.
+    """Compile specs, then call `run` with a request to push them.
 
     If the specs have errors, print them instead and return the exit code.
     """
@@ -29,10 +36,10 @@ def run_with_documents(
     from sightline_datadog.reporting.forms import reject_documents
 
     console = Console.detect()
-    result = read_and_compile(*specs, backends=(Backend.DATADOG,))
+    result = read_and_compile(specs, variables, include, exclude, backends=(Backend.DATADOG,))
     if result.broken:
         return reject_documents(result.findings, result.sources, project, flags, console)
-    nothing = f"no specs found in {', '.join(specs[0])}"
+    nothing = f"no specs found in {', '.join(specs)}"
     request = PushRequest.of(
         result.documents, KINDS, project, result.sources, flags, findings=result.findings, nothing=nothing
     )

@@ -13,9 +13,16 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs.times import format_time
-from sightline_slo.commands._options import exit_code, read_and_compile, reading_options, report_errors, specs_options
+from sightline_slo.commands._options import (
+    compile_revision,
+    exit_code,
+    read_and_compile,
+    report_errors,
+    specs_options,
+)
 from sightline_slo.commands._selection import backend_option, select_slos
 
 if TYPE_CHECKING:
@@ -24,6 +31,7 @@ if TYPE_CHECKING:
     from sightline_slo.backtesting.incidents import Incident
     from sightline_slo.backtesting.replay import Replay
     from sightline_slo.backtesting.sources import Source
+    from sightline_slo.compile import Compiled
     from sightline_slo.model import Backend, Slo
 
 
@@ -82,7 +90,7 @@ def command(
     replays = _replay_all(select_slos(result.slos, key, backend), source, known_incidents, console, missing)
     changes = None
     if against is not None:
-        old_slos = _compile_revision(specs, (variables, include, exclude), against, key, backend)
+        old_slos = _select_if_present(compile_revision(specs, variables, include, exclude, against), key, backend)
         changes = report.difference(_replay_all(old_slos, source, known_incidents, console, missing), replays)
     if as_json:
         data = {"slos": [report.as_data(replay) for replay in replays], "against": against, "changes": changes}
@@ -138,18 +146,8 @@ def _replay_all(
     return replays
 
 
-def _compile_revision(
-    specs: tuple[str, ...], options: tuple[tuple[str, ...], ...], revision: str, key: str, backend: str | None
-) -> list[tuple[Slo, list[Backend]]]:
-    """Compile the specs at a Git revision; findings are ignored, and the result is empty if no key matches."""
-    from sightline_core.errors import SightlineError
-    from sightline_slo.compile import Options, compile_specs
-    from sightline_slo.files.revisions import at_revision
-
-    variables, include, exclude = options
-    values = dict(variable.split("=", 1) for variable in variables)
-    sources = at_revision(specs, revision, include, exclude)
-    result = compile_specs(sources, Options(variables=values, **reading_options()[0]))
+def _select_if_present(result: Compiled, key: str, backend: str | None) -> list[tuple[Slo, list[Backend]]]:
+    """Return the SLOs that match `key`; an earlier revision may have none."""
     try:
         return select_slos(result.slos, key, backend)
     except SightlineError:

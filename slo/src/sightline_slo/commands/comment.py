@@ -8,17 +8,14 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_slo.commands._options import read_and_compile, reading_options, specs_options
-
-if TYPE_CHECKING:
-    from sightline_slo.compile import Compiled
+from sightline_slo.commands._options import compile_revision, read_and_compile, specs_options
 
 
 @click.command("comment", help=__doc__)
@@ -50,29 +47,12 @@ def command(
     result = read_and_compile(specs, variables, include, exclude)
     plan, effects = None, []
     if not result.broken:
-        before = _compile_revision(specs, variables, include, exclude, against)
+        before = compile_revision(specs, variables, include, exclude, against)
         plan, effects = find_changes(result, before), list_effects(result.slos, before.slos)
     lines = _read_backtest(Path(backtest), against) if backtest else []
     text = comment(plan, result.findings, against, lines, limit, effects=effects)
     Console.detect().out(text, end="")
     return 0
-
-
-def _compile_revision(
-    specs: tuple[str, ...],
-    variables: tuple[str, ...],
-    include: tuple[str, ...],
-    exclude: tuple[str, ...],
-    revision: str,
-) -> Compiled:
-    """Compile the specs at a Git revision; findings are ignored."""
-    from sightline_slo.compile import Options, compile_specs
-    from sightline_slo.files.revisions import at_revision
-
-    values = dict(variable.split("=", 1) for variable in variables)
-    return compile_specs(
-        at_revision(specs, revision, include, exclude), Options(variables=values, **reading_options()[0])
-    )
 
 
 def _read_backtest(file: Path, against: str) -> list[str]:

@@ -18,15 +18,8 @@ from sightline_slo.commands._pushing import run_with_documents
 @specs_options
 @hide_options("--no-cache")
 @drift_options
-def command(
-    specs: tuple[str, ...],
-    variables: tuple[str, ...],
-    include: tuple[str, ...],
-    exclude: tuple[str, ...],
-    project: str,
-    **flags: Any,
-) -> int:
+def command(**options: Any) -> int:
     """Compile the specs, then compare them with the target."""
     from sightline_datadog.push import run_drift
 
-    return run_with_documents((specs, variables, include, exclude), project, flags, run_drift)
+    return run_with_documents(run_drift, **options)

@@ -18,15 +18,8 @@ from sightline_slo.commands._pushing import run_with_documents
 @specs_options
 @hide_options("--no-cache")
 @plan_options
-def command(
-    specs: tuple[str, ...],
-    variables: tuple[str, ...],
-    include: tuple[str, ...],
-    exclude: tuple[str, ...],
-    project: str,
-    **flags: Any,
-) -> int:
+def command(**options: Any) -> int:
     """Compile the specs, then plan."""
     from sightline_datadog.push import run_plan
 
-    return run_with_documents((specs, variables, include, exclude), project, flags, run_plan)
+    return run_with_documents(run_plan, **options)

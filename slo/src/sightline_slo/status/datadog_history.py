@@ -13,8 +13,8 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
-from sightline_datadog.evaluate.formula import NotEvaluatedError, compute_on_sums
-from sightline_datadog.evaluate.slo import MetricSlo, parse_slo
+from sightline_datadog.evaluate.formula import NotEvaluatedError
+from sightline_datadog.evaluate.slo import MetricSlo, count_intervals, parse_slo
 from sightline_datadog.query import canonical, tree
 from sightline_datadog.sync.answers import extract
 from sightline_datadog.sync.remote import read_remote
@@ -115,20 +115,7 @@ def _add_history(status: SloStatus, body: Mapping[str, Any], reader: _Reader) ->
 
 def _read_events(slo: MetricSlo, period_s: int, reader: _Reader) -> list[tuple[int, float, float]]:
     """Return (Unix time, bad events, all events) of each interval."""
-    series = {query: reader.points(query, period_s) for query in slo.queries}
-    result = []
-    for second in sorted({second for points in series.values() for second in points}):
-        sums = {query: points.get(second) for query, points in series.items()}
-        total = compute_on_sums(slo.total, sums)
-        if total is None:
-            continue
-        if slo.bad is not None:
-            bad = compute_on_sums(slo.bad, sums) or 0.0
-        else:
-            good = compute_on_sums(slo.good, sums) if slo.good is not None else None
-            bad = max(total - (good or 0.0), 0.0)
-        result.append((second, bad, total))
-    return result
+    return count_intervals(slo, {query: reader.points(query, period_s) for query in slo.queries})
 
 
 def _read_downtime(slo_id: str, period_s: int, reader: _Reader) -> list[tuple[int, float, float]]:

@@ -6,6 +6,7 @@ https://docs.datadoghq.com/metrics/#time-and-space-aggregation
 from __future__ import annotations
 
 import math
+import re
 from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
@@ -67,7 +68,7 @@ def rollup_of(query: MetricQuery, interval: int) -> tuple[str, int]:
     for call in query.calls:
         if call.name == "rollup":
             for text in (argument.strip("\"' ") for argument in call.arguments):
-                if text.isdigit():
+                if re.fullmatch(r"[0-9]{1,9}", text):
                     interval = max(int(text), 1)
                 elif text in {"sum", "avg", "min", "max", "count"}:
                     method = text

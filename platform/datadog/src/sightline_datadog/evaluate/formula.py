@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.functions import FILLING, POINTWISE, refuse_unknown
 from sightline_datadog.evaluate.lines import operate
+from sightline_datadog.evaluate.pointwise import fills
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
@@ -34,7 +35,7 @@ def compute_on_sums(expression: tree.Expression, sums: Mapping[tree.MetricQuery,
     """
     refuse_functions(expression)
     values = [sums[query] for query in tree.queries(expression)]
-    if values and all(value is None for value in values) and not _defaulted(expression):
+    if values and all(value is None for value in values) and not fills(expression):
         return None
     return _value(expression, sums)
 
@@ -60,16 +61,6 @@ def refuse_functions(expression: tree.Expression, context: str = "as_count") -> 
                 refuse_functions(each, context)
         case _:
             pass
-
-
-def _defaulted(expression: tree.Expression) -> bool:
-    match expression:
-        case tree.Arithmetic(left=left, right=right):
-            return _defaulted(left) or _defaulted(right)
-        case tree.Function(name=name, arguments=arguments):
-            return name in FILLING or any(_defaulted(each) for each in arguments)
-        case _:
-            return False
 
 
 def _value(node: tree.Expression, sums: Mapping[tree.MetricQuery, float | None]) -> float | None:

@@ -20,7 +20,7 @@ from sightline_datadog.evaluate.states import Occasion, State
 from sightline_datadog.ownership import without_mark
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Mapping
 
     from sightline_datadog.evaluate.states import Notification
 
@@ -181,8 +181,3 @@ def _same_number(value: str, wanted: str) -> bool:
         return float(value) == float(wanted)
     except ValueError:
         return False
-
-
-def fault_messages(faults: Sequence[template.Fault]) -> tuple[str, ...]:
-    """Return the messages of the problems, each once."""
-    return tuple(dict.fromkeys(each.message for each in faults))

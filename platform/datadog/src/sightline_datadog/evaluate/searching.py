@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 import re
 from functools import lru_cache
+from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.compare import passes
@@ -24,7 +25,9 @@ from sightline_datadog.query.search_terms import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Mapping, Sequence
+
+    from sightline_datadog.evaluate.interface import Group
 
 
 def matches_event(where: tree.Filter, event: Mapping[str, Any]) -> bool:
@@ -50,6 +53,17 @@ def matches_event(where: tree.Filter, event: Mapping[str, Any]) -> bool:
             return any(matches_event(part, event) for part in parts)
         case tree.Not(part=part):
             return not matches_event(part, event)
+
+
+def groups_of(event: Mapping[str, Any], by: Sequence[str]) -> list[Group]:
+    """Return a group for each combination of an event's values of the attributes `by`; none if it lacks one."""
+    values = [attribute_of(key, event) for key in by]
+    if any(value is None for value in values):
+        return []
+    lists = [value if isinstance(value, list) else [value] for value in values]
+    return [
+        tuple(sorted(f"{key}:{value}" for key, value in zip(by, chosen, strict=True))) for chosen in product(*lists)
+    ]
 
 
 def attribute_of(name: str, event: Mapping[str, Any]) -> Any:

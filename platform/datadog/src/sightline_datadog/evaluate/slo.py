@@ -163,15 +163,32 @@ def counts_of(wanted: Sequence[tuple[MetricSlo, tuple[int, int]]], source: Metri
     result = []
     for slo, (start, end) in wanted:
         sums = {query: answers[SumRequest(query, start, end)] for query in slo.queries}
-        total = compute_on_sums(slo.total, sums)
-        bad: float | None = None
-        if total is not None:
-            if slo.bad is not None:
-                bad = compute_on_sums(slo.bad, sums) or 0.0
-            elif slo.good is not None:
-                bad = max(total - (compute_on_sums(slo.good, sums) or 0.0), 0.0)
+        bad, total = _count_events(slo, sums) or (None, None)
         result.append(Count(start, end, bad, total))
     return result
+
+
+def count_intervals(
+    slo: MetricSlo, series: Mapping[tree.MetricQuery, Mapping[int, float]]
+) -> list[tuple[int, float, float]]:
+    """Return (Unix time, bad events, all events) of each interval with data, from the points of each query."""
+    result = []
+    for second in sorted({second for points in series.values() for second in points}):
+        sums = {query: points.get(second) for query, points in series.items()}
+        if events := _count_events(slo, sums):
+            result.append((second, *events))
+    return result
+
+
+def _count_events(slo: MetricSlo, sums: Mapping[tree.MetricQuery, float | None]) -> tuple[float, float] | None:
+    """Return the numbers of bad and of all events; None without data."""
+    total = compute_on_sums(slo.total, sums)
+    if total is None:
+        return None
+    if slo.bad is not None:
+        return compute_on_sums(slo.bad, sums) or 0.0, total
+    assert slo.good is not None  # noqa: S101 - read_slo requires good or bad events
+    return max(total - (compute_on_sums(slo.good, sums) or 0.0), 0.0), total
 
 
 def status(target: Target, count: Count) -> Status:

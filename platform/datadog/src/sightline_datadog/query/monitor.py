@@ -19,7 +19,6 @@ from sightline_datadog.query.metric import parse_expression
 from sightline_datadog.query.problems import BAD_WINDOW, Problem, QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 
-PARSED_TYPES = ("slo alert", "metric alert", "query alert")
 FORMULA_TYPES = ("", "query alert", "metric alert", "cost alert", "data-jobs alert", "data-quality alert")
 TIME_AGGREGATORS = ("avg", "sum", "min", "max")
 

@@ -14,7 +14,6 @@ if TYPE_CHECKING:
     from sightline_datadog.evaluate.states import State
 
 MetricKind = Literal["count", "rate", "gauge", "distribution"]
-METRIC_KINDS: tuple[MetricKind, ...] = ("count", "rate", "gauge", "distribution")
 
 
 @dataclass(frozen=True, slots=True)

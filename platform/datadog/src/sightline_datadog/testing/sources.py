@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from dataclasses import dataclass, field
-from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.aggregate import aggregate
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.matching import by_key, matches
 from sightline_datadog.evaluate.memory import Column, MemorySource
-from sightline_datadog.evaluate.searching import attribute_of, matches_event
+from sightline_datadog.evaluate.searching import attribute_of, groups_of, matches_event
 from sightline_datadog.query import tree
 from sightline_datadog.testing.model import CheckSeries, EventSeries, MetricSeries
 
@@ -96,7 +95,7 @@ class Events:
             count = _count(self.case.begins, series, window)
             if value is None or count <= 0:
                 continue
-            for group in _groups(series.attributes, by):
+            for group in groups_of(series.attributes, by):
                 values[group].append((value, count))
         return {group: _measured(method, each) for group, each in values.items()}
 
@@ -104,16 +103,6 @@ class Events:
 def _count(begins: int, series: EventSeries, window: tuple[int, int]) -> float:
     first, last = (min(max(-(-(edge - begins) // series.interval_s), 0), len(series.values)) for edge in window)
     return sum(each for each in series.values[first:last] if each)
-
-
-def _groups(event: Mapping[str, Any], by: Sequence[str]) -> list[Group]:
-    found = [attribute_of(key, event) for key in by]
-    if any(each is None for each in found):
-        return []
-    several = [each if isinstance(each, list) else [each] for each in found]
-    return [
-        tuple(sorted(f"{key}:{value}" for key, value in zip(by, values, strict=True))) for values in product(*several)
-    ]
 
 
 def _measured(method: str, values: Sequence[tuple[Any, float]]) -> float:

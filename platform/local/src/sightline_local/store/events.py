@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.aggregate import aggregate
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.searching import attribute_of, matches_event
+from sightline_datadog.evaluate.searching import attribute_of, groups_of, matches_event
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.query.alerts import SearchAlert
@@ -47,18 +46,9 @@ class StoreEvents:
             value = attribute_of(measure, event) if measure else 1.0
             if value is None:
                 continue
-            for group in _groups(event, by):
+            for group in groups_of(event, by):
                 values[group].append(value)
         return {group: _aggregate(method, found) for group, found in values.items()}
-
-
-def _groups(event: Mapping[str, Any], by: Sequence[str]) -> Iterator[Group]:
-    values = [attribute_of(key, event) for key in by]
-    if any(value is None for value in values):
-        return
-    lists = [[str(item) for item in value] if isinstance(value, list) else [str(value)] for value in values]
-    for chosen in product(*lists):
-        yield tuple(sorted(f"{key}:{value}" for key, value in zip(by, chosen, strict=True)))
 
 
 def _aggregate(method: str, values: Sequence[Any]) -> float:

@@ -6,7 +6,6 @@ Filters and groups are resolved with the index in memory, so that SQL only conta
 from __future__ import annotations
 
 import math
-import re
 from collections import defaultdict
 from contextlib import nullcontext
 from dataclasses import dataclass
@@ -14,6 +13,7 @@ from itertools import groupby
 from operator import itemgetter
 from typing import TYPE_CHECKING
 
+from sightline_datadog.evaluate.aggregate import rollup_of
 from sightline_datadog.evaluate.source import Series, SumRequest
 from sightline_local.store.scans import Aggregation, find_summand, read_percentile, scan_points, scan_sums
 
@@ -37,7 +37,6 @@ SELECT series, min(ts), max(ts) FROM (
 ) WHERE ts < ? AND series IN (SELECT unnest(string_split(?, ','))::UINTEGER) GROUP BY series
 """
 _BY_STATUS = ".by_http_status"
-_SECONDS = re.compile(r"[0-9]{1,9}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +98,7 @@ class StoreSource:
     def plan_series(self, query: MetricQuery, start: int, end: int, interval: int) -> SeriesPlan:
         """Resolve the filter and the groups of a query, without reading values."""
         kind, chosen = self._select(query)
-        method, interval = _rollup(query, interval)
+        method, interval = rollup_of(query, interval)
         groups: dict[Group, list[SeriesRow]] = defaultdict(list)
         for row in chosen:
             for group in _groups(row, query.by):
@@ -175,21 +174,6 @@ class StoreSource:
 def _is_rate(query: MetricQuery, chosen: Iterable[SeriesRow]) -> bool:
     """Return whether a query of counts asks for a rate: one series makes the whole metric one."""
     return not query.has("as_count") and not query.has("as_rate") and any(row.interval_s for row in chosen)
-
-
-def _rollup(query: MetricQuery, interval: int) -> tuple[str, int]:
-    for call in query.calls:
-        if call.name != "rollup":
-            continue
-        method = ""
-        for argument in call.arguments:
-            text = argument.strip("\"' ")
-            if _SECONDS.fullmatch(text):
-                interval = max(int(text), 1)
-            elif text in {"sum", "avg", "min", "max", "count"}:
-                method = text
-        return method, interval
-    return "", interval
 
 
 def _groups(row: SeriesRow, by: Sequence[str]) -> Iterable[Group]:

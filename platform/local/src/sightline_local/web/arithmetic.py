@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.formula import compute_on_sums
-from sightline_datadog.evaluate.slo import Count, MetricSlo, Status
+from sightline_datadog.evaluate.slo import Count, MetricSlo, Status, count_intervals
 from sightline_datadog.evaluate.slo_alert import burn_rates
 from sightline_datadog.evaluate.slos import Slo, measure, statuses
 from sightline_datadog.evaluate.time_slice import TimeSliceSli
@@ -136,20 +135,9 @@ def _count_events(slo: MetricSlo, start: int, end: int, interval: int, source: M
             for second, value in series.points:
                 points[second] = points.get(second, 0.0) + value
         found[query] = points
-    seconds = sorted({second for points in found.values() for second in points})
-    result = []
-    for second in seconds:
-        sums = {query: points.get(second) for query, points in found.items()}
-        total = compute_on_sums(slo.total, sums)
-        if total is None:
-            continue
-        if slo.bad is not None:
-            bad = compute_on_sums(slo.bad, sums) or 0.0
-        else:
-            assert slo.good is not None  # noqa: S101 - read_slo requires good or bad events
-            bad = max(total - (compute_on_sums(slo.good, sums) or 0.0), 0.0)
-        result.append((second, Count(second, second + interval, bad, total)))
-    return result
+    return [
+        (second, Count(second, second + interval, bad, total)) for second, bad, total in count_intervals(slo, found)
+    ]
 
 
 def compute_remaining_budget(points: Sequence[tuple[int, Count]], budget: float) -> list[list[float]]:
