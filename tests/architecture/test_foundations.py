@@ -29,6 +29,16 @@ FOUNDATIONS = {
             "sightline_synthetics.recording.codegen",  # likewise
         },
     ),
+    "build_pod_security and CONTAINER_SECURITY": (
+        r'"(runAsNonRoot|allowPrivilegeEscalation|readOnlyRootFilesystem)": (True|False)',
+        {"sightline_kube.builders"},
+    ),
+    "build_spread_constraint": (r'"maxSkew":', {"sightline_kube.builders"}),
+    "build_network_policy": (r'"(policyTypes|podSelector)":', {"sightline_kube.network_policies"}),
+    "build_monitor": (
+        r'"type": "((query|metric|log|slo) alert|service check|composite)"|"thresholds": \{"|"renotify_statuses":',
+        {"sightline_datadog.monitors"},
+    ),
 }
 
 

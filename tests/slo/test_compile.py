@@ -17,7 +17,7 @@ from sightline_datadog.checks import check
 from sightline_datadog.directory import read as read_documents
 from sightline_datadog.documents import Kind
 from sightline_datadog.query import parse_monitor_query, tree
-from sightline_slo.compile import compile_specs
+from sightline_slo.compile import compile_builtin_specs, compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.windows import DATADOG, Table, catalogues
 from tests.support.golden import hold
@@ -189,3 +189,8 @@ def test_good_and_error_queries_become_formulas() -> None:
         assert count["good_events_formula"] == {"formula": "good" if name == "good" else "total - bad"}
         assert [each["name"] for each in count["queries"]] == [name, "total"]
         assert count["queries"][0]["query"] == BAD
+
+
+def test_an_error_in_a_builtin_spec_raises():
+    with pytest.raises(ValueError, match=r"own\.yaml"):
+        compile_builtin_specs({"own.yaml": "version: sightline/v1"})

@@ -95,6 +95,18 @@ def default_output(slos: Iterable[Slo]) -> str:
     return str(Backend.PROMETHEUS if measured and not any(measured) else Backend.DATADOG)
 
 
+def compile_builtin_specs(sources: Mapping[str, str]) -> Compiled:
+    """Compile specs that Sightline ships or generates, in which an error is a bug.
+
+    Raises:
+        ValueError: They have errors.
+    """
+    compiled = compile_specs(sources)
+    if compiled.broken:
+        raise ValueError("; ".join(f"{finding.span}: {finding.message}" for finding in compiled.findings))
+    return compiled
+
+
 def compile_specs(sources: Mapping[str, str], options: Options | None = None) -> Compiled:
     """Compile specs, given as texts by file name."""
     options = options or Options()

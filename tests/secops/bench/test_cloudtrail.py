@@ -8,7 +8,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_secops.bench import ranking
 from sightline_secops.bench.baselines import compute_features
-from sightline_secops.bench.cloudtrail import load, load_first_half
+from sightline_secops.bench.cloudtrail import load
 from sightline_secops.bench.renaming import rename
 from sightline_secops.bench.tables import format_comparison
 from tests.secops.bench.kit import build_record, name_run, write_set
@@ -29,7 +29,7 @@ def test_labels(folder):
 
 def test_halves(folder):
     """The halves are in order of time. The first has nothing of the second, which has the first as its past."""
-    first, second = load_first_half(folder), load(folder, "second")
+    first, second = load(folder, "first"), load(folder, "second")
     assert [event.id for event in first.events] == [f"event-{number}" for number in range(60)]
     assert [event.id for event in second.events] == [record["eventID"] for record in second.records]
     assert (first.start, second.start, len(second.events)) == (0, 60, 120)
@@ -39,7 +39,7 @@ def test_other_folder(tmp_path):
     """Logs without the attack tool are refused, with the place where the set is."""
     (tmp_path / "a.json").write_text(json.dumps({"Records": [build_record(1, "ListRoles")]}))
     with pytest.raises(SightlineError, match="not the labelled") as raised:
-        load_first_half(tmp_path)
+        load(tmp_path, "first")
     assert "invictus-ir/aws_dataset" in raised.value.help
 
 
@@ -75,4 +75,4 @@ def test_renaming_exposes_a_cheat(folder, monkeypatch):
     monkeypatch.setattr(ranking, "find_spec", lambda _: None)
     monkeypatch.setattr(ranking, "measure", lambda *_: None)
     monkeypatch.setattr(ranking, "_score", lambda events, _: np.array(["stratus" in each.target for each in events]))
-    assert ranking.compare(load_first_half(folder), seeds=1).changed == 1
+    assert ranking.compare(load(folder, "first"), seeds=1).changed == 1

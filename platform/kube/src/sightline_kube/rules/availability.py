@@ -12,7 +12,6 @@ from sightline_kube.shapes import items
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
-    from typing import Any
 
     from sightline_kube.manifests import Bundle, Manifest
 
@@ -30,9 +29,9 @@ def check_budget_allows(bundle: Bundle) -> Iterator[Finding]:
         count = replicas(pods, budget)
         least, most = budget.get("spec", "minAvailable"), budget.get("spec", "maxUnavailable")
         # Kubernetes rounds both percentages up: 1 % of 3 pods is one pod.
-        if most is not None and _part(most, count or 1) == 0:
+        if most is not None and count_pods(most, count or 1) == 0:
             yield _finding(budget, "maxUnavailable", "allows no disruption")
-        elif count and least is not None and _part(least, count) >= count:
+        elif count and least is not None and count_pods(least, count) >= count:
             yield _finding(budget, "minAvailable", f"requires all {count} pods and allows no disruption")
 
 
@@ -46,7 +45,8 @@ def replicas(pods: PodIndex[PodTemplate], budget: Manifest) -> int:
     return total
 
 
-def _part(value: Any, count: int) -> int:
+def count_pods(value: object, count: int) -> int:
+    """Return a budget's number or percentage of `count` pods as a number, rounded up."""
     if isinstance(value, str) and value.endswith("%") and value[:-1].isdigit():
         return -(-int(value[:-1]) * count // 100)
     return value if isinstance(value, int) else 1

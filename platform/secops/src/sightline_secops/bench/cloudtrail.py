@@ -51,11 +51,6 @@ class Labelled:
     start: int = 0
 
 
-def load_first_half(folder: Path | str) -> Labelled:
-    """Return the half on which choices may be made; see `load`."""
-    return load(Path(folder), "first")
-
-
 def load(folder: Path, half: Half) -> Labelled:
     """Read the set. It is halved by count, in order of time; records of one second keep the order of the files.
 

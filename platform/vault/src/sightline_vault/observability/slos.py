@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.compile import compile_specs
 from sightline_vault.model.naming import Naming
 from sightline_vault.observability.collect import IS_LEADER
 from sightline_vault.observability.metric_map import datadog_name, metrics
 
 if TYPE_CHECKING:
-    from sightline_datadog.documents import Document
     from sightline_vault.model.cluster import VaultClusterSpec
 
 AVAILABILITY, LATENCY = "availability", "latency"
@@ -70,18 +68,6 @@ def slos(spec: VaultClusterSpec) -> dict[str, Any]:
             },
         ],
     }
-
-
-def documents(text: str) -> tuple[Document, ...]:
-    """Compile the SLO file to Datadog documents, like `sightline slo compile`.
-
-    Raises:
-        ValueError: The file has errors.
-    """
-    made = compile_specs({"slos.yaml": text})
-    if made.broken:
-        raise ValueError("; ".join(each.message for each in made.findings))
-    return made.documents
 
 
 def _availability(spec: VaultClusterSpec, where: str) -> dict[str, Any]:

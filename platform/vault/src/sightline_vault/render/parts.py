@@ -93,11 +93,13 @@ def render_observability(spec: VaultClusterSpec) -> dict[str, str]:
     """
     # Imported here, as they are slow to import and `lint` needs them only for a rendered folder.
     from sightline_datadog.directory import file_name, to_json
+    from sightline_slo.compile import compile_builtin_specs
     from sightline_vault.observability import agent, dashboard, monitors, slos
     from sightline_vault.observability.logs import pipeline
 
     slo_specs = yaml_text(slos.slos(spec))
-    documents = [*monitors.documents(spec), *slos.documents(slo_specs), dashboard.document(spec)]
+    compiled = compile_builtin_specs({"slos.yaml": slo_specs})
+    documents = [*monitors.documents(spec), *compiled.documents, dashboard.document(spec)]
     return {
         **{f"observability/datadog/{file_name(each)}": to_json(each) for each in documents},
         "observability/slos.yaml": slo_specs,

@@ -6,10 +6,9 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.directory import file_name, to_json
 from sightline_eks.components.datadog.runbooks import link_runbooks
-from sightline_eks.components.datadog.slos import compile_slos
 from sightline_signing.monitoring.files import AGENT, SLOS, render_monitoring
 from sightline_signing.monitoring.monitors import Routing
-from sightline_slo.backends.datadog.documents import documents
+from sightline_slo.compile import compile_builtin_specs
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
@@ -23,5 +22,6 @@ def render_admission(env: Environment) -> dict[str, str]:
     if files:
         # `checks` configures the agents.
         del files[AGENT]
-        files |= {f"datadog/{file_name(each)}": to_json(each) for each in documents(compile_slos({SLOS: files[SLOS]}))}
+        documents = compile_builtin_specs({SLOS: files[SLOS]}).documents
+        files |= {f"datadog/{file_name(document)}": to_json(document) for document in documents}
     return files

@@ -15,7 +15,7 @@ from sightline_core.files import read_texts
 from sightline_core.shop import shop_path
 from sightline_eks.components.datadog.runbooks import link_runbook
 from sightline_slo.backends.datadog.documents import documents
-from sightline_slo.compile import compile_specs
+from sightline_slo.compile import compile_builtin_specs
 from sightline_slo.model import Backend, Events
 
 if TYPE_CHECKING:
@@ -75,26 +75,14 @@ def _count(metric: str, where: str) -> str:
 
 @cache
 def _compile_cluster() -> tuple[Slo, ...]:
-    return compile_slos({"api-server.yaml": yaml_text.dump(_describe_cluster())})
+    return compile_builtin_specs({"api-server.yaml": yaml_text.dump(_describe_cluster())}).slos
 
 
 @cache
 def _compile_shop() -> tuple[Slo, ...]:
     # No journeys run in the cluster.
-    slos = compile_slos(read_texts([str(shop_path("slo/specs/shop"))]))
+    slos = compile_builtin_specs(read_texts([str(shop_path("slo/specs/shop"))])).slos
     return tuple(each for each in slos if each.kind != "journey")
-
-
-def compile_slos(sources: Mapping[str, str]) -> tuple[Slo, ...]:
-    """Return the SLOs of our own specs.
-
-    Raises:
-        ValueError: They have errors.
-    """
-    compiled = compile_specs(sources)
-    if compiled.broken:
-        raise ValueError("; ".join(f"{each.span}: {each.message}" for each in compiled.findings))
-    return compiled.slos
 
 
 def _adapt(env: Environment, slo: Slo, scope: str, runbook: str, labels: Mapping[str, str]) -> Slo:

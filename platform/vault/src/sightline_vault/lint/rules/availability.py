@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.counts import count_of
 from sightline_core.rules import Finding, rule
+from sightline_kube.rules.availability import count_pods
 from sightline_kube.selecting import matches
 from sightline_kube.shapes import dig, items
 
@@ -57,21 +58,14 @@ def check_budget(estate: Estate) -> Iterator[Finding]:
             text = f"no PodDisruptionBudget for {server.manifest}"
             yield Finding(text, server.manifest.head, help=help_text, subject=server.manifest)
         for each in found:
-            down = _count_pods(each.get("spec", "maxUnavailable"), server.replicas)
+            down = count_pods(each.get("spec", "maxUnavailable"), server.replicas)
             least = each.get("spec", "minAvailable")
             if least is not None:
-                down = server.replicas - _count_pods(least, server.replicas)
+                down = server.replicas - count_pods(least, server.replicas)
             if down > spare:
                 name = "maxUnavailable" if least is None else "minAvailable"
                 text = f"{each} allows {down} of {server.replicas} servers to be down, the quorum only {spare}"
                 yield Finding(text, each.at("spec", name), help=help_text, subject=each)
-
-
-def _count_pods(value: object, count: int) -> int:
-    """Return a number or a percentage of pods as a number."""
-    if isinstance(value, str) and value.endswith("%") and value[:-1].isdigit():
-        return -(-int(value[:-1]) * count // 100)
-    return value if isinstance(value, int) else 1
 
 
 @rule(
