@@ -6,7 +6,7 @@ import pytest
 
 from tests.eks.checks.changing import CHANGES, PROGRAMS, RULES, Change, find_own, sample_files, subtract
 
-OWN = [each for each in CHANGES if each.code not in {*PROGRAMS, "EKS203"}]
+OWN = [each for each in CHANGES if each.code not in {*PROGRAMS, "EKS203", "EKS209"}]
 _clean = {}
 
 

@@ -19,4 +19,5 @@ def test_the_page_is_current():
     rows = "\n".join([*accepted, ""])
     text, count = re.subn(r"(?m)(^\| check \|.*\n\|-.*\n)(\|.*\n)*", lambda match: match[1] + rows, PAGE.read_text())
     assert count == 1
-    hold(PAGE, re.sub(r"\d+ dangerous changes", f"{len(CHANGES) - 1} dangerous changes", text))
+    dangerous = [change for change in CHANGES if change.code not in {"EKS203", "EKS209"}]
+    hold(PAGE, re.sub(r"\d+ dangerous changes", f"{len(dangerous)} dangerous changes", text))
