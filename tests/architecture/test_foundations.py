@@ -9,6 +9,40 @@ ROOT = Path(__file__).resolve().parents[2]
 
 # What to use: a regular expression that marks a copy, and the modules that may match it.
 FOUNDATIONS = {
+    "format_table": (
+        r"\.[lr]just\b|:[<>]\{",
+        {
+            "sightline_core.outputs.tables",
+            "sightline_core.commands",  # click lays out the help
+            "sightline_core.render",  # line numbers
+            "sightline_compliance.reporting.terminal",  # labels of a fixed width
+            "sightline_investigation.output.text",  # likewise
+            "sightline_slo.explaining.text",  # the axis of a chart
+        },
+    ),
+    "markdown.table": (r'"\| ?---|f"\| ', {"sightline_core.outputs.markdown"}),
+    "format_time or format_timestamp": (
+        r"(strftime\(.*|:)%Y-%m-%d.{1,4}%H",
+        {
+            "sightline_investigation.output.phrases",  # seconds, and no date on the same day
+            "sightline_local.api.search_records",  # milliseconds, as Datadog's API
+            "sightline_telemetry.logs",  # fractions of a second, cached for speed
+            "sightline_vault.commands.snapshots.list",  # scripts may split its lines into fields
+        },
+    ),
+    "format_elapsed": (
+        r'\("(hour|h)", (3600|_?HOUR)|\((3600|_?HOUR), "hour"\)',
+        {"sightline_core.outputs.times"},
+    ),
+    "format_size": (r'(//|>>)[^{}\n]*\} [KMG]i?B|"[KM]iB"', {"sightline_core.counts"}),
+    "remove_login or mask_logins": (
+        r"""\(\?<=:?//\)|["']:?//\[\^/(\\s|\?#)?\][*+]@|netloc\.rpartition\("@"\)""",
+        {
+            "sightline_core.outputs.urls",
+            "sightline_slo.status.prometheus_api",  # sends the login as a header
+        },
+    ),
+    "a conditional instead of a product": (r"""["'\]] \* (bool\(|any\(|\(not |\(\S+ (==|!=|<|>|in|is) )""", set()),
     "dump_junit": (r'Element\([^)]*"test(suite|case)|</test(suite|case)', {"sightline_core.outputs.junit"}),
     "the GitHub client": (r"application/vnd\.github|X-GitHub-Api-Version", {"sightline_datadog.forge.github"}),
     "run_program": (
