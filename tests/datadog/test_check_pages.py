@@ -16,7 +16,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.external import NOT_CHECKED
 from sightline_datadog.planning import build_plan
 from sightline_datadog.push_request import PushRequest
-from sightline_datadog.query_check import checked_query
+from sightline_datadog.query_check import METRIC, GivenQuery, check_query
 from sightline_datadog.session import Session
 from sightline_datadog.settings import LOCAL, Target
 from sightline_datadog.sync import planfile
@@ -100,15 +100,17 @@ def test_the_refused_plan_gives_the_finding_on_the_page(code: str, monkeypatch: 
     assert_finding(code, findings, {})
 
 
-def monitor_type(query: str) -> str | None:
-    return "slo alert" if query.startswith(("burn_rate", "error_budget")) else None
+def check_line(query):
+    kind = "slo alert" if query.startswith(("burn_rate", "error_budget")) else METRIC
+    checked = check_query(GivenQuery(query, 1), kind, "<stdin>")
+    return checked.canonical, checked.findings
 
 
 @pytest.mark.parametrize("name", examples("DDQ"))
 def test_the_bad_query_gives_the_finding_on_the_page(name: str) -> None:
     text = (EXAMPLES / name).read_text(encoding="utf-8").strip()
     code = name.partition(".")[0]
-    _, findings = checked_query(text, monitor_type(text), "<stdin>", 1)
+    _, findings = check_line(text)
     assert_finding(code, findings, {"<stdin>": text})
 
 
@@ -116,7 +118,7 @@ def test_the_bad_query_gives_the_finding_on_the_page(name: str) -> None:
 def test_the_good_query_has_no_findings(name: str) -> None:
     """What the page recommends parses, and is already in its canonical form."""
     ((_, _, text),) = good(name.partition(".")[0])
-    assert checked_query(text.strip(), monitor_type(text), "<stdin>", 1) == (text.strip(), [])
+    assert check_line(text.strip()) == (text.strip(), [])
 
 
 @pytest.mark.parametrize("name", examples("DDT"))

@@ -14,8 +14,8 @@ from sightline_datadog.checks import check, find_issues
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.importing.compose import compose
 from sightline_datadog.importing.imported_object import ImportedObject
-from sightline_datadog.importing.terraform import read_terraform
 from sightline_datadog.testing.report import run_files
+from tests.datadog.terraform import read_terraform
 
 QUEUE = {"name": "Queue", "type": "query alert", "query": "avg(last_5m):avg:queue.depth{*} > 100", "message": "@a"}
 SLO = {"name": "Up", "type": "monitor", "thresholds": [{"timeframe": "30d", "target": 99}]}

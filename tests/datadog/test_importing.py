@@ -16,12 +16,12 @@ from sightline_datadog.importing.exported import read_exported
 from sightline_datadog.importing.imported_object import ImportedObject
 from sightline_datadog.importing.kennel import read_kennel
 from sightline_datadog.importing.live import parse_id
-from sightline_datadog.importing.terraform import read_terraform
 from sightline_datadog.ownership import Mark, marked
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import RemoteObject
 from sightline_datadog.wire import Answer
+from tests.datadog.terraform import read_terraform
 
 from . import mixed
 from .organisation import Organisation

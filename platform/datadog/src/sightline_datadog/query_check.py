@@ -107,9 +107,3 @@ def check_query(query: GivenQuery, kind: str | None, file: str) -> CheckedQuery:
         return Span(file, line, column, line, column + max(len(rest), 1))
 
     return CheckedQuery(text, chosen or "search", tree, problems, [each.diagnostic(place) for each in problems])
-
-
-def checked_query(text: str, monitor_type: str | None, file: str, line: int) -> tuple[str | None, list[Diagnostic]]:
-    """Return the canonical form of a query in a line of `file`, or None, and the findings."""
-    checked = check_query(GivenQuery(text, line), monitor_type or METRIC, file)
-    return checked.canonical, checked.findings

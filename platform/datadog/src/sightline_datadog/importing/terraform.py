@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.documents import Kind
 from sightline_datadog.importing.compose import slug
 from sightline_datadog.importing.imported_object import ImportedObject
-from sightline_datadog.importing.resources import Resource, select_importable, with_distinct_keys
+from sightline_datadog.importing.resources import Resource
 from sightline_datadog.importing.terraform_blocks import blocks, first_block, list_remaining, take
 from sightline_datadog.importing.terraform_files import MODULE, find_resources
 from sightline_datadog.importing.terraform_synthetics import test_body
@@ -43,11 +43,6 @@ _UNSUPPORTED = {
     "datadog_monitor_notification_rule": (Kind.NOTIFICATION_RULE, "this type is not converted"),
 }
 """The resources that can be imported from Datadog instead, and why."""
-
-
-def read_terraform(content: Mapping[str, Any]) -> tuple[list[ImportedObject], list[str]]:
-    """Return the objects of a plan or state, and messages about the resources and attributes that are not imported."""
-    return select_importable(with_distinct_keys(read_resources(content, hide=False)))
 
 
 def read_resources(content: Mapping[str, Any], *, hide: bool) -> list[Resource]:
