@@ -13,6 +13,8 @@ from types import SimpleNamespace
 
 import pytest
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest as Request
+
+pytest.importorskip("structlog", reason="the extra `telemetry` is not installed")
 from werkzeug import Response
 
 from sightline_core.cli import run

@@ -2,7 +2,6 @@
 
 import json
 import random
-import sys
 from dataclasses import replace
 from pathlib import Path
 
@@ -10,7 +9,6 @@ from sightline_core.cli import run
 from sightline_core.outputs.times import format_timestamp
 from sightline_secops.model.incidents import Incident, Reason, Step
 
-SIGHTLINE = str(Path(sys.executable).with_name("sightline"))
 RULES = Path(__file__).parents[3] / "platform/secops/examples/sigma"
 START = 1_750_000_000
 ROUTINE = ("ec2:DescribeInstances", "s3:ListBuckets", "logs:DescribeLogGroups", "ecs:ListTasks")
