@@ -22,6 +22,8 @@ class MockServer(HTTPServer):
     With `method`, requests with other methods are unexpected.
     """
 
+    poll_interval_s = POLL_INTERVAL_S
+
     def __init__(self, handler=None, *, method=METHOD_ALL, tls=None, host="127.0.0.1"):
         super().__init__(host, ssl_context=tls, threaded=True)
         self._method = method
@@ -49,7 +51,7 @@ class MockServer(HTTPServer):
 
     def thread_target(self):
         self.server.RequestHandlerClass = _QuietHandler
-        self.server.serve_forever(POLL_INTERVAL_S)
+        self.server.serve_forever(self.poll_interval_s)
 
 
 class _QuietHandler(WSGIRequestHandler):

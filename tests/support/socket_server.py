@@ -7,8 +7,8 @@ import traceback
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-# A server takes up to this long to stop.
-POLL_INTERVAL_S = 0.005
+# A server takes up to this long to stop. A shorter interval costs CPU time while it is idle.
+POLL_INTERVAL_S = 0.01
 
 
 class RawHandler(BaseHTTPRequestHandler):

@@ -16,7 +16,7 @@ from urllib.parse import urljoin
 
 import dns.message
 import dns.query
-import jsonschema
+import pytest
 import urllib3
 
 OPERATORS = {
@@ -115,6 +115,7 @@ def _check(assertion: Any, response: Any) -> None:
         "responseTime": lambda: "0",
     }[assertion["type"]]()
     if operator == "validatesJSONSchema":
+        jsonschema = pytest.importorskip("jsonschema", reason="the extra `demo` does not bring jsonschema")
         validator = {"draft-07": jsonschema.Draft7Validator}[target["metaSchema"]]
         validator.check_schema(schema := json.loads(target["jsonSchema"]))
         assert validator(schema).is_valid(json.loads(found)), found

@@ -38,6 +38,7 @@ def _start():
     server = MockServer()
     for method in ("GET", "LIST"):
         server.expect_request(ANY_PATH, method).respond_with_handler(_respond)
+    server.poll_interval_s = 60  # it is never stopped
     server.start()
     return server.url
 
