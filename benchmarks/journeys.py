@@ -87,7 +87,7 @@ class Shop(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
 
-    do_POST = do_GET  # noqa: N815 - the name that the server calls
+    do_POST = do_GET
 
     def handle(self) -> None:
         """Ignore a context that is closed."""

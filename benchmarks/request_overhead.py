@@ -127,7 +127,7 @@ class Sink(BaseHTTPRequestHandler):
         with suppress(ConnectionError):
             self.wfile.write(body)
 
-    do_GET = do_PUT = do_POST  # noqa: N815 - the standard library's spelling
+    do_GET = do_PUT = do_POST
 
 
 def measure(framework: str, mode: str, turns: int, env: dict[str, str]) -> list[float]:

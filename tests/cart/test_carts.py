@@ -14,9 +14,8 @@ from sqlalchemy.exc import DatabaseError
 from sightline_cart.store import Store
 from sightline_service.database import Database
 from sightline_telemetry import traffic
+from tests.cart.conftest import PRICES, Carts, answer_as_catalog
 from tests.support.service import BAD_BODIES, BAD_TEXTS, TRAFFIC_KEY, require_problem, wait_for
-
-from .conftest import PRICES, Carts, answer_as_catalog
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,9 +7,8 @@ from typing import Any
 import pytest
 
 from sightline_cart.app import create
+from tests.cart.conftest import Carts, answer_as_catalog
 from tests.support.service import peer, require_problem, running, wait_for
-
-from .conftest import Carts, answer_as_catalog
 
 
 def count_items(carts: Carts, cart_id: str) -> list[dict[str, int]]:

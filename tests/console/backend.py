@@ -20,7 +20,7 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTrace
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from .spans import Span
+    from tests.console.spans import Span
 
 ROOT = Path(__file__).parents[2]
 _SIGHTLINE = [sys.executable, "-c", "import sys; from sightline_core.cli import main; sys.exit(main())"]

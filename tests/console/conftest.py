@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from . import hostile
-from .backend import running
-from .desk import Desk
-from .world import World, build, keep_failing
+from tests.console import hostile
+from tests.console.backend import running
+from tests.console.desk import Desk
+from tests.console.world import World, build, keep_failing
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

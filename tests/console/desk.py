@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Literal
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, ConsoleMessage, Locator
 
-    from .journeys import Journeys
-    from .world import World
+    from tests.console.journeys import Journeys
+    from tests.console.world import World
 
 DESKTOP, PHONE, WIDE = (1280, 800), (390, 844), (1920, 1080)
 

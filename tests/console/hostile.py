@@ -9,11 +9,11 @@ import datetime as dt
 import time
 from typing import TYPE_CHECKING
 
-from .backend import until
-from .spans import MS, Span, Trace
+from tests.console.backend import until
+from tests.console.spans import MS, Span, Trace
 
 if TYPE_CHECKING:
-    from .backend import Backend
+    from tests.console.backend import Backend
 
 MARKUP = '<img src=x onerror="window.owned=1"><script>window.owned=1</script>'
 LONG = "very-long-name-" * 40

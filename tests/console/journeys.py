@@ -10,13 +10,12 @@ import zlib
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from tests.console.backend import until
+from tests.console.spans import Trace
 from tests.local.run_records import record, step
 
-from .backend import until
-from .spans import Trace
-
 if TYPE_CHECKING:
-    from .backend import Backend
+    from tests.console.backend import Backend
 
 MARKUP = '<img src=x onerror="window.owned=1">'
 LOG_LINE = "card processor refused the connection"

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from .backend import ROOT
+from tests.console.backend import ROOT
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -5,8 +5,8 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from .backend import until
-from .world import REASON
+from tests.console.backend import until
+from tests.console.world import REASON
 
 pytestmark = pytest.mark.browser
 CAUSE = f"payment failed: {REASON}"

@@ -5,7 +5,7 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from .backend import until
+from tests.console.backend import until
 
 pytestmark = pytest.mark.browser
 

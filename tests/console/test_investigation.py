@@ -5,9 +5,8 @@ from dataclasses import asdict, replace
 import pytest
 from playwright.sync_api import expect
 
+from tests.console.desk import PHONE
 from tests.investigation.test_output import build_report
-
-from .desk import PHONE
 
 pytestmark = pytest.mark.browser
 

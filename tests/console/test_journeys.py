@@ -6,11 +6,11 @@ import pytest
 from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect
 
-from . import journeys
-from .backend import running
-from .desk import DESKTOP, PHONE, WIDE, Desk
-from .journeys import LOG_LINE, MARKUP
-from .test_pages import FIND_CUT_OFF, SCREENSHOTS, _grave
+from tests.console import journeys
+from tests.console.backend import running
+from tests.console.desk import DESKTOP, PHONE, WIDE, Desk
+from tests.console.journeys import LOG_LINE, MARKUP
+from tests.console.test_pages import FIND_CUT_OFF, SCREENSHOTS, _grave
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 VIEWS = ((PHONE, "dark"), (DESKTOP, "light"), (WIDE, "dark"))

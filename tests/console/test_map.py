@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from .world import REASON
+from tests.console.world import REASON
 
 pytestmark = pytest.mark.browser
 FIND_MISTAKES = """() => {

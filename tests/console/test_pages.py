@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from axe_playwright_python.sync_playwright import Axe
 
-from .backend import ROOT, until
-from .desk import DESKTOP, PHONE, WIDE
-from .hostile import HOSTILE
+from tests.console.backend import ROOT, until
+from tests.console.desk import DESKTOP, PHONE, WIDE
+from tests.console.hostile import HOSTILE
 
 if TYPE_CHECKING:
-    from .desk import Desk
-    from .world import World
+    from tests.console.desk import Desk
+    from tests.console.world import World
 
 pytestmark = pytest.mark.browser
 NONE = "\N{EN DASH}"

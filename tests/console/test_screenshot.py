@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from .backend import ROOT
+from tests.console.backend import ROOT
 
 if TYPE_CHECKING:
-    from .desk import Desk
-    from .world import World
+    from tests.console.desk import Desk
+    from tests.console.world import World
 
 pytestmark = pytest.mark.browser
 PICTURE = ROOT / "docs" / "images" / "console-slo.png"

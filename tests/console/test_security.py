@@ -9,12 +9,11 @@ import pytest
 from playwright.sync_api import expect
 
 from sightline_secops.model.techniques import Technique
+from tests.console.backend import running
+from tests.console.desk import Desk
+from tests.console.hostile import LONG, MARKUP
+from tests.console.test_journeys import VIEWS, check_page
 from tests.support.security_incidents import HIDE, delivery
-
-from .backend import running
-from .desk import Desk
-from .hostile import LONG, MARKUP
-from .test_journeys import VIEWS, check_page
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 INCIDENTS = "/api/local/v1/security/incidents"

@@ -5,11 +5,11 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from .backend import running, until
-from .desk import Desk
-from .hostile import CHAIN
-from .spans import Trace
-from .world import World
+from tests.console.backend import running, until
+from tests.console.desk import Desk
+from tests.console.hostile import CHAIN
+from tests.console.spans import Trace
+from tests.console.world import World
 
 pytestmark = pytest.mark.browser
 

@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from .hostile import CHAIN, DEEP, HOSTILE, HUGE, SPANS
-from .world import REASON
+from tests.console.hostile import CHAIN, DEEP, HOSTILE, HUGE, SPANS
+from tests.console.world import REASON
 
 if TYPE_CHECKING:
-    from .desk import Desk
-    from .world import World
+    from tests.console.desk import Desk
+    from tests.console.world import World
 
 pytestmark = pytest.mark.browser
 

@@ -9,11 +9,11 @@ from urllib.parse import parse_qs
 
 import pytest
 
-from .world import REASON
+from tests.console.world import REASON
 
 if TYPE_CHECKING:
-    from .desk import Desk
-    from .world import World
+    from tests.console.desk import Desk
+    from tests.console.world import World
 
 pytestmark = pytest.mark.browser
 

@@ -6,8 +6,8 @@ from types import SimpleNamespace
 import pytest
 from playwright.sync_api import expect
 
-from .backend import running, until
-from .desk import Desk
+from tests.console.backend import running, until
+from tests.console.desk import Desk
 
 pytestmark = pytest.mark.browser
 TWO_QUERIES = "sum:depth{zone:a,queue:mail}, sum:depth{zone:b}"

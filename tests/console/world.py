@@ -8,11 +8,11 @@ import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from .backend import Backend, sightline, until
-from .spans import Trace
+from tests.console.backend import Backend, sightline, until
+from tests.console.spans import Trace
 
 if TYPE_CHECKING:
-    from .spans import Span
+    from tests.console.spans import Span
 
 SLOS = 17
 FAULT_S = 25 * 60

@@ -23,9 +23,8 @@ from sightline_core.http_client import (
     require_encryption,
     without_credentials,
 )
+from tests.core.http_server import ScriptedServer, refusing
 from tests.support.socket_server import create_tls
-
-from .http_server import ScriptedServer, refusing
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

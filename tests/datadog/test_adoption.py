@@ -17,9 +17,8 @@ from sightline_datadog.sync.apply import apply
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.stale import documents_of, refresh
-
-from .organisation import Organisation
-from .test_plan import planned, push, told
+from tests.datadog.organisation import Organisation
+from tests.datadog.test_plan import planned, push, told
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -20,10 +20,9 @@ from sightline_datadog.ownership import marked
 from sightline_datadog.references import resolve
 from sightline_datadog.schema.roots import ROOTS, root
 from sightline_datadog.sync.endpoints import ENDPOINTS, metric_path
+from tests.datadog import mixed
+from tests.datadog.filled import UNKNOWN, fill
 from tests.local.kit import Running, running
-
-from . import mixed
-from .filled import UNKNOWN, fill
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

@@ -15,8 +15,7 @@ from sightline_datadog.checks import check
 from sightline_datadog.cli import main
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.reading import read_text
-
-from .recordings import folder
+from tests.datadog.recordings import folder
 
 if TYPE_CHECKING:
     from pathlib import Path

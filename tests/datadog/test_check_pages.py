@@ -25,9 +25,8 @@ from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.stale import documents_of, refresh
 from sightline_datadog.testing.report import run_files
+from tests.datadog.remote import FAMILIES, Remote
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
-
-from .remote import FAMILIES, Remote
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

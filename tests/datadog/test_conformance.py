@@ -12,9 +12,8 @@ from sightline_datadog.evaluate.monitor import evaluate_monitor
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.normalise.compare import compared, diff
 from sightline_datadog.query import canonical, parse_metric_query, parse_monitor_query
-
-from .in_memory import Numbers
-from .recordings import creates, metric_queries, monitor_queries
+from tests.datadog.in_memory import Numbers
+from tests.datadog.recordings import creates, metric_queries, monitor_queries
 
 
 def test_real_monitor_queries_are_valid() -> None:

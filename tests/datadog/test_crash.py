@@ -17,9 +17,8 @@ from sightline_datadog.documents import NATURAL, Document, Kind
 from sightline_datadog.sync.apply import apply
 from sightline_datadog.sync.plan import Plan, plan
 from sightline_datadog.sync.remote import read_remote
-
-from . import mixed
-from .organisation import Killed, Organisation
+from tests.datadog import mixed
+from tests.datadog.organisation import Killed, Organisation
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -11,9 +11,8 @@ from sightline_core.cli import run
 from sightline_datadog.directory import write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.wire import Answer
-
-from .organisation import Organisation, install
-from .test_sync import board, monitor, slo
+from tests.datadog.organisation import Organisation, install
+from tests.datadog.test_sync import board, monitor, slo
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,8 +11,7 @@ from hypothesis import strategies as st
 from sightline_datadog.evaluate.monitor import cadence_s, evaluate_monitor
 from sightline_datadog.evaluate.slo import parse_slo, statuses
 from sightline_datadog.evaluate.states import Evaluation, State
-
-from .in_memory import Numbers
+from tests.datadog.in_memory import Numbers
 
 NOW = 10_000_000
 GOOD, BAD, TOTAL = "sum:good{*}.as_count()", "sum:bad{*}.as_count()", "sum:total{*}.as_count()"

@@ -10,8 +10,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_datadog.forge.github import resolve
-
-from .github_server import REPOSITORY, GitHubServer
+from tests.datadog.github_server import REPOSITORY, GitHubServer
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

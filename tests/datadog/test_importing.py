@@ -21,13 +21,12 @@ from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import RemoteObject
 from sightline_datadog.wire import Answer
+from tests.datadog import mixed
+from tests.datadog.organisation import Organisation
+from tests.datadog.recordings import folder
 from tests.datadog.terraform import read_terraform
-
-from . import mixed
-from .organisation import Organisation
-from .recordings import folder
-from .test_plan import push
-from .test_sync import monitor, slo
+from tests.datadog.test_plan import push
+from tests.datadog.test_sync import monitor, slo
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -21,10 +21,9 @@ from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.sync.risk import Risk, risk
 from sightline_datadog.sync.stale import documents_of, refresh
 from sightline_datadog.sync.targeting import drop_other_deletions, select_targets
-
-from . import mixed
-from .organisation import Organisation
-from .test_sync import board, monitor, slo
+from tests.datadog import mixed
+from tests.datadog.organisation import Organisation
+from tests.datadog.test_sync import board, monitor, slo
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

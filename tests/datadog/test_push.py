@@ -14,9 +14,8 @@ from sightline_datadog import session
 from sightline_datadog.documents import Kind
 from sightline_datadog.push import run_push
 from sightline_datadog.push_request import PushRequest
-
-from .remote import Remote
-from .test_sync import monitor, slo
+from tests.datadog.remote import Remote
+from tests.datadog.test_sync import monitor, slo
 
 if TYPE_CHECKING:
     from collections.abc import Callable

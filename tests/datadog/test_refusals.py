@@ -9,9 +9,8 @@ from sightline_datadog.checks import check
 from sightline_datadog.directory import write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.wire import Answer
-
-from .organisation import install
-from .test_sync import board, monitor, slo
+from tests.datadog.organisation import install
+from tests.datadog.test_sync import board, monitor, slo
 
 
 @pytest.mark.parametrize(("method", "status"), [("PUT", 403), ("POST", 403), ("DELETE", 403), ("PUT", 401)])

@@ -23,11 +23,10 @@ from sightline_datadog.sync.metrics import UNUSED_TAG
 from sightline_datadog.sync.plan import Change, Plan, plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.transport import ClientTransport
+from tests.datadog.organisation import Organisation
+from tests.datadog.test_plan import gate_and_rule, left, planned, push, told
+from tests.datadog.test_sync import monitor, slo
 from tests.local.kit import Running, running
-
-from .organisation import Organisation
-from .test_plan import gate_and_rule, left, planned, push, told
-from .test_sync import monitor, slo
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -16,8 +16,7 @@ from sightline_datadog.sync.kinds import LOST
 from sightline_datadog.sync.plan import Plan, plan
 from sightline_datadog.sync.printer import PLANNED, as_data
 from sightline_datadog.sync.remote import read_remote
-
-from .remote import Remote
+from tests.datadog.remote import Remote
 
 ALL = tuple(Kind)
 

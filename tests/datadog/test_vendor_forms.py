@@ -17,10 +17,9 @@ from sightline_datadog.importing.imported_object import ImportedObject
 from sightline_datadog.ownership import marked
 from sightline_datadog.query import canonical, parse_metric_query, read_monitor_query
 from sightline_datadog.sync.endpoints import ENDPOINTS
-
-from .organisation import Organisation
-from .recordings import creates, folder
-from .test_plan import planned, push, told
+from tests.datadog.organisation import Organisation
+from tests.datadog.recordings import creates, folder
+from tests.datadog.test_plan import planned, push, told
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -15,7 +15,7 @@ from tests.support.service import TRAFFIC_KEY, require_problem, wait_for
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from .conftest import Worker
+    from tests.fulfilment.conftest import Worker
 
 FULFILLED = ("shop.orders.fulfilled",)
 

@@ -7,10 +7,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_fulfilment.app import create
+from tests.fulfilment.conftest import Worker
 from tests.support.redis import redis_server
 from tests.support.service import running, wait_for
-
-from .conftest import Worker
 
 if TYPE_CHECKING:
     from pathlib import Path

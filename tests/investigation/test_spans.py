@@ -5,8 +5,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_investigation.model import Event
 from sightline_investigation.spans import sample
-
-from .traces import END, ONSET, Telemetry, call, node
+from tests.investigation.traces import END, ONSET, Telemetry, call, node
 
 pytestmark = pytest.mark.slow
 

@@ -16,9 +16,8 @@ from sightline_kube.reading import read_bundle
 from tests.kube.flows.test_declared import REFUSED
 from tests.kube.flows.test_reach import DIRECTIONS_OF, ENTRIES_OF, PEERS_OF
 from tests.kube.objects import bundle, policy
+from tests.kube.podsecurity.cases import CASES
 from tests.support.check_pages import examples, good
-
-from .podsecurity.cases import CASES
 
 if TYPE_CHECKING:
     from tests.support.servers.kube_apiserver import KubeApiServer

@@ -10,10 +10,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
+from tests.kube.flows.asking import declaration
 from tests.kube.objects import pod, policy, text
 from tests.support.check_pages import EXAMPLES
-
-from .flows.asking import declaration
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_local.store import Store
-
-from .kit import Clock, Running, running
+from tests.local.kit import Clock, Running, running
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

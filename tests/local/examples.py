@@ -18,9 +18,8 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTrace
 
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.otlp_common import _prepare_json
+from tests.local import written
 from tests.support.security_incidents import EXPECTED, SIGNED, delivery
-
-from . import written
 
 SECOND = 1_000_000_000
 

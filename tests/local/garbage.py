@@ -5,7 +5,7 @@ from __future__ import annotations
 import gzip
 from typing import TYPE_CHECKING, Any
 
-from .examples import _TRACER as TRACER
+from tests.local.examples import _TRACER as TRACER
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -26,9 +26,8 @@ from sightline_telemetry.kpi_otlp import OtlpKpiTransport
 from sightline_telemetry.meters.dogstatsd import DogstatsdMeter
 from sightline_telemetry.meters.otel import OtelMeter
 from sightline_telemetry.settings import Settings
+from tests.local.kit import Clock, query, total, until
 from tests.support.mock_server import MockServer
-
-from .kit import Clock, query, total, until
 
 ANSWERS = Path(__file__).parent / "agent_translator" / "answers.json"
 PREFERENCE = "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE"

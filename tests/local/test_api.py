@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from . import examples
+from tests.local import examples
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 # The client's classes declare no types.
 datadog: Any = importlib.import_module("datadog_api_client")

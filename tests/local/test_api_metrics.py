@@ -9,9 +9,8 @@ import pytest
 
 from sightline_local.metadata import guess_unit
 from sightline_local.store.columns import SpanColumns
-
-from .kit import add_span, running, until
-from .vendor_calls import Client
+from tests.local.kit import add_span, running, until
+from tests.local.vendor_calls import Client
 
 COUNT, GAUGE = 1, 3
 

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from . import examples
-from .test_api import datadog, refused
+from tests.local import examples
+from tests.local.test_api import datadog, refused
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 UNSTABLE = (
     "create_deployment_gate", "list_deployment_gates", "delete_deployment_gate", "create_deployment_rule",

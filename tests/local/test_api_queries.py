@@ -10,19 +10,18 @@ import pytest
 
 from sightline_datadog.evaluate.states import GroupState, State
 from sightline_local.config.group_states import Event
-
-from . import examples
-from .kit import add_log
-from .kit import running as _running
-from .test_api import refused
-from .vendor_calls import Client
-from .written import logs, slo
-from .written import question as _question
+from tests.local import examples
+from tests.local.kit import add_log
+from tests.local.kit import running as _running
+from tests.local.test_api import refused
+from tests.local.vendor_calls import Client
+from tests.local.written import logs, slo
+from tests.local.written import question as _question
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 pytestmark = pytest.mark.filterwarnings("ignore:Using unstable operation:UserWarning")
 MINUTE = 60

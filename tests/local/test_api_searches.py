@@ -13,15 +13,14 @@ from starlette.responses import Response
 from sightline_local.api.faults import Faults
 from sightline_local.api.limits import Limits
 from sightline_local.store.columns import LogColumns, SpanColumns
-
-from .kit import Clock, add_log, add_span
-from .test_api import refused
-from .vendor_calls import Client
+from tests.local.kit import Clock, add_log, add_span
+from tests.local.test_api import refused
+from tests.local.vendor_calls import Client
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 pytestmark = pytest.mark.slow
 AT = int(time.time()) // 60 * 60 - 60

@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from . import examples
-from .test_api import refused
-from .vendor_calls import Client, calls, shape
-from .world import routes
+from tests.local import examples
+from tests.local.test_api import refused
+from tests.local.vendor_calls import Client, calls, shape
+from tests.local.world import routes
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 pytestmark = [
     pytest.mark.filterwarnings("ignore:.* is deprecated:DeprecationWarning"),

@@ -21,9 +21,8 @@ from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.transport import ClientTransport
 from tests.datadog import mixed
+from tests.local.kit import Running, running, until
 from tests.support.paths import SIGHTLINE
-
-from .kit import Running, running, until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

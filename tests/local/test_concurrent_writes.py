@@ -9,9 +9,8 @@ import pytest
 
 from sightline_local.evaluator.loop import Evaluator, Runs
 from sightline_local.store import readers
-
-from . import examples
-from .kit import NOW
+from tests.local import examples
+from tests.local.kit import NOW
 
 GOOD, TOTAL = "count(v: v<=0.3):took{*}.as_count()", "count:took{*}.as_count()"
 COUNT = "SELECT coalesce(sum(n), 0) FROM samples"

@@ -11,14 +11,13 @@ import pytest
 
 from sightline_local.api.downtime_times import active, stretch
 from sightline_local.api.downtimes import status
-
-from . import examples
-from .vendor_calls import Client
+from tests.local import examples
+from tests.local.vendor_calls import Client
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 ApiException: Any = importlib.import_module("datadog_api_client.exceptions").ApiException
 DAY, HOUR = 86_400, 3_600

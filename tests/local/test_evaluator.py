@@ -16,18 +16,16 @@ from sightline_local.evaluator.loop import Evaluator, Runs
 from sightline_local.evaluator.message import Notification
 from sightline_local.evaluator.webhook import Webhook
 from tests.core.http_server import refusing
+from tests.local import examples
+from tests.local.kit import NOW, until
 from tests.support.socket_server import RawHandler, serve_handler
-
-from . import examples
-from .kit import NOW, until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
     from sightline_local.store import Store
-
-    from .kit import Clock
+    from tests.local.kit import Clock
 
 
 class World:

@@ -9,9 +9,8 @@ import pytest
 from sightline_local.store import Store
 from sightline_local.store.evidence import FILES
 from sightline_local.store.retention import Retention
-
-from .kit import running
-from .run_records import record
+from tests.local.kit import running
+from tests.local.run_records import record
 
 RUN = "ab" * 16
 PAGE = b"<!doctype html><script>window.owned = 1</script>"

@@ -2,8 +2,8 @@
 
 import pytest
 
-from . import examples
-from .kit import running
+from tests.local import examples
+from tests.local.kit import running
 
 
 @pytest.mark.slow

@@ -28,9 +28,8 @@ from sightline_local.intake.otlp_traces import decode_traces
 from sightline_local.intake.sketch import decode_sketch
 from sightline_local.intake.stats import decode_stats
 from sightline_local.store.columns import LogColumns, SpanColumns
-
-from . import examples, garbage
-from .kit import NOW
+from tests.local import examples, garbage
+from tests.local.kit import NOW
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -17,10 +17,9 @@ import pytest
 from starlette.datastructures import QueryParams
 
 from sightline_local.intake import bodies
-
-from . import examples, garbage
-from .kit import running
-from .world import World, filled, has_reason, ids_of, is_whole, routes
+from tests.local import examples, garbage
+from tests.local.kit import running
+from tests.local.world import World, filled, has_reason, ids_of, is_whole, routes
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -8,14 +8,13 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_local.server import Settings, check
-
-from .kit import running
+from tests.local.kit import running
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 
 @pytest.mark.parametrize(

@@ -4,8 +4,8 @@ import time
 
 import pytest
 
-from .kit import running, until
-from .test_reads import MS, chain, write
+from tests.local.kit import running, until
+from tests.local.test_reads import MS, chain, write
 
 pytestmark = pytest.mark.slow
 API = "/api/local/v1"

@@ -13,14 +13,13 @@ from sightline_local.config.objects import Index, Objects
 from sightline_local.corrections import find_corrections
 from sightline_local.evaluator.muting import ActiveDowntimes
 from sightline_local.tag_index import SelectorIndex, TagIndex, list_required_tags
-
-from . import examples
-from .kit import NOW, query
+from tests.local import examples
+from tests.local.kit import NOW, query
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 TAG_SETS = [("env:prod", f"host:h{number}") for number in range(30)] + [("host:a", "host:b", "on")]
 BY_TEAM = Index("monitor", lambda monitor: monitor["teams"])

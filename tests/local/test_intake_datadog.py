@@ -17,12 +17,12 @@ import pytest
 import zstandard
 from datadog.dogstatsd import DogStatsd
 
-from .kit import running, total, until
+from tests.local.kit import running, total, until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 # The client's classes declare no types.
 datadog_api_client: Any = importlib.import_module("datadog_api_client")

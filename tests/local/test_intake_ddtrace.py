@@ -14,11 +14,11 @@ import msgspec
 import orjson
 import pytest
 
-from . import examples
-from .kit import total, until
+from tests.local import examples
+from tests.local.kit import total, until
 
 if TYPE_CHECKING:
-    from .kit import Running
+    from tests.local.kit import Running
 
 SHOP = """
 from ddtrace.trace import tracer

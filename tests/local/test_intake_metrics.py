@@ -12,13 +12,12 @@ from sightline_datadog.naming import normalize_tag_value
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.store import Store
-
-from .kit import NOW, Clock, query, total
+from tests.local.kit import NOW, Clock, query, total
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 HOST = normalize_tag_value(socket.gethostname())
 

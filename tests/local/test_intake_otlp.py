@@ -28,12 +28,11 @@ from sightline_local.intake import bodies
 from sightline_local.intake.otlp_traces import decode_traces
 from sightline_local.store.metrics import MetricBuffer
 from sightline_local.store.writer import Writer
-
-from . import examples
-from .kit import total
+from tests.local import examples
+from tests.local.kit import total
 
 if TYPE_CHECKING:
-    from .kit import Running
+    from tests.local.kit import Running
 
 JSON = "application/json"
 

@@ -23,14 +23,13 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 
 from sightline_core.errors import SightlineError
 from sightline_local.store.writer import Writer
+from tests.local.kit import running, total
 from tests.support.servers import ports
-
-from .kit import running, total
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 EXPORT = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
 

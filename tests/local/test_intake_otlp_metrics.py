@@ -13,11 +13,11 @@ from opentelemetry.sdk.metrics.export import AggregationTemporality, PeriodicExp
 from opentelemetry.sdk.metrics.view import ExponentialBucketHistogramAggregation
 from opentelemetry.sdk.resources import Resource
 
-from . import examples
-from .kit import query, total
+from tests.local import examples
+from tests.local.kit import query, total
 
 if TYPE_CHECKING:
-    from .kit import Running
+    from tests.local.kit import Running
 
 DELTA, CUMULATIVE = AggregationTemporality.DELTA, AggregationTemporality.CUMULATIVE
 

@@ -15,8 +15,7 @@ from sightline_local.intake import item_limits, otlp_counting
 from sightline_local.intake.bodies import RefusedError, decompress
 from sightline_local.intake.ddtrace import decode_v04
 from sightline_local.intake.otlp_common import JSON, PROTOBUF, parse
-
-from .test_intake_otlp_grpc import call
+from tests.local.test_intake_otlp_grpc import call
 
 pack, dumps = msgspec.msgpack.encode, orjson.dumps
 RECORDS, OBJECTS, VALUES = 200_001, 1_000_001, 3_000_001

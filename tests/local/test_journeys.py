@@ -8,9 +8,8 @@ import time
 import pytest
 
 from sightline_local.store.columns import LogColumns, SpanColumns
-
-from .kit import add_log, add_span
-from .run_records import record, step
+from tests.local.kit import add_log, add_span
+from tests.local.run_records import record, step
 
 API = "/api/local/v1"
 DAY_S = 86_400

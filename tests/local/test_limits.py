@@ -10,13 +10,12 @@ import pytest
 import urllib3
 
 from sightline_local.api.latency import recorded_s
-
-from . import examples
+from tests.local import examples
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 MONITORS = "/api/v1/monitor"
 

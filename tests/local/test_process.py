@@ -15,10 +15,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import urllib3
 
+from tests.local import examples
+from tests.local.kit import until
 from tests.support.paths import SIGHTLINE
-
-from . import examples
-from .kit import until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

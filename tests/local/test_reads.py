@@ -5,8 +5,7 @@ import pytest
 from sightline_local import reads
 from sightline_local.reads.origins import find_origin, load_children
 from sightline_local.store.columns import SpanColumns
-
-from .kit import NOW, add_span
+from tests.local.kit import NOW, add_span
 
 MS = 1_000_000
 

@@ -15,8 +15,7 @@ from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import read_remote
 from sightline_datadog.transport import ClientTransport
 from tests.datadog.recordings import creates
-
-from .kit import running
+from tests.local.kit import running
 
 if TYPE_CHECKING:
     from pathlib import Path

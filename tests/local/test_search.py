@@ -15,13 +15,11 @@ from sightline_local.search.conditions import SearchError, compile_search, read_
 from sightline_local.search.tables import LOGS
 from sightline_local.store.columns import LogColumns, SpanColumns
 from sightline_local.store.records import Records
-
-from .kit import NOW, add_log, add_span
+from tests.local.kit import NOW, add_log, add_span
 
 if TYPE_CHECKING:
     from sightline_local.store import Store
-
-    from .kit import Running
+    from tests.local.kit import Running
 
 ROWS: list[tuple[str, str, str, dict[str, Any]]] = [
     ("orders", "prod", "payment failed after a timeout", {"region": "eu", "a": {"b.c": 5}, "status": 503}),

@@ -14,9 +14,8 @@ from sightline_local.config.objects import Objects
 from sightline_local.security import bodies
 from sightline_local.security.incident_queue import IncidentQueue
 from sightline_secops.model import feedback, incidents, techniques
+from tests.local.kit import running
 from tests.support.security_incidents import EXPECTED, SIGNED, delivery
-
-from .kit import running
 
 INCIDENTS, FEEDBACK = "/api/local/v1/security/incidents", "/api/local/v1/security/feedback"
 

@@ -6,9 +6,8 @@ import pytest
 
 from sightline_investigation.spans import peers
 from sightline_local import reads
-
-from .kit import NOW
-from .test_reads import chain, write
+from tests.local.kit import NOW
+from tests.local.test_reads import chain, write
 
 OTEL = {"server.address": "10-0-3-7.pods", "server.port": 4304}
 DDTRACE = {"http.url": "http://10-0-3-7.pods:4304/pay", "out.host": "10-0-3-7.pods"}

@@ -5,10 +5,9 @@ import json
 import pytest
 
 from sightline_local import reads
-
-from .kit import NOW
-from .test_reads import MS, chain, write
-from .test_service_map import BANK, call
+from tests.local.kit import NOW
+from tests.local.test_reads import MS, chain, write
+from tests.local.test_service_map import BANK, call
 
 
 def test_overlapping_calls_share_their_time_within_the_request(store):

@@ -9,11 +9,10 @@ import pytest
 
 from sightline_datadog.evaluate.machine import Moved
 from sightline_datadog.evaluate.states import GroupState, State, Transition
-
-from . import examples
+from tests.local import examples
 
 if TYPE_CHECKING:
-    from .kit import Running
+    from tests.local.kit import Running
 
 SLICE = 300
 

@@ -5,8 +5,7 @@ import json
 import pytest
 
 from sightline_core.cli import run
-
-from .kit import running
+from tests.local.kit import running
 
 
 @pytest.mark.slow

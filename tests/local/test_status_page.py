@@ -7,8 +7,7 @@ import time
 import pytest
 
 from sightline_core.cli import run
-
-from .run_records import record
+from tests.local.run_records import record
 
 API = "/api/local/v1"
 INTERNAL = {

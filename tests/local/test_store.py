@@ -19,8 +19,7 @@ from sightline_local.store import Retention, Store
 from sightline_local.store.columns import LogColumns, SpanColumns
 from sightline_local.store.slices import SliceWriter
 from sightline_local.store.writer import QUEUE_ROWS
-
-from .kit import NOW, Clock, add_log, add_span, total
+from tests.local.kit import NOW, Clock, add_log, add_span, total
 
 if TYPE_CHECKING:
     from pathlib import Path

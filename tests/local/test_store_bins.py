@@ -12,8 +12,7 @@ from hypothesis import strategies as st
 
 from sightline_local.store.bins import find_bin
 from sightline_local.store.quantile import compute_quantile
-
-from .kit import NOW, total
+from tests.local.kit import NOW, total
 
 if TYPE_CHECKING:
     from sightline_local.store import Store

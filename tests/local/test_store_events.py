@@ -16,8 +16,7 @@ from sightline_local.intake import logline
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.store.columns import LogColumns
-
-from .kit import NOW
+from tests.local.kit import NOW
 
 if TYPE_CHECKING:
     from sightline_datadog.evaluate.interface import MonitorResult

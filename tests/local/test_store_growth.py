@@ -26,9 +26,8 @@ from sightline_local.store.events import StoreEvents
 from sightline_local.store.records import Records
 from sightline_local.store.retention import DAY_S
 from sightline_local.store.source import StoreSource
-
-from . import examples
-from .kit import NOW, Clock, add_span, query, total
+from tests.local import examples
+from tests.local.kit import NOW, Clock, add_span, query, total
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,8 +10,7 @@ from hypothesis import strategies as st
 
 from sightline_local.store.bins import find_bin
 from sightline_local.store.columns import SpanColumns
-
-from .kit import NOW, add_span, query, total
+from tests.local.kit import NOW, add_span, query, total
 
 if TYPE_CHECKING:
     from sightline_local.store import Store

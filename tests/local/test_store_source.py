@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_datadog.evaluate.source import Series, SumRequest
-
-from .kit import NOW, query, total
+from tests.local.kit import NOW, query, total
 
 if TYPE_CHECKING:
     from sightline_local.store import Store

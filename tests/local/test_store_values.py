@@ -14,8 +14,7 @@ from hypothesis import strategies as st
 
 from sightline_datadog.evaluate.source import SumRequest
 from sightline_local.store import Store
-
-from .kit import NOW, Clock, query, total
+from tests.local.kit import NOW, Clock, query, total
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

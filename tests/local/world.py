@@ -12,16 +12,15 @@ from starlette.routing import Route
 from sightline_local.apps import create_agent_app, create_api_app, create_otlp_app
 from sightline_local.guard import Rules
 from sightline_local.intake.agent import DISCARDED
-
-from . import examples
-from .run_records import record
+from tests.local import examples
+from tests.local.run_records import record
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     import urllib3
 
-    from .kit import Running
+    from tests.local.kit import Running
 
 TAKES_ANYTHING = {"/v0.7/config", *(path + "{rest:path}" * path.endswith("/") for path in DISCARDED)}
 """What tracers send on the side: read and thrown away, whatever it is."""

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from .shop import Shop, open_shop
+from tests.orders.shop import Shop, open_shop
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

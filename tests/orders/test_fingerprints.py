@@ -5,9 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.orders.shop import GOOD, Shop, open_shop
 from tests.support.service import TRAFFIC_KEY, require_problem
-
-from .shop import GOOD, Shop, open_shop
 
 
 def compute_fingerprint(secret: str) -> str:

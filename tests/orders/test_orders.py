@@ -13,12 +13,11 @@ from hypothesis import strategies as st
 
 from sightline_orders.store import Line, OrderRequest
 from sightline_telemetry import traffic
+from tests.orders.shop import GOOD, MUG
 from tests.support.service import TRAFFIC_KEY, require_problem
 
-from .shop import GOOD, MUG
-
 if TYPE_CHECKING:
-    from .shop import Shop
+    from tests.orders.shop import Shop
 
 BROKE = "4000000000009995"
 ACCEPTED = {

@@ -6,12 +6,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from tests.orders.shop import GOOD
 from tests.support.service import BAD_BODIES, BAD_TEXTS, require_problem
 
-from .shop import GOOD
-
 if TYPE_CHECKING:
-    from .shop import Shop
+    from tests.orders.shop import Shop
 
 
 @pytest.mark.parametrize("name", BAD_BODIES)

@@ -20,7 +20,7 @@ from tests.support.service import TRAFFIC_KEY, require_problem
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .shop import Shop
+    from tests.orders.shop import Shop
 
 
 class Clock:

@@ -8,10 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from tests.orders.shop import Shop, open_shop
 from tests.support.redis import redis_server
 from tests.support.service import require_problem, wait_for
-
-from .shop import Shop, open_shop
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,8 +10,7 @@ import pytest
 from sqlalchemy import event, insert, select, text, update
 
 from sightline_service.database import Database
-
-from .kit import FACT, METADATA, SHARED_TABLES, made, roll_back_after
+from tests.service.kit import FACT, METADATA, SHARED_TABLES, made, roll_back_after
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

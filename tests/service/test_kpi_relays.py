@@ -24,8 +24,7 @@ from sqlalchemy import text
 from sightline_telemetry import process_names
 from sightline_telemetry.kpi import LEASE_S, KpiRelay, KpiRow, KpiStore, Series
 from sightline_telemetry.process_names import is_gone, process_name
-
-from .kit import Clock, made
+from tests.service.kit import Clock, made
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -12,8 +12,7 @@ from hypothesis import strategies as st
 from sightline_service.kpis import RETENTION_S
 from sightline_telemetry import UndeclaredSignalError
 from sightline_telemetry.kpi import KpiRelay, KpiRow, KpiStore, Series, add_rows
-
-from .kit import Clock, made, roll_back_after
+from tests.service.kit import Clock, made, roll_back_after
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

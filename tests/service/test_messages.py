@@ -17,10 +17,9 @@ from sightline_service import outbox
 from sightline_service.consumer import Consumer
 from sightline_service.outbox import OutboxRelay
 from sightline_telemetry.broker import Broker, Message
+from tests.service.kit import FACT, SHARED_TABLES, made, roll_back_after
 from tests.support.redis import redis_server
 from tests.support.service import wait_for
-
-from .kit import FACT, SHARED_TABLES, made, roll_back_after
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

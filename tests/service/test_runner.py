@@ -4,9 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.service.test_settings import run
 from tests.support.process import process
-
-from .test_settings import run
 
 pytestmark = pytest.mark.slow
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
     import pytest
 
-    from .backend import Backend
+    from tests.slo.backend import Backend
 
 
 @dataclass

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from .backend import Backend
-from .caller import Caller
+from tests.slo.backend import Backend
+from tests.slo.caller import Caller
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

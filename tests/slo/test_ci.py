@@ -21,14 +21,13 @@ from datadog_api_client.v2.model.dora_list_deployments_request_data_type import 
 
 from sightline_core.cli import run
 from tests.datadog.github_server import GitHubServer
-
-from .specs import spec
+from tests.slo.specs import spec
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from .backend import Backend
+    from tests.slo.backend import Backend
 
 pytestmark = pytest.mark.slow
 SHA = "0123456789abcdef0123456789abcdef01234567"

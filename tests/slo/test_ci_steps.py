@@ -13,13 +13,12 @@ import pytest
 import yaml
 
 from tests.datadog.github_server import GitHubServer
-
-from .specs import spec
+from tests.slo.specs import spec
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .backend import Backend
+    from tests.slo.backend import Backend
 
 pytestmark = pytest.mark.slow
 ROOT = Path(__file__).resolve().parents[2]

@@ -9,9 +9,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.cli import run
-
-from .sloth.calling import SPEC
-from .specs import FULL, SHOP, spec
+from tests.slo.sloth.calling import SPEC
+from tests.slo.specs import FULL, SHOP, spec
 
 if TYPE_CHECKING:
     from pathlib import Path

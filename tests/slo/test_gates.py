@@ -11,9 +11,8 @@ from sightline_datadog.checks import check
 from sightline_datadog.directory import read
 from sightline_datadog.documents import Kind
 from sightline_datadog.references import check_references
+from tests.slo.specs import SHOP, spec
 from tests.support.golden import hold
-
-from .specs import SHOP, spec
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

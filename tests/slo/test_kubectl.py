@@ -10,9 +10,8 @@ import yaml
 
 from sightline_slo.backends.output import output
 from sightline_slo.compile import compile_specs
-
-from .native.texts import WEEK
-from .sloth.calling import CRD
+from tests.slo.native.texts import WEEK
+from tests.slo.sloth.calling import CRD
 
 OPENSLO = """\
 apiVersion: openslo/v1

@@ -6,8 +6,7 @@ import pytest
 
 from sightline_slo.promql.ratios import find_divisions, never_zero
 from sightline_slo.promql.tree import parse_query
-
-from .native.texts import codes, compiled, slo
+from tests.slo.native.texts import codes, compiled, slo
 
 
 @pytest.mark.parametrize(

@@ -11,15 +11,14 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from tests.slo.backend import Backend, Proxy
+from tests.slo.specs import SHOP, spec
 from tests.support.paths import SIGHTLINE
-
-from .backend import Backend, Proxy
-from .specs import SHOP, spec
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from .caller import Caller
+    from tests.slo.caller import Caller
 
 
 @pytest.mark.slow

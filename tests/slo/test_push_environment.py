@@ -7,15 +7,14 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.cli import run
-
-from .backend import Proxy, Said
-from .specs import spec
+from tests.slo.backend import Proxy, Said
+from tests.slo.specs import spec
 
 if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from .caller import Caller
+    from tests.slo.caller import Caller
 
 
 def answering(at: str, said: Said) -> Callable[[int, str, str], Said | None]:

@@ -10,8 +10,7 @@ from hypothesis import strategies as st
 
 from sightline_slo.compile import Options, compile_specs
 from sightline_slo.model import Backend, Events
-
-from .specs import BAD, FULL, NOTIFY, TOTAL, spec
+from tests.slo.specs import BAD, FULL, NOTIFY, TOTAL, spec
 
 KEYS = [
     (number, found[2])

@@ -16,7 +16,7 @@ from sightline_slo.model import Backend
 from sightline_slo.status.model import SloStatus, State
 
 if TYPE_CHECKING:
-    from .caller import Caller
+    from tests.slo.caller import Caller
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = {"docs/slo/README.md": ("", "Specs")}

@@ -8,9 +8,8 @@ import pytest
 from werkzeug.security import generate_password_hash
 
 from sightline_storefront.app import create
+from tests.storefront.processes import NAMES, Shop, open_shop
 from tests.support.service import Asked, Peer, Reply, Service, peer, running
-
-from .processes import NAMES, Shop, open_shop
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

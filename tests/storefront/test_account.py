@@ -7,11 +7,10 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_storefront.account import MOST_ORDERS, ORDERS_COOKIE
-
-from .conftest import Browser
+from tests.storefront.conftest import Browser
 
 if TYPE_CHECKING:
-    from .conftest import Front
+    from tests.storefront.conftest import Front
 
 ORDER = {"state": "accepted", "total": 990, "currency": "EUR", "items": []}
 

@@ -10,7 +10,7 @@ from sightline_telemetry import traffic
 from tests.support.service import BAD_BODIES, TRAFFIC_KEY, require_problem
 
 if TYPE_CHECKING:
-    from .conftest import Front
+    from tests.storefront.conftest import Front
 
 KEY = {"Idempotency-Key": "k1"}
 

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from .conftest import PASSWORD
+from tests.storefront.conftest import PASSWORD
 
 if TYPE_CHECKING:
-    from .processes import Shop
+    from tests.storefront.processes import Shop
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.browser]
 

@@ -12,11 +12,10 @@ from hypothesis import strategies as st
 
 from sightline_storefront.forms import CART_COOKIE, COOKIE
 from sightline_storefront.pages import money
-
-from .conftest import HTML, Browser
+from tests.storefront.conftest import HTML, Browser
 
 if TYPE_CHECKING:
-    from .conftest import Front
+    from tests.storefront.conftest import Front
 
 CARD = "4242 4242 4242 4242"
 

@@ -6,14 +6,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from tests.storefront.processes import GOOD
 from tests.support.service import wait_for
-
-from .processes import GOOD
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .processes import Shop
+    from tests.storefront.processes import Shop
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.browser]
 

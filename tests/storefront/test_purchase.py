@@ -6,10 +6,9 @@ import pytest
 
 from sightline_storefront.app import create
 from sightline_storefront.forms import CART_COOKIE, COOKIE
+from tests.storefront.conftest import Browser, Front
+from tests.storefront.test_pages import CARD, fill
 from tests.support.service import Asked, Reply, running
-
-from .conftest import Browser, Front
-from .test_pages import CARD, fill
 
 
 @pytest.mark.slow

@@ -14,9 +14,8 @@ from sightline_core.errors import SightlineError
 from sightline_storefront import passwords
 from sightline_storefront.app import create
 from sightline_storefront.sign_in import AT_ONCE, COOKIE, LIFETIME_S, SignIn
+from tests.storefront.conftest import HASH, PASSWORD, Browser, Front
 from tests.support.service import running
-
-from .conftest import HASH, PASSWORD, Browser, Front
 
 OTHER_HASH = generate_password_hash("another", "pbkdf2:sha256:10")
 

@@ -10,12 +10,11 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from tests.storefront.processes import GOOD
 from tests.support.service import TOKEN, wait_for
 
-from .processes import GOOD
-
 if TYPE_CHECKING:
-    from .processes import Shop
+    from tests.storefront.processes import Shop
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 

@@ -6,8 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.redis import redis_server
-
-from .runs import Run, run
+from tests.telemetry.runs import Run, run
 
 
 @pytest.fixture(scope="session")

@@ -13,8 +13,7 @@ from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportM
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
 from tests.support.socket_server import RawHandler, serve_handler
-
-from .msgpack_reader import unpack
+from tests.telemetry.msgpack_reader import unpack
 
 
 @dataclass(frozen=True)

@@ -11,8 +11,7 @@ from typing import Any
 
 from sightline_core.loopback import without_vendor_env
 from sightline_telemetry import traffic
-
-from .receivers import Receiver, Span, receiver
+from tests.telemetry.receivers import Receiver, Span, receiver
 
 KEY = "test-traffic-key"
 W3C_TRACE = "0af7651916cd43dd8448eb211c80319c"

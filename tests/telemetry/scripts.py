@@ -7,8 +7,7 @@ import sys
 from pathlib import Path
 
 from sightline_core.loopback import without_vendor_env
-
-from .receivers import Receiver
+from tests.telemetry.receivers import Receiver
 
 
 def environment(state: Receiver, mode: str, **variables: str) -> dict[str, str]:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from opentelemetry.proto.metrics.v1.metrics_pb2 import AGGREGATION_TEMPORALITY_DELTA
 
-from .scripts import environment
+from tests.telemetry.scripts import environment
 
 KEY = "a-traffic-key"
 LAUNCHERS = {"ddtrace": "ddtrace-run", "otel": "opentelemetry-instrument"}

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from .receivers import Receiver, receiver
-from .scripts import environment, run_script
+from tests.telemetry.receivers import Receiver, receiver
+from tests.telemetry.scripts import environment, run_script
 
 JOB = """
 import os, signal, sys, time

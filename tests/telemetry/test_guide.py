@@ -13,8 +13,7 @@ from sightline_core.loopback import without_vendor_env
 from tests.support.intakes import LocalBackend
 from tests.support.paths import SIGHTLINE
 from tests.support.service import wait_for
-
-from .scripts import run_script, write_examples
+from tests.telemetry.scripts import run_script, write_examples
 
 PAGE = (Path(__file__).parents[2] / "docs/telemetry/README.md").read_text()
 EXPORTS = dict(re.findall(r"^export (\w+)=(\S+)$", PAGE, re.MULTILINE))

@@ -6,9 +6,8 @@ import pytest
 
 from tests.support.redis import redis_server
 from tests.support.service import wait_for
-
-from .receivers import receiver
-from .servers import LAUNCHERS, count, read_log, running, stop
+from tests.telemetry.receivers import receiver
+from tests.telemetry.servers import LAUNCHERS, count, read_log, running, stop
 
 CELERY = "celery -A job_app worker --concurrency 2 --without-mingle --without-gossip"
 WORKERS = {

@@ -8,8 +8,7 @@ import urllib3
 from tests.support.intakes import LocalBackend
 from tests.support.process import process
 from tests.support.service import TOKEN, wait_for
-
-from .scripts import write_examples
+from tests.telemetry.scripts import write_examples
 
 PAGE = (Path(__file__).parents[2] / "docs/telemetry/services.md").read_text()
 

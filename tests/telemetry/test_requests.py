@@ -10,9 +10,8 @@ from hypothesis import strategies as st
 from sightline_telemetry import Settings, Telemetry, current_ids, routes
 from sightline_telemetry.providers.none import NoTracing
 from sightline_telemetry.request import MAX_ROUTES
-
-from .receivers import receiver
-from .scripts import environment, run_script
+from tests.telemetry.receivers import receiver
+from tests.telemetry.scripts import environment, run_script
 
 
 class Requests(Counter):

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from .runs import Run, run
-from .scenario import CANARIES
+from tests.telemetry.runs import Run, run
+from tests.telemetry.scenario import CANARIES
 
 pytestmark = pytest.mark.slow
 

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from .runs import DD_64, W3C_PARENT, W3C_TRACE, Run
+from tests.telemetry.runs import DD_64, W3C_PARENT, W3C_TRACE, Run
 
 pytestmark = pytest.mark.slow
 

@@ -5,8 +5,7 @@ from collections import Counter
 import pytest
 
 from sightline_telemetry.signals import HTTP_DURATION, HTTP_REQUESTS, SECONDS
-
-from .runs import Run
+from tests.telemetry.runs import Run
 
 Series = frozenset[tuple[str, str]]
 

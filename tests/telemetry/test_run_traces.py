@@ -6,9 +6,8 @@ import time
 import pytest
 
 from sightline_telemetry import traffic
-
-from .receivers import Span
-from .runs import DD_64, KEY, W3C_PARENT, W3C_TRACE, Run
+from tests.telemetry.receivers import Span
+from tests.telemetry.runs import DD_64, KEY, W3C_PARENT, W3C_TRACE, Run
 
 pytestmark = pytest.mark.slow
 

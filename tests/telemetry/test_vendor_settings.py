@@ -9,9 +9,8 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_telemetry.meters.dogstatsd import address
 from sightline_telemetry.settings import from_env
-
-from .receivers import receiver
-from .scripts import environment, run_script
+from tests.telemetry.receivers import receiver
+from tests.telemetry.scripts import environment, run_script
 
 EVERYTHING = """
 import logging

@@ -12,9 +12,8 @@ import pytest
 
 from sightline_telemetry import traffic
 from tests.support.service import wait_for
-
-from .receivers import receiver
-from .servers import KEY, LAUNCHERS, count, read_log, running, stop
+from tests.telemetry.receivers import receiver
+from tests.telemetry.servers import KEY, LAUNCHERS, count, read_log, running, stop
 
 GUNICORN = "gunicorn --bind 127.0.0.1:{port}"
 UVICORN = "uvicorn --host 127.0.0.1 --port {port} --timeout-worker-healthcheck 60"

@@ -14,8 +14,7 @@ from sightline_datadog.evaluate.slos import measure, measure_groups, read_slo
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.evaluate.thresholds import Thresholds, held_states
 from sightline_datadog.query import parse_metric_query
-
-from .world import NOW, ask, column, recent, simple, sources, value
+from tests.datadog.evaluate.world import NOW, ask, column, recent, simple, sources, value
 
 if TYPE_CHECKING:
     from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources

@@ -14,8 +14,7 @@ from sightline_datadog.evaluate.interface import History
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.slos import measure, measure_groups, read_slo, statuses
 from sightline_datadog.evaluate.states import State
-
-from .world import NOW, ask, column, recent, simple, sources, value
+from tests.datadog.evaluate.world import NOW, ask, column, recent, simple, sources, value
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

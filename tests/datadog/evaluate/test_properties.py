@@ -14,8 +14,7 @@ from sightline_datadog.evaluate.cadence import evaluation_times
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.replay import replay, same_result
 from sightline_datadog.evaluate.states import State
-
-from .world import NOW, ask, column, recent, simple, sources
+from tests.datadog.evaluate.world import NOW, ask, column, recent, simple, sources
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -7,8 +7,7 @@ import pytest
 
 from sightline_datadog.evaluate.monitor import evaluate
 from sightline_datadog.evaluate.replay import replay
-
-from .world import NOW, ask, column, recent, simple, sources, value
+from tests.datadog.evaluate.world import NOW, ask, column, recent, simple, sources, value
 
 LATENCY = recent("a", [99, 1, 2, 3, 4, 50], kind="distribution", tags="host:x")
 

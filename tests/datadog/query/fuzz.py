@@ -12,8 +12,7 @@ from random import Random
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.query import canonical, guessed_type, parse_formula, parse_metric_query, read_monitor_query
-
-from .samples import FORMULAS, METRICS, MONITORS
+from tests.datadog.query.samples import FORMULAS, METRICS, MONITORS
 
 if TYPE_CHECKING:
     from collections.abc import Callable

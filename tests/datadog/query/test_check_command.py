@@ -12,8 +12,7 @@ from sightline_core.errors import SightlineError
 from sightline_datadog.cli import main
 from sightline_datadog.query import guessed_type
 from sightline_datadog.query_check import MONITOR_TYPES
-
-from .samples import MONITORS
+from tests.datadog.query.samples import MONITORS
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -5,9 +5,8 @@ from __future__ import annotations
 import pytest
 
 from sightline_datadog.query import canonical, guessed_type, parse_metric_query, read_monitor_query, tree
+from tests.datadog.query.fuzz import SAMPLES, fuzz, hold, parser
 from tests.datadog.recordings import metric_queries, monitor_queries
-
-from .fuzz import SAMPLES, fuzz, hold, parser
 
 
 @pytest.mark.parametrize(("kind", "text"), SAMPLES)

@@ -7,9 +7,8 @@ from typing import Any
 import pytest
 
 from sightline_kube.flows.declared import read_declared
+from tests.kube.flows.asking import declaration, messages, proof
 from tests.kube.objects import bundle, pod, policy
-
-from .asking import declaration, messages, proof
 
 PROXY = {
     "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "edge"}},

@@ -10,9 +10,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_kube.flows.policies import DIRECTIONS, Policy, read_policy
+from tests.kube.flows.asking import outside, reaches
 from tests.kube.objects import bundle, pod, policy
-
-from .asking import outside, reaches
 
 if TYPE_CHECKING:
     from sightline_kube.flows.policies import Rule

@@ -7,9 +7,8 @@ from typing import Any
 import pytest
 
 from sightline_kube.flows.ports import ALL, NONE
+from tests.kube.flows.asking import between, outside, ports, world
 from tests.kube.objects import pod, policy
-
-from .asking import between, outside, ports, world
 
 WEB = pod(
     "web", ports=[{"name": "http", "containerPort": 8080}, {"name": "dns", "containerPort": 53, "protocol": "UDP"}]

@@ -13,8 +13,7 @@ from sightline_kube.pods import templates
 from sightline_kube.podsecurity import all_controls, applied, violations
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_kube.reading import read_bundle
-
-from .cases import CASES, GOOD, Case
+from tests.kube.podsecurity.cases import CASES, GOOD, Case
 
 UPSTREAM = os.environ.get("SIGHTLINE_POD_SECURITY_CASES", "")
 """The folder `test/testdata` of k8s.io/pod-security-admission."""

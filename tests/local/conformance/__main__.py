@@ -8,11 +8,10 @@ import tempfile
 from pathlib import Path
 
 from sightline_local.store import Store
+from tests.local.conformance.recordings import recordings
+from tests.local.conformance.replaying import replay
+from tests.local.conformance.report import page, scoreboard
 from tests.support.conformance import ROOT, VARIABLE
-
-from .recordings import recordings
-from .replaying import replay
-from .report import page, scoreboard
 
 PAGE = ROOT / "docs/local/conformance.md"
 

@@ -16,8 +16,7 @@ from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import Runs
 from sightline_local.guard import Rules
 from sightline_local.intake import Intake
-
-from .comparing import differences
+from tests.local.conformance.comparing import differences
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -25,8 +24,7 @@ if TYPE_CHECKING:
     from starlette.types import ASGIApp
 
     from sightline_local.store import Store
-
-    from .recordings import Exchange, Recording
+    from tests.local.conformance.recordings import Exchange, Recording
 
 
 @dataclass(frozen=True, slots=True)

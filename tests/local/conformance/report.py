@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from .recordings import Recording
-    from .replaying import Outcome
+    from tests.local.conformance.recordings import Recording
+    from tests.local.conformance.replaying import Outcome
 
 COMMAND = "python -m tests.local.conformance"
 WANTED = 0.95

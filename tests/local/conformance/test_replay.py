@@ -9,15 +9,14 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_local.store import Store
+from tests.local.conformance.recordings import recordings
+from tests.local.conformance.replaying import replay
+from tests.local.conformance.report import WANTED, fingerprint, page, scoreboard, share
 from tests.support.conformance import ROOT, conformance
 
-from .recordings import recordings
-from .replaying import replay
-from .report import WANTED, fingerprint, page, scoreboard, share
-
 if TYPE_CHECKING:
-    from .recordings import Recording
-    from .replaying import Outcome
+    from tests.local.conformance.recordings import Recording
+    from tests.local.conformance.replaying import Outcome
 
 pytestmark = pytest.mark.slow
 

@@ -5,8 +5,7 @@ import random
 import pytest
 
 from sightline_secops.events import ordering
-
-from .kit import ACCOUNT, USER, audit, call, entry, read, stamp
+from tests.secops.events.kit import ACCOUNT, USER, audit, call, entry, read, stamp
 
 PERSON = "user-17@example.com"
 SSO = "AWSReservedSSO_Admin_0123456789abcdef"

@@ -9,8 +9,7 @@ import pytest
 
 from sightline_secops.events.inputs import merging
 from sightline_secops.events.stream import HOLD_CLOUDTRAIL_S, EventStream
-
-from .kit import NOW, START, audit, call, lines
+from tests.secops.events.kit import NOW, START, audit, call, lines
 
 
 class Follower:

@@ -11,8 +11,7 @@ import pytest
 from sightline_core.garbage import pause_collection
 from sightline_secops.events.formats import json_text
 from sightline_secops.events.records import read_records
-
-from .kit import attempt, audit, call, lines, read, stamp
+from tests.secops.events.kit import attempt, audit, call, lines, read, stamp
 
 
 def compact(value):

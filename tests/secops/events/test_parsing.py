@@ -8,8 +8,7 @@ import pytest
 
 from sightline_secops.events.parsing import parse_record
 from sightline_secops.model.events import MAX_TEXT, Event
-
-from .kit import ACCOUNT, START, USER, attempt, audit, call, entry
+from tests.secops.events.kit import ACCOUNT, START, USER, attempt, audit, call, entry
 
 CONSOLE = {"eventSource": "signin.amazonaws.com", "eventName": "ConsoleLogin"}
 CASES = [

@@ -6,12 +6,11 @@ import pytest
 
 from sightline_vault.observability.audit.scrub import Scrubber
 from sightline_vault.observability.audit.vocabulary import Vocabulary, words
+from tests.secops.events.kit import Run, lines
 from tests.secops.vault_set.server import start_vault
 from tests.support.servers import program
 from tests.support.servers.asking import ask
 from tests.support.servers.kube_apiserver import kube_apiserver
-
-from .kit import Run, lines
 
 pytestmark = pytest.mark.real_servers
 NO_KUBERNETES = program.missing("kube-apiserver", "etcd")

@@ -9,10 +9,9 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_secops.events.inputs import deliveries
+from tests.secops.events.kit import START, Run, audit, call, delivery, lines
+from tests.secops.events.test_following import Follower
 from tests.support.servers.moto import CREDENTIALS
-
-from .kit import START, Run, audit, call, delivery, lines
-from .test_following import Follower
 
 pytestmark = pytest.mark.slow
 

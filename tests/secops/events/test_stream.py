@@ -12,9 +12,8 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_secops.events.inputs import listing, merging
 from sightline_secops.events.stream import EventStream
-
-from .kit import NOW, START, Run, attempt, audit, call, delivery, entry, lines, read
-from .test_actors import assume, session
+from tests.secops.events.kit import NOW, START, Run, attempt, audit, call, delivery, entry, lines, read
+from tests.secops.events.test_actors import assume, session
 
 DAY = 86400
 pytestmark = pytest.mark.usefixtures("small_buffer")

@@ -5,8 +5,7 @@ import copy
 import pytest
 
 from sightline_secops.knowledge.marks import MARKS, find_marks
-
-from .examples import EXAMPLES
+from tests.secops.knowledge.examples import EXAMPLES
 
 ODD_VALUES: tuple[object, ...] = (
     None,

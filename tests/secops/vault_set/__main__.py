@@ -7,10 +7,9 @@ from pathlib import Path
 
 import click
 
+from tests.secops.vault_set.making import make_set
+from tests.secops.vault_set.scenario import list_modules
 from tests.support.servers import program
-
-from .making import make_set
-from .scenario import list_modules
 
 
 @click.command()

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from .server import Vault
+    from tests.secops.vault_set.server import Vault
 
 TEAMS = {"shop": ("storefront", "catalog", "cart"), "billing": ("orders", "payments"), "data": ("reporting",)}
 SERVICES = tuple(service for services in TEAMS.values() for service in services)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from .company import (
+from tests.secops.vault_set.company import (
     PEOPLE,
     READ,
     SERVICES,
@@ -16,14 +16,14 @@ from .company import (
     list_secrets,
     make_value,
 )
-from .routine import LEAVER, LEAVES, run_service, schedule_day
-from .scenario import Scenario, collect_into
-from .world import DAYS, HOUR, MINUTE
+from tests.secops.vault_set.routine import LEAVER, LEAVES, run_service, schedule_day
+from tests.secops.vault_set.scenario import Scenario, collect_into
+from tests.secops.vault_set.world import DAYS, HOUR, MINUTE
 
 if TYPE_CHECKING:
     from random import Random
 
-    from .world import Activity, World
+    from tests.secops.vault_set.world import Activity, World
 
 HARMLESS: list[Scenario] = []
 harmless = collect_into(HARMLESS)

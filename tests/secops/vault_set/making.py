@@ -7,16 +7,16 @@ import json
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from .harmless import HARMLESS
-from .routine import schedule_routine
-from .scenario import load_scenarios
-from .server import start_vault
-from .world import DAY, World
+from tests.secops.vault_set.harmless import HARMLESS
+from tests.secops.vault_set.routine import schedule_routine
+from tests.secops.vault_set.scenario import load_scenarios
+from tests.secops.vault_set.server import start_vault
+from tests.secops.vault_set.world import DAY, World
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from .scenario import Scenario
+    from tests.secops.vault_set.scenario import Scenario
 
 LOG = "logs/audit.jsonl.gz"
 

@@ -9,7 +9,7 @@ from bisect import bisect_right
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
-from .server import to_loopback
+from tests.secops.vault_set.server import to_loopback
 
 if TYPE_CHECKING:
     from pathlib import Path

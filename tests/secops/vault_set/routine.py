@@ -6,7 +6,7 @@ import base64
 from random import Random
 from typing import TYPE_CHECKING
 
-from .company import (
+from tests.secops.vault_set.company import (
     PEOPLE,
     POLICIES,
     SERVICES,
@@ -18,10 +18,10 @@ from .company import (
     list_secrets,
     make_value,
 )
-from .world import DAY, DAYS, HOUR, MINUTE
+from tests.secops.vault_set.world import DAY, DAYS, HOUR, MINUTE
 
 if TYPE_CHECKING:
-    from .world import Activity, Client, World
+    from tests.secops.vault_set.world import Activity, Client, World
 
 PLAINTEXT = {"plaintext": base64.b64encode(b"invented").decode()}
 LEAVER, LEAVES = "user-08", 7

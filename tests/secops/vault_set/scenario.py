@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from .world import DAY, HOUR
+from tests.secops.vault_set.world import DAY, HOUR
 
 if TYPE_CHECKING:
     from collections.abc import Callable
     from random import Random
 
-    from .world import Activity, World
+    from tests.secops.vault_set.world import Activity, World
 
     Play = Callable[[World, Random], Activity]
 

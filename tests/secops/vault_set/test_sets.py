@@ -10,12 +10,11 @@ import pytest
 
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.knowledge.vault_paths import name_action
+from tests.secops.vault_set.making import LOG, make_set
+from tests.secops.vault_set.recording import format_time
+from tests.secops.vault_set.scenario import list_modules, load_scenarios
+from tests.secops.vault_set.world import DAY, DAYS
 from tests.support.servers import program
-
-from .making import LOG, make_set
-from .recording import format_time
-from .scenario import list_modules, load_scenarios
-from .world import DAY, DAYS
 
 PUBLISHED = Path(__file__).parents[3] / "tests/secops/datasets/vault"
 

@@ -11,13 +11,12 @@ from dataclasses import dataclass
 from itertools import count
 from typing import TYPE_CHECKING, Any
 
-from .company import PEOPLE, WORKLOADS, set_up
-from .recording import Recording
+from tests.secops.vault_set.company import PEOPLE, WORKLOADS, set_up
+from tests.secops.vault_set.recording import Recording
 
 if TYPE_CHECKING:
+    from tests.secops.vault_set.server import Vault
     from tests.support.servers.asking import Answer
-
-    from .server import Vault
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
 DAYS = 10

@@ -14,10 +14,9 @@ from sightline_slo.compile import compile_specs
 from sightline_slo.gate import policy
 from sightline_slo.importing import pyrra
 from sightline_slo.specs.openslo.spec import KINDS
+from tests.slo.fuzz.documents import document, mutated
+from tests.slo.fuzz.test_schema import SEED, located
 from tests.support.check_pages import EXAMPLES
-
-from .documents import document, mutated
-from .test_schema import SEED, located
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic

@@ -16,8 +16,7 @@ from sightline_core.spec.annotations import shape_of
 from sightline_slo.compile import Options, compile_specs
 from sightline_slo.model import Backend
 from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec
-
-from .documents import document, mutated
+from tests.slo.fuzz.documents import document, mutated
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

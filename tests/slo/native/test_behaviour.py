@@ -12,9 +12,8 @@ from dateutil.rrule import rrulestr
 from sightline_slo.backends.prometheus.maintenance import active_expression
 from sightline_slo.backends.prometheus.rules import groups
 from sightline_slo.testing import promtool
+from tests.slo.native.texts import compiled, slo
 from tests.slo.status.prometheus import program
-
-from .texts import compiled, slo
 
 if TYPE_CHECKING:
     from pathlib import Path

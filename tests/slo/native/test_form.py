@@ -14,8 +14,7 @@ from sightline_core.spec import json_schema
 from sightline_slo.compile import Options, compile_specs
 from sightline_slo.model import Backend, Events, Monitors, Ratio, TimeSlice
 from sightline_slo.specs.native.spec import VERSION, FileSpec
-
-from .texts import FULL, codes, compiled, slo
+from tests.slo.native.texts import FULL, codes, compiled, slo
 
 FREE = {"team", "env", "tier", "area", "board", "urgency", "call", "outcome"}
 """Keys whose names are the author's own."""

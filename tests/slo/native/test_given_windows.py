@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
-
-from .texts import WEEK, slo
+from tests.slo.native.texts import WEEK, slo
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -13,9 +13,8 @@ from sightline_slo.backends.support import Fidelity, datadog_windows, verdict
 from sightline_slo.compile import Options, compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.model import Backend, Events
+from tests.slo.native.texts import BOTH, codes, compiled, slo
 from tests.slo.specs import SHOP
-
-from .texts import BOTH, codes, compiled, slo
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -15,10 +15,9 @@ from sightline_datadog.checks import check
 from sightline_slo.backends.output import FORMATS, output
 from sightline_slo.compile import compile_specs
 from sightline_slo.files.specs import read
+from tests.slo.native.texts import FULL, compiled, slo
 from tests.slo.specs import SHOP
 from tests.slo.status.prometheus import program
-
-from .texts import FULL, compiled, slo
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,8 +11,7 @@ from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_slo.compile import Options, compile_specs
 from sightline_slo.model import Backend, Ratio
-
-from .texts import slo
+from tests.slo.native.texts import slo
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from .texts import slo
+from tests.slo.native.texts import slo
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -8,9 +8,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.located import load_all
+from tests.slo.sloth.calling import sloth
 from tests.support.conformance import conformance
-
-from .calling import sloth
 
 if TYPE_CHECKING:
     from pathlib import Path

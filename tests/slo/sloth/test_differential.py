@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from .calling import sloth
-from .specimens import Specimens
+from tests.slo.sloth.calling import sloth
+from tests.slo.sloth.specimens import Specimens
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,10 +11,9 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.slo.sloth.calling import CRD, OPENSLO, SPEC, sloth
 from tests.support.golden import hold
 from tests.support.paths import SIGHTLINE
-
-from .calling import CRD, OPENSLO, SPEC, sloth
 
 GOLDEN = Path(__file__).parent / "golden"
 

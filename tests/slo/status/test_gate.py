@@ -12,8 +12,7 @@ from sightline_core.cli import run
 from sightline_slo.compile import compile_specs
 from sightline_slo.gate import evaluation, policy
 from sightline_slo.status.model import SloStatus, State, TriggeredAlert, remaining, state_of
-
-from .history import named
+from tests.slo.status.history import named
 
 if TYPE_CHECKING:
     from pathlib import Path

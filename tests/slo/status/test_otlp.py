@@ -8,7 +8,7 @@ from urllib.request import urlopen
 
 import pytest
 
-from .prometheus import serving
+from tests.slo.status.prometheus import serving
 
 pytestmark = pytest.mark.extended
 

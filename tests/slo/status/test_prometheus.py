@@ -16,9 +16,8 @@ from sightline_slo.compile import compile_specs
 from sightline_slo.status import prometheus
 from sightline_slo.status.model import State
 from sightline_slo.status.prometheus_api import PrometheusApi
+from tests.slo.status.prometheus import serving
 from tests.support.mock_server import MockServer, json_response
-
-from .prometheus import serving
 
 if TYPE_CHECKING:
     from pathlib import Path

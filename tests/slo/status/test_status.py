@@ -13,8 +13,7 @@ from sightline_core.cli import run
 from sightline_slo.status.model import SloStatus, State, TriggeredAlert
 from sightline_slo.status.table import counted
 from tests.slo.backend import Backend, Proxy
-
-from .history import month, named
+from tests.slo.status.history import month, named
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -14,8 +14,7 @@ from sightline_local.store.columns import SpanColumns
 from sightline_slo.suggesting.services import suggest
 from tests.local.kit import add_span, running, until
 from tests.slo.backend import Proxy, Said
-
-from .histories import check, measure
+from tests.slo.suggesting.histories import check, measure
 
 pytestmark = pytest.mark.slow
 

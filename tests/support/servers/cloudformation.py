@@ -33,13 +33,13 @@ from unittest.mock import patch
 
 import yaml
 
-from . import ports
-from .asking import ask
-from .cloudformation_calls import Call, Json, Made
-from .cloudformation_eks import list_patches
-from .cloudformation_types import FIXED, HANDLERS
-from .moto import CREDENTIALS, Moto
-from .process import Server
+from tests.support.servers import ports
+from tests.support.servers.asking import ask
+from tests.support.servers.cloudformation_calls import Call, Json, Made
+from tests.support.servers.cloudformation_eks import list_patches
+from tests.support.servers.cloudformation_types import FIXED, HANDLERS
+from tests.support.servers.moto import CREDENTIALS, Moto
+from tests.support.servers.process import Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from .cloudformation_calls import Call, Json, Made, recreating
+from tests.support.servers.cloudformation_calls import Call, Json, Made, recreating
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Any
 from unittest.mock import patch
 from urllib.parse import unquote, urlsplit
 
-from .cloudformation_calls import Call, Json, Made, recreating
-from .tls import Authority
+from tests.support.servers.cloudformation_calls import Call, Json, Made, recreating
+from tests.support.servers.tls import Authority
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
-from .cloudformation_calls import Call, Made, recreating
+from tests.support.servers.cloudformation_calls import Call, Made, recreating
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -10,8 +10,8 @@ import json
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from . import cloudformation_ec2, cloudformation_eks, cloudformation_services
-from .cloudformation_calls import Call, Json, Made
+from tests.support.servers import cloudformation_ec2, cloudformation_eks, cloudformation_services
+from tests.support.servers.cloudformation_calls import Call, Json, Made
 
 if TYPE_CHECKING:
     from collections.abc import Callable

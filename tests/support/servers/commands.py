@@ -7,7 +7,7 @@ import subprocess
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from .program import need
+from tests.support.servers.program import need
 
 if TYPE_CHECKING:
     from pathlib import Path

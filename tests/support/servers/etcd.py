@@ -5,10 +5,10 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from . import ports
-from .asking import ask
-from .process import Server
-from .program import need
+from tests.support.servers import ports
+from tests.support.servers.asking import ask
+from tests.support.servers.process import Server
+from tests.support.servers.program import need
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

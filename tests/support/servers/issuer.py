@@ -15,9 +15,8 @@ from typing import TYPE_CHECKING, Any
 import jwt
 from cryptography.hazmat.primitives.asymmetric import rsa
 
+from tests.support.servers.tls import Authority
 from tests.support.socket_server import RawHandler, create_tls, serve_handler
-
-from .tls import Authority
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

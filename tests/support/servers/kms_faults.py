@@ -13,9 +13,8 @@ import socket
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
+from tests.support.servers.asking import Answer, ask
 from tests.support.socket_server import RawHandler, serve_handler
-
-from .asking import Answer, ask
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

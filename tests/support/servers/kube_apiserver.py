@@ -13,12 +13,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from . import ports
-from .asking import Answer, ask
-from .etcd import etcd
-from .process import Server
-from .program import need
-from .tls import Authority, service_account_keys
+from tests.support.servers import ports
+from tests.support.servers.asking import Answer, ask
+from tests.support.servers.etcd import etcd
+from tests.support.servers.process import Server
+from tests.support.servers.program import need
+from tests.support.servers.tls import Authority, service_account_keys
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -10,16 +10,16 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from . import commands, ports
-from .asking import ask
-from .process import Server
-from .program import CHECKOUT, need
+from tests.support.servers import commands, ports
+from tests.support.servers.asking import ask
+from tests.support.servers.process import Server
+from tests.support.servers.program import CHECKOUT, need
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from .kube_apiserver import KubeApiServer
-    from .tuf_mirror import TufMirror
+    from tests.support.servers.kube_apiserver import KubeApiServer
+    from tests.support.servers.tuf_mirror import TufMirror
 
 _MODULE = "github.com/kyverno/kyverno"
 _POLICIES = "/apis/kyverno.io/v1/clusterpolicies"

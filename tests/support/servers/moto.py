@@ -13,9 +13,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from . import ports
-from .asking import Answer, ask
-from .process import Server
+from tests.support.servers import ports
+from tests.support.servers.asking import Answer, ask
+from tests.support.servers.process import Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

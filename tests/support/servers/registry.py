@@ -13,9 +13,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from . import ports
-from .process import Server
-from .program import need
+from tests.support.servers import ports
+from tests.support.servers.process import Server
+from tests.support.servers.program import need
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -14,18 +14,18 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from . import ports
-from .issuer import GITHUB, Issuer, issuer
-from .kube_apiserver import kube_apiserver
-from .process import Server
-from .program import need
-from .sigstore_keys import PASSWORD, write_keys
+from tests.support.servers import ports
+from tests.support.servers.issuer import GITHUB, Issuer, issuer
+from tests.support.servers.kube_apiserver import kube_apiserver
+from tests.support.servers.process import Server
+from tests.support.servers.program import need
+from tests.support.servers.sigstore_keys import PASSWORD, write_keys
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
     from pathlib import Path
 
-    from .kube_apiserver import KubeApiServer
+    from tests.support.servers.kube_apiserver import KubeApiServer
 
 PROGRAMS = ("cosign", "fulcio", "rekor", "tesseract", "timestamp-server")
 _HOST = "127.0.0.1"

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
-from . import ports
-from .asking import ask
-from .process import Server
+from tests.support.servers import ports
+from tests.support.servers.asking import ask
+from tests.support.servers.process import Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -5,9 +5,9 @@ from __future__ import annotations
 import signal
 from typing import TYPE_CHECKING, Any
 
-from .asking import Answer, ask
-from .process import Server
-from .program import need
+from tests.support.servers.asking import Answer, ask
+from tests.support.servers.process import Server
+from tests.support.servers.program import need
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

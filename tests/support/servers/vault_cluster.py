@@ -15,19 +15,17 @@ from typing import TYPE_CHECKING, TypeVar
 
 from sightline_core.errors import SightlineError
 from sightline_vault.testing import Site
-
-from . import ports
-from .moto import CREDENTIALS
-from .tls import Authority
-from .vault import VaultNode
+from tests.support.servers import ports
+from tests.support.servers.moto import CREDENTIALS
+from tests.support.servers.tls import Authority
+from tests.support.servers.vault import VaultNode
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
     from pathlib import Path
 
     from sightline_vault.testing import KmsSeal, Render
-
-    from .asking import Answer
+    from tests.support.servers.asking import Answer
 
 T = TypeVar("T")
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .vault_cluster import VaultCluster
+    from tests.support.servers.vault_cluster import VaultCluster
 
 PAUSE_S = 0.02
 """Autopilot hears of a follower's index every 5 s, and by default calls one that is 1,000 entries behind unhealthy:

@@ -17,10 +17,9 @@ from sightline_synthetics.results import Cause
 from sightline_synthetics.running import Runner
 from sightline_synthetics.settings import RunSettings
 from sightline_synthetics.telemetry import recording
+from tests.synthetics.compiling.api_runner import make_id, passes
 from tests.synthetics.probes.conftest import read_probe
 from tests.synthetics.probes.servers import closed_port, serve_dns, serve_http
-
-from .api_runner import make_id, passes
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

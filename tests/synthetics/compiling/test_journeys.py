@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from .api_runner import make_id
-from .kit import read_tests, sightline
-from .replay import replay
-from .tricky_site import PASSWORD, Site, serve_site
+from tests.synthetics.compiling.api_runner import make_id
+from tests.synthetics.compiling.kit import read_tests, sightline
+from tests.synthetics.compiling.replay import replay
+from tests.synthetics.compiling.tricky_site import PASSWORD, Site, serve_site
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

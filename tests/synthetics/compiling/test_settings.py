@@ -9,11 +9,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from tests.synthetics.compiling.api_runner import make_id, passes
+from tests.synthetics.compiling.kit import read_tests, sightline
+from tests.synthetics.compiling.replay import replay
 from tests.synthetics.probes.servers import serve_http
-
-from .api_runner import make_id, passes
-from .kit import read_tests, sightline
-from .replay import replay
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from .kit import Clock, Intake, serve_intake
+from tests.synthetics.delivery.kit import Clock, Intake, serve_intake
 
 
 @pytest.fixture

@@ -14,8 +14,7 @@ from sightline_synthetics.delivery import intake as requests
 from sightline_synthetics.delivery.items import Kind
 from sightline_synthetics.results import Cause, RunResult
 from sightline_telemetry.signals import INSTRUMENTS, PROCESS_TAGS
-
-from .kit import BUY, DURATIONS, EVENTS, LOGS, SERIES, START, Clock, Intake, make_result
+from tests.synthetics.delivery.kit import BUY, DURATIONS, EVENTS, LOGS, SERIES, START, Clock, Intake, make_result
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -8,8 +8,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.cli import run
 from sightline_synthetics.results import Cause
-
-from .kit import BUY, HOUR, Clock, Intake, make_result
+from tests.synthetics.delivery.kit import BUY, HOUR, Clock, Intake, make_result
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -14,8 +14,7 @@ from sightline_synthetics.counting import Health
 from sightline_synthetics.delivery.items import KEPT, Kind, State
 from sightline_synthetics.delivery.spool import Spool
 from sightline_synthetics.results import Cause, RunResult, Verdict
-
-from .kit import BUY, HOUR, LOGS, LOSE, START, Clock, Intake, make_result
+from tests.synthetics.delivery.kit import BUY, HOUR, LOGS, LOSE, START, Clock, Intake, make_result
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -17,8 +17,7 @@ from sightline_core.errors import SightlineError
 from sightline_synthetics.delivery.items import KEPT, Kind, State
 from sightline_synthetics.delivery.spool import KEEP_S, Spool
 from sightline_synthetics.results import Cause
-
-from .kit import BUY, DURATIONS, HOUR, LOGS, LOSE, SERIES, START, Clock, Intake, make_result
+from tests.synthetics.delivery.kit import BUY, DURATIONS, HOUR, LOGS, LOSE, SERIES, START, Clock, Intake, make_result
 
 if TYPE_CHECKING:
     from pathlib import Path

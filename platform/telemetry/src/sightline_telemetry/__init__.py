@@ -11,12 +11,11 @@ The code is the same in the modes `none`, `otel` and `ddtrace`; each imports onl
 """
 
 from sightline_core.http_client import Response
-
-from . import signals
-from .checks import UndeclaredSignalError
-from .http_client import HttpClient, HttpClientError
-from .ids import SpanIds
-from .instruments import (
+from sightline_telemetry import signals
+from sightline_telemetry.checks import UndeclaredSignalError
+from sightline_telemetry.http_client import HttpClient, HttpClientError
+from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.instruments import (
     Counter,
     Distribution,
     Gauge,
@@ -26,10 +25,10 @@ from .instruments import (
     declare_gauge,
     declare_kpi,
 )
-from .logs import get_logger
-from .registry import DeclarationError
-from .settings import Mode, Settings
-from .telemetry import (
+from sightline_telemetry.logs import get_logger
+from sightline_telemetry.registry import DeclarationError
+from sightline_telemetry.settings import Mode, Settings
+from sightline_telemetry.telemetry import (
     Telemetry,
     active,
     configure,
@@ -44,7 +43,7 @@ from .telemetry import (
     span,
     traffic_of,
 )
-from .tracing import RemoteContext, SpanHandle
+from sightline_telemetry.tracing import RemoteContext, SpanHandle
 
 __all__ = [
     "Counter",

@@ -7,9 +7,9 @@ are encoded once. Lines that the program may add to or change go through structl
 from functools import lru_cache
 from json.encoder import encode_basestring
 
-from . import logs, scrub
-from .jsonlines import dumps
-from .scope import Scope
+from sightline_telemetry import logs, scrub
+from sightline_telemetry.jsonlines import dumps
+from sightline_telemetry.scope import Scope
 
 _LOGGER = "sightline.request"
 _FIELDS = frozenset(

@@ -6,10 +6,10 @@ from typing import Any
 
 import structlog
 
-from . import scope as scopes
-from . import traffic
-from .middleware import ENVIRON_KEY, FindRoute
-from .request import Reporter, Request
+from sightline_telemetry import scope as scopes
+from sightline_telemetry import traffic
+from sightline_telemetry.middleware import ENVIRON_KEY, FindRoute
+from sightline_telemetry.request import Reporter, Request
 
 CLIENT_CLOSED = 499
 """nginx' status for a request whose client has left before the response."""

@@ -13,10 +13,10 @@ from typing import Any, Literal
 
 import redis
 
-from . import scope, telemetry, traffic
-from .logs import get_logger
-from .propagation import CONTEXT_KEYS
-from .tracing import RemoteContext
+from sightline_telemetry import scope, telemetry, traffic
+from sightline_telemetry.logs import get_logger
+from sightline_telemetry.propagation import CONTEXT_KEYS
+from sightline_telemetry.tracing import RemoteContext
 
 Relation = Literal["parent", "link"]
 CARRIER_KEYS = frozenset((*CONTEXT_KEYS, traffic.HEADER))

@@ -11,9 +11,9 @@ import threading
 from collections import Counter
 from collections.abc import Mapping
 
-from . import registry, scope
-from .logs import get_logger
-from .signals import Instrument, InstrumentKind, RuntimeValues
+from sightline_telemetry import registry, scope
+from sightline_telemetry.logs import get_logger
+from sightline_telemetry.signals import Instrument, InstrumentKind, RuntimeValues
 
 UNKNOWN_NAMES = 200
 UNKNOWN_VALUES = RuntimeValues(64)

@@ -9,8 +9,8 @@ from typing import Any
 
 from gunicorn.glogging import Logger
 
-from . import logs, middleware, scope
-from .settings import from_env
+from sightline_telemetry import logs, middleware, scope
+from sightline_telemetry.settings import from_env
 
 
 class JsonLogger(Logger):  # type: ignore[misc]  # gunicorn ships no types

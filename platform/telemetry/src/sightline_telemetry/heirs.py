@@ -6,7 +6,7 @@ Most programs configure telemetry below `if __name__ == "__main__"`, which a spa
 from multiprocessing import current_process
 from typing import TYPE_CHECKING, Any
 
-from .settings import Settings
+from sightline_telemetry.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -13,10 +13,9 @@ import urllib3  # noqa: F401 - imported before gunicorn forks, so that the worke
 from sightline_core import http_client
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError, Response, RetryPolicy
-
-from . import traffic
-from .tracing import Tracing
-from .traffic import TrafficKind
+from sightline_telemetry import traffic
+from sightline_telemetry.tracing import Tracing
+from sightline_telemetry.traffic import TrafficKind
 
 
 class HttpClientError(Exception):

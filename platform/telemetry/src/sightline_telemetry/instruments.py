@@ -12,9 +12,9 @@ if they are known only at run time, their highest number. `traffic`, the kind of
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from .registry import Attributes, declare, read_attributes
-from .signals import SECONDS, Instrument, InstrumentKind
-from .telemetry import active
+from sightline_telemetry.registry import Attributes, declare, read_attributes
+from sightline_telemetry.signals import SECONDS, Instrument, InstrumentKind
+from sightline_telemetry.telemetry import active
 
 
 @dataclass(frozen=True, slots=True)

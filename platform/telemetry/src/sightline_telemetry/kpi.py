@@ -19,8 +19,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol
 
-from .logs import get_logger
-from .process_names import process_name
+from sightline_telemetry.logs import get_logger
+from sightline_telemetry.process_names import process_name
 
 BUCKET_S = 10
 LEASE_S = 10.0

@@ -15,9 +15,9 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from datadog.util.format import normalize_tags
 
-from .kpi import BUCKET_S, KpiRow, KpiStore, Series
-from .meters.dogstatsd import address
-from .settings import Settings
+from sightline_telemetry.kpi import BUCKET_S, KpiRow, KpiStore, Series
+from sightline_telemetry.meters.dogstatsd import address
+from sightline_telemetry.settings import Settings
 
 _MAX_UDP = 1432
 _MAX_UNIX = 8192

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 
-from .kpi import KpiRow, KpiStore, Series
+from sightline_telemetry.kpi import KpiRow, KpiStore, Series
 
 
 class NoKpiTransport:

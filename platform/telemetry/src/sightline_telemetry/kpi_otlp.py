@@ -30,10 +30,9 @@ from opentelemetry.util.re import parse_env_headers
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, Tls
-
-from . import registry
-from .kpi import KpiRow, KpiStore, Series, add_rows
-from .settings import Settings
+from sightline_telemetry import registry
+from sightline_telemetry.kpi import KpiRow, KpiStore, Series, add_rows
+from sightline_telemetry.settings import Settings
 
 _MIN_GAP_S = 0.002  # Prometheus refuses two values within a millisecond
 

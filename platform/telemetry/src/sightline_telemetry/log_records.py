@@ -7,8 +7,8 @@ import logging
 from dataclasses import dataclass
 from typing import Any
 
-from . import scrub
-from .ids import SpanIds
+from sightline_telemetry import scrub
+from sightline_telemetry.ids import SpanIds
 
 ORIGIN = "_sightline_origin"
 """The key of an event's `Origin`."""

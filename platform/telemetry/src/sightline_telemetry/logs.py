@@ -16,11 +16,11 @@ from typing import Any, cast
 import structlog
 from structlog.types import EventDict, Processor
 
-from . import log_records, scope, scrub
-from .ids import SpanIds
-from .jsonlines import dumps
-from .log_records import Origin
-from .settings import Settings
+from sightline_telemetry import log_records, scope, scrub
+from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.jsonlines import dumps
+from sightline_telemetry.log_records import Origin
+from sightline_telemetry.settings import Settings
 
 FindIds = Callable[[], SpanIds | None]
 Clock = Callable[[], float]

@@ -6,8 +6,8 @@ They are kept in memory; KPIs, which must survive a crash, use the outbox instea
 from collections.abc import Callable, Mapping
 from typing import Protocol
 
-from .checks import Checker
-from .signals import Instrument, InstrumentKind
+from sightline_telemetry.checks import Checker
+from sightline_telemetry.signals import Instrument, InstrumentKind
 
 
 class Meter(Protocol):

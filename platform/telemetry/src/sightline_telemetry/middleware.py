@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Any
 
 import structlog
 
-from . import scope as scopes
-from . import traffic
-from .request import Reporter, Request, current_request
+from sightline_telemetry import scope as scopes
+from sightline_telemetry import traffic
+from sightline_telemetry.request import Reporter, Request, current_request
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import StartResponse, WSGIEnvironment

@@ -7,7 +7,7 @@ import re
 import threading
 from collections.abc import Iterable, Mapping
 
-from .signals import INSTRUMENTS, PROCESS_TAGS, TRAFFIC, Instrument, RuntimeValues, Values
+from sightline_telemetry.signals import INSTRUMENTS, PROCESS_TAGS, TRAFFIC, Instrument, RuntimeValues, Values
 
 MAX_KPI_NAME = 100
 MAX_KPI_ATTRIBUTES = 400

@@ -6,12 +6,12 @@ from collections.abc import Callable
 from functools import cache, partial
 from typing import Any, cast
 
-from . import load_runs, scope, signals, traffic
-from .access_log import AccessLog
-from .health import is_health
-from .logs import get_logger
-from .metrics import Metrics
-from .tracing import SpanHandle, Tracing
+from sightline_telemetry import load_runs, scope, signals, traffic
+from sightline_telemetry.access_log import AccessLog
+from sightline_telemetry.health import is_health
+from sightline_telemetry.logs import get_logger
+from sightline_telemetry.metrics import Metrics
+from sightline_telemetry.tracing import SpanHandle, Tracing
 
 OTHER_ROUTES = "other"
 MAX_ROUTES = cast("signals.RuntimeValues", signals.HTTP_REQUESTS.attributes["http.route"]).limit - 1

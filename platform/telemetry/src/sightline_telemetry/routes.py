@@ -3,7 +3,7 @@
 import re
 from functools import lru_cache
 
-from .signals import route_tag
+from sightline_telemetry.signals import route_tag
 
 _BRACES = re.compile(r"\{(\w+)(?::[^{}]*)?\}")
 _TOKEN = re.compile(r"\(\?P<\w+>|<[\w:]+>|\\.|\[(?:\\.|[^\]\\])*\]|\{[\d,]*\}|.", re.DOTALL)

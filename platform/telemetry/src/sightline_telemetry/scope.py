@@ -9,11 +9,11 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from .ids import SpanIds
-from .traffic import TrafficKind
+from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.traffic import TrafficKind
 
 if TYPE_CHECKING:
-    from .tracing import SpanHandle
+    from sightline_telemetry.tracing import SpanHandle
 
 
 @dataclass(slots=True)

@@ -6,9 +6,8 @@ from dataclasses import dataclass
 from typing import Literal, get_args
 
 from sightline_core.errors import SightlineError
-
-from .secret_variables import read_secret
-from .vendor_settings import read_vendor_settings
+from sightline_telemetry.secret_variables import read_secret
+from sightline_telemetry.vendor_settings import read_vendor_settings
 
 Mode = Literal["none", "otel", "ddtrace"]
 MODES: tuple[Mode, ...] = get_args(Mode)

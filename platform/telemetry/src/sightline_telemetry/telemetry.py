@@ -8,24 +8,24 @@ from contextlib import AbstractContextManager, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from . import exits, logs, scope, traffic
-from .checks import Checker
-from .frameworks import hooks, web
-from .heirs import Heirloom, hand_down
-from .http_client import HttpClient, TokenSource
-from .ids import SpanIds
-from .metrics import Meter, Metrics
-from .middleware import FindRoute
-from .modes import create_kpi_transport, create_tracing_and_meter
-from .request import Reporter
-from .settings import Mode, Settings, from_env
-from .tracing import Attributes, AttributeValue, Kind, RemoteContext, SpanHandle, Tracing
+from sightline_telemetry import exits, logs, scope, traffic
+from sightline_telemetry.checks import Checker
+from sightline_telemetry.frameworks import hooks, web
+from sightline_telemetry.heirs import Heirloom, hand_down
+from sightline_telemetry.http_client import HttpClient, TokenSource
+from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.metrics import Meter, Metrics
+from sightline_telemetry.middleware import FindRoute
+from sightline_telemetry.modes import create_kpi_transport, create_tracing_and_meter
+from sightline_telemetry.request import Reporter
+from sightline_telemetry.settings import Mode, Settings, from_env
+from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext, SpanHandle, Tracing
 
 if TYPE_CHECKING:
     from flask import Flask
     from sqlalchemy import Engine
 
-    from .kpi import KpiRelay, KpiStore
+    from sightline_telemetry.kpi import KpiRelay, KpiStore
 
 CALL_TOKEN_S = 300
 # A carrier may wait this long in an outbox or a stream while a consumer is down.
@@ -79,7 +79,7 @@ class Telemetry:
 
     def kpi_relay(self, store: "KpiStore") -> "KpiRelay":
         """Return the KPI relay of an outbox, not started yet; `shutdown` stops it."""
-        from .kpi import KpiRelay
+        from sightline_telemetry.kpi import KpiRelay
 
         relay = KpiRelay(store, create_kpi_transport(self.settings))
         self._relays.append(relay)

@@ -5,7 +5,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Literal, Protocol
 
-from .ids import SpanIds
+from sightline_telemetry.ids import SpanIds
 
 if TYPE_CHECKING:
     from flask import Flask

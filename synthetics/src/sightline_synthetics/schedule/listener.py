@@ -102,7 +102,7 @@ class _Handler(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(text)
 
-    do_POST = do_GET  # noqa: N815 - the name is the library's
+    do_POST = do_GET
 
     def log_message(self, *_: Any) -> None:
         """Log nothing: URLs have tokens."""

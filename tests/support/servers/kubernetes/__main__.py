@@ -9,10 +9,9 @@ from pathlib import Path
 
 from sightline_core.errors import SightlineError
 from tests.support.servers.kube_apiserver import ISSUER
+from tests.support.servers.kubernetes import facts
+from tests.support.servers.kubernetes.cluster import Cluster
 from tests.support.servers.program import CHECKOUT
-
-from . import facts
-from .cluster import Cluster
 
 _FACTS = f"""\
 name in EKS             {facts.NAME}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from . import facts
+from tests.support.servers.kubernetes import facts
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -13,8 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-
-from .programs import run
+from tests.support.servers.kubernetes.programs import run
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -17,9 +17,8 @@ from pathlib import Path
 from sightline_core.errors import SightlineError
 from tests.support.paths import SIGHTLINE
 from tests.support.servers import program
-
-from . import cgroups, facts, images
-from .programs import SYSTEM_PATH, explain_missing, find_prefix, locate
+from tests.support.servers.kubernetes import cgroups, facts, images
+from tests.support.servers.kubernetes.programs import SYSTEM_PATH, explain_missing, find_prefix, locate
 
 _CGROUP_PREFIX = "sightline-kubernetes-"
 

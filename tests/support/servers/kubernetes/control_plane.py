@@ -17,11 +17,10 @@ from pathlib import Path
 from tests.support.servers import cloudformation, commands
 from tests.support.servers.asking import ask
 from tests.support.servers.kube_apiserver import KubeApiServer, controller_manager, kube_apiserver
+from tests.support.servers.kubernetes import addons, cgroups, facts, images, issuer, network
+from tests.support.servers.kubernetes.programs import locate
 from tests.support.servers.process import Server
 from tests.support.servers.tls import Authority
-
-from . import addons, cgroups, facts, images, issuer, network
-from .programs import locate
 
 _WITHIN = 180
 _COREFILE = """\

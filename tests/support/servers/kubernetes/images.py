@@ -7,8 +7,8 @@ import json
 import tarfile
 from typing import TYPE_CHECKING
 
-from . import facts
-from .programs import run
+from tests.support.servers.kubernetes import facts
+from tests.support.servers.kubernetes.programs import run
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING, Any
 
-from . import facts
+from tests.support.servers.kubernetes import facts
 
 if TYPE_CHECKING:
     from tests.support.servers.kube_apiserver import KubeApiServer

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from . import facts
-from .programs import run
+from tests.support.servers.kubernetes import facts
+from tests.support.servers.kubernetes.programs import run
 
 
 def connect() -> None:

@@ -12,10 +12,9 @@ import sys
 import time
 from pathlib import Path
 
+from tests.support.servers.kubernetes import cgroups, facts, network
+from tests.support.servers.kubernetes.programs import SYSTEM_PATH, find_prefix, locate, run
 from tests.support.servers.process import Server
-
-from . import cgroups, facts, network
-from .programs import SYSTEM_PATH, find_prefix, locate, run
 
 SOCKET = "/run/containerd/containerd.sock"
 _KUBELET_SYSCTLS = {

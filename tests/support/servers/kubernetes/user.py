@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from pathlib import Path
 
-    from .cluster import Cluster
+    from tests.support.servers.kubernetes.cluster import Cluster
 
 
 @dataclass(frozen=True)

@@ -8,9 +8,8 @@ from typing import TYPE_CHECKING, Any
 from wrapt import register_post_import_hook
 
 from sightline_telemetry import exits, logs, scope
-
-from . import jobs, web
-from .patching import around
+from sightline_telemetry.frameworks import jobs, web
+from sightline_telemetry.frameworks.patching import around
 
 if TYPE_CHECKING:
     from sightline_telemetry.telemetry import Active

@@ -11,9 +11,8 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 from sightline_telemetry import exits, logs, scope
-
-from .patching import around
-from .web import is_patched_by_ddtrace
+from sightline_telemetry.frameworks.patching import around
+from sightline_telemetry.frameworks.web import is_patched_by_ddtrace
 
 if TYPE_CHECKING:
     from sightline_telemetry.telemetry import Active, Telemetry

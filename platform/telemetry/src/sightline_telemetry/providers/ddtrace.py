@@ -115,8 +115,8 @@ class DdTracing:
         from ddtrace.propagation.http import HTTPPropagator
         from ddtrace.trace import tracer
 
-        from .ddtrace_lean import remove_exit_handlers, remove_unneeded_wrappers
-        from .ddtrace_scrub import ScrubbingFilter
+        from sightline_telemetry.providers.ddtrace_lean import remove_exit_handlers, remove_unneeded_wrappers
+        from sightline_telemetry.providers.ddtrace_scrub import ScrubbingFilter
 
         remove_exit_handlers()
         logging.getLogger("ddtrace.internal.writer.writer").addFilter(is_worth_logging)

@@ -6,9 +6,8 @@ from ddtrace.trace import TraceFilter
 
 from sightline_telemetry import scope, scrub
 from sightline_telemetry.health import is_health
+from sightline_telemetry.providers.call_names import CallNames
 from sightline_telemetry.routes import from_template
-
-from .call_names import CallNames
 
 _OWN_ROOTS = frozenset({"wsgi.request", "asgi.request"})
 # Tags set by ddtrace that never contain user input.

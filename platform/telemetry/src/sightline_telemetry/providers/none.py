@@ -15,9 +15,8 @@ from opentelemetry.trace import NonRecordingSpan, SpanContext, TraceFlags
 from sightline_telemetry.ids import SpanIds, new_span_id, new_trace_id
 from sightline_telemetry.middleware import Body
 from sightline_telemetry.propagation import CONTEXT_KEYS, create_propagator
+from sightline_telemetry.providers.otel_context import OtelContext
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
-
-from .otel_context import OtelContext
 
 if TYPE_CHECKING:
     from flask import Flask

@@ -20,15 +20,14 @@ from sightline_telemetry.health import EXCLUDED_URLS
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.propagation import create_propagator
+from sightline_telemetry.providers.call_names import CallNames
+from sightline_telemetry.providers.otel_context import OtelContext
+from sightline_telemetry.providers.otel_scrub import ScrubbingExporter
 from sightline_telemetry.request import current_request
 from sightline_telemetry.routes import from_template
 from sightline_telemetry.settings import Settings
 from sightline_telemetry.signals import METHODS
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
-
-from .call_names import CallNames
-from .otel_context import OtelContext
-from .otel_scrub import ScrubbingExporter
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -247,7 +246,7 @@ class OtelTracing(OtelContext):
 
         Its `instrument()` refuses SQLAlchemy 2.1, although it works, and adds a span to every `connect()`.
         """
-        from .otel_sql import SummaryTracer
+        from sightline_telemetry.providers.otel_sql import SummaryTracer
 
         usage = self._no_metrics.get_meter("sightline_telemetry").create_up_down_counter("db.client.connections.usage")
         SummaryTracer(self._provider.get_tracer("sightline_telemetry.sqlalchemy"), engine, usage)  # type: ignore[no-untyped-call]  # as above
