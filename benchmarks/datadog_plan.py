@@ -26,9 +26,9 @@ import urllib3
 from backend import Backend
 
 from sightline_core.console import Console
-from sightline_datadog.directory import write
+from sightline_datadog.document_files import write
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.planning import build_plan
+from sightline_datadog.planner import build_plan
 from sightline_datadog.push_request import PushRequest
 from sightline_datadog.session import open_session
 from sightline_datadog.settings import Target

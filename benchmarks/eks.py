@@ -21,7 +21,7 @@ LIMIT_S = 15
 SYNTHESIZE = """
 import pathlib, sys
 from sightline_eks.infrastructure.synthesis import render_template
-from sightline_eks.loading import load
+from sightline_eks.loader import load
 for env in load(pathlib.Path(sys.argv[1])).fleet.environments:
     render_template(env)
 """

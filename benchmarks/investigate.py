@@ -25,11 +25,11 @@ from typing import TYPE_CHECKING, Any
 import duckdb
 from backend import Backend
 
-from sightline_datadog.naming import normalize_service
+from sightline_datadog.names import normalize_service
 from sightline_investigation.model import Question
 from sightline_investigation.sources import datadog, local
 from sightline_local.store import Store
-from sightline_local.store.operations import build_operation_tags
+from sightline_local.store.trace_metrics import build_operation_tags
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -16,11 +16,10 @@ from collections import defaultdict
 from typing import Any
 
 from sightline_datadog.evaluate.interface import Sources
-from sightline_datadog.evaluate.machine_replay import walk
-from sightline_datadog.evaluate.machine_rules import rules_of
-from sightline_datadog.evaluate.memory import Column, MemorySource
+from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import evaluate
-from sightline_datadog.evaluate.replay import replay, same_result
+from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.replay import replay, same_result, walk
 
 START = 1_700_006_400
 MINUTE, DAY = 60, 86400

@@ -18,9 +18,9 @@ from pathlib import Path
 import numpy as np
 from slo_compile import SIGHTLINE, cost
 
-from sightline_slo.backtesting.incidents import Incident
-from sightline_slo.backtesting.replay import replay
-from sightline_slo.compile import compile_specs
+from sightline_slo.backtest.incidents import Incident
+from sightline_slo.backtest.replay import replay
+from sightline_slo.compiler import compile_specs
 from sightline_slo.evaluate.history import History
 from sightline_slo.model import Backend
 

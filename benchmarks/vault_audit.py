@@ -22,8 +22,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from tests.vault.observability.events import events, scrubber, secrets
 
 from sightline_vault.dogstatsd import Dogstatsd
-from sightline_vault.observability.audit.follow import Follower
-from sightline_vault.observability.audit.ship import DENIED, Shipper, count_events
+from sightline_vault.observability.audit.follower import Follower
+from sightline_vault.observability.audit.shipper import DENIED, Shipper, count_events
 from sightline_vault.observability.audit.sinks import Lines
 
 WANTED_PER_S = 2000

@@ -24,8 +24,8 @@ from tests.vault.snapshots.changing import Changing
 from sightline_datadog.clock import utc_now
 from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.snapshots.aws import AwsKms
-from sightline_vault.snapshots.checking import check
 from sightline_vault.snapshots.take import EVERY_SECOND, Job, take
+from sightline_vault.snapshots.verification import check
 from sightline_vault.testing import KmsSeal
 
 

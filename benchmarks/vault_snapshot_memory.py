@@ -64,10 +64,9 @@ def write(path: Path, megabytes: int) -> None:
 def check(path: Path) -> None:
     from tests.vault.snapshots.files import FakeKms
 
-    from sightline_vault.snapshots.checking import check as checking
-    from sightline_vault.snapshots.checking import read_pieces
+    from sightline_vault.snapshots import verification
 
-    assert checking(read_pieces(path), "here", kms=FakeKms()).ok
+    assert verification.check(verification.read_pieces(path), "here", kms=FakeKms()).ok
 
 
 def store(path: Path) -> None:
@@ -98,7 +97,9 @@ def measured(what: str, path: Path) -> None:
     import boto3  # type: ignore[import-untyped]  # noqa: F401 - boto3 ships no types; it belongs to the idle process
     import cryptography.hazmat.primitives.ciphers.aead
 
-    from sightline_vault.snapshots import aws, checking, s3, sealed  # noqa: F401 - part of the idle process
+    from sightline_vault.snapshots import (
+        sealed_data,  # noqa: F401 - part of the idle process
+    )
 
     del cryptography
     idle, began = memory("VmRSS"), time.process_time()

@@ -16,7 +16,8 @@ validation:
 # A folder stands for its pages: the README, then the others in the order of its last links to them.
 nav:
   - Manual: README.md
-  - Getting started: [start/README.md, start/install.md, start/demo.md, start/project.md, start/ci.md, start/compose.md]
+  - Overview: overview.md
+  - Getting started: start/
   - SLOs: slo/
   - Datadog as code: datadog/
   - Dashboards: dashboards/

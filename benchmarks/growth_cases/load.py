@@ -8,9 +8,9 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from growth_cases import CaseError, Workload
+from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report_files import write_reports
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.tally import Tally
 from sightline_synthetics.load.verdict import Run, judge
 
 if TYPE_CHECKING:

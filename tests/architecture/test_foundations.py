@@ -14,10 +14,10 @@ FOUNDATIONS = {
         {
             "sightline_core.outputs.tables",
             "sightline_core.commands",  # click lays out the help
-            "sightline_core.render",  # line numbers
-            "sightline_compliance.reporting.terminal",  # labels of a fixed width
+            "sightline_core.diagnostic_printer",  # line numbers
+            "sightline_compliance.reports.terminal",  # labels of a fixed width
             "sightline_investigation.output.text",  # likewise
-            "sightline_slo.explaining.text",  # the axis of a chart
+            "sightline_slo.explanation.text",  # the axis of a chart
         },
     ),
     "markdown.table": (r'"\| ?---|f"\| ', {"sightline_core.outputs.markdown"}),
@@ -34,7 +34,7 @@ FOUNDATIONS = {
         r'\("(hour|h)", (3600|_?HOUR)|\((3600|_?HOUR), "hour"\)',
         {"sightline_core.outputs.times"},
     ),
-    "format_size": (r'(//|>>)[^{}\n]*\} [KMG]i?B|"[KM]iB"', {"sightline_core.counts"}),
+    "format_size": (r'(//|>>)[^{}\n]*\} [KMG]i?B|"[KM]iB"', {"sightline_core.quantities"}),
     "remove_login or mask_logins": (
         r"""\(\?<=:?//\)|["']:?//\[\^/(\\s|\?#)?\][*+]@|netloc\.rpartition\("@"\)""",
         {
@@ -57,10 +57,10 @@ FOUNDATIONS = {
         r"shutil\.which|from shutil import .*which",
         {
             "sightline_core.programs",
-            "sightline_demo.reopening",  # prints a command for the user's shell
+            "sightline_demo.summary",  # prints a command for the user's shell
             "sightline_drills.actions",  # the user's own commands have no override
             "sightline_synthetics.journeys.browser",  # Chromium has several names, and one variable
-            "sightline_synthetics.recording.codegen",  # likewise
+            "sightline_synthetics.recorder.codegen",  # likewise
         },
     ),
     "build_pod_security and CONTAINER_SECURITY": (

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from sightline_dashboards.compile import compile_boards
+from sightline_dashboards.compiler import compile_boards
 from sightline_datadog.query import parse_metric_query, tree
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.telemetry.metrics import DISTRIBUTIONS, METRICS, PROCESS_TAGS, Metric
 from sightline_telemetry import signals

@@ -11,7 +11,7 @@ import yaml
 
 from sightline_kube.runbooks.markdown import read_page
 from sightline_kube.runbooks.shell import Unreadable, read_script
-from sightline_kube.runbooks.sightline import wrong_call
+from sightline_kube.runbooks.sightline_commands import wrong_call
 
 ROOT = Path(__file__).resolve().parents[2]
 WORKFLOWS = {path.name: yaml.safe_load(path.read_text()) for path in sorted((ROOT / ".github/workflows").glob("*.yml"))}

@@ -15,7 +15,7 @@ import pytest
 
 from sightline_core.cli import run, sightline
 from sightline_datadog import session
-from sightline_datadog.directory import write
+from sightline_datadog.document_files import write
 from sightline_datadog.documents import Kind
 from tests.dashboards.test_commands import SHOWN
 from tests.datadog.organisation import Organisation
@@ -159,15 +159,15 @@ def test_a_pipe_is_written_to_and_a_link_followed(option: str, inputs: Path) -> 
 
 
 OWN_FILES = {
-    "sightline_core/atomic.py": "writes for all others",
+    "sightline_core/atomic_files.py": "writes for all others",
     "sightline_core/cli.py": "closed streams, and the traceback of a crash in a new file",
     "sightline_demo/supervisor.py": "the logs of the run's own folder",
     "sightline_local/store/lock.py": "the lock of the store's own folder",
     "sightline_secops/bench/": "new files in an empty or a temporary folder",
-    "sightline_secops/running/journal.py": "appends to a file of the state's own folder",
-    "sightline_slo/files/staging.py": "a folder of its own, out of which `atomic` moves",
+    "sightline_secops/runtime/feedback_journal.py": "appends to a file of the state's own folder",
+    "sightline_slo/files/staged_files.py": "a folder of its own, out of which `atomic` moves",
     "sightline_synthetics/journeys/capture.py": "new files in the new folder of a run",
-    "sightline_synthetics/recording/": "a new journey, never over a file; the log of the recorder",
+    "sightline_synthetics/recorder/": "a new journey, never over a file; the log of the recorder",
     "sightline_synthetics/suites/session.py": "the null device",
     "sightline_vault/observability/audit/sinks.py": "appends, and leaves what is no file to `atomic`",
     "sightline_vault/snapshots/temporary_server.py": "the folder of a temporary server",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from sightline_aws.reading import read_needs
+from sightline_aws.reader import read_needs
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
 
 

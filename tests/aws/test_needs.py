@@ -8,7 +8,7 @@ import pytest
 
 from sightline_aws.iam import key_policy, role_policy, trust_policy
 from sightline_aws.needs import AwsNeeds, Bucket, Endpoint, Grant, Key, Role, render
-from sightline_aws.reading import read_needs
+from sightline_aws.reader import read_needs
 
 SEAL = Grant("key/seal", ("kms:Encrypt", "kms:Decrypt", "kms:DescribeKey"))
 STORE = Grant("bucket/snapshots/vault/*", ("s3:PutObject", "s3:GetObject"))

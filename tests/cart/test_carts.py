@@ -13,7 +13,7 @@ from sqlalchemy.exc import DatabaseError
 
 from sightline_cart.store import Store
 from sightline_service.database import Database
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from tests.cart.conftest import PRICES, Carts, answer_as_catalog
 from tests.support.service import BAD_BODIES, BAD_TEXTS, TRAFFIC_KEY, require_problem, wait_for
 
@@ -90,10 +90,10 @@ def test_created_carts_count_for_who_made_them(carts: Carts) -> None:
     """One KPI a cart; the kind of traffic is the authenticated one, a claim without the key is a customer."""
     before = carts.service.kpis()["shop.carts.created",]
     carts.service.client.post(
-        "/carts", headers={traffic.HEADER: traffic.create_token("load", "guessed", 4_000_000_000)}
+        "/carts", headers={traffic_tokens.HEADER: traffic_tokens.create_token("load", "guessed", 4_000_000_000)}
     )
     carts.service.client.post(
-        "/carts", headers={traffic.HEADER: traffic.create_token("synthetic", TRAFFIC_KEY, 4_000_000_000)}
+        "/carts", headers={traffic_tokens.HEADER: traffic_tokens.create_token("synthetic", TRAFFIC_KEY, 4_000_000_000)}
     )
     assert carts.service.kpis()["shop.carts.created",] == before + 2
     assert carts.service.traffic() == {"customer", "synthetic"}

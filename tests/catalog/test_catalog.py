@@ -12,8 +12,7 @@ from hypothesis import strategies as st
 from sqlalchemy import Engine, event
 
 from sightline_catalog.app import create
-from sightline_catalog.products import PRODUCTS
-from sightline_catalog.store import Store
+from sightline_catalog.store import PRODUCTS, Store
 from sightline_service.database import Database
 from tests.support.service import Service, require_problem, running
 

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from sightline_core import atomic
-from sightline_core.atomic import write_bytes, write_text
+from sightline_core import atomic_files
+from sightline_core.atomic_files import write_bytes, write_text
 
 
 def test_creates_directories_and_returns_whether_it_changed(tmp_path: Path) -> None:
@@ -108,7 +108,7 @@ def test_dev_stdout_is_appended_to(name: str, tmp_path: Path) -> None:
     log = tmp_path / "log"
     log.write_text("before\n")
     script = (
-        "import pathlib, sys; from sightline_core.atomic import write_text; print('printed');"
+        "import pathlib, sys; from sightline_core.atomic_files import write_text; print('printed');"
         "write_text(pathlib.Path(sys.argv[1]), 'written\\n'); print('after')"
     )
     with log.open("a") as out:
@@ -126,7 +126,7 @@ def test_a_link_is_followed(tmp_path: Path) -> None:
         assert target.read_text() == text
         assert link.is_symlink()
     (tmp_path / "new").write_text("moved")
-    atomic.move(tmp_path / "new", link)
+    atomic_files.move(tmp_path / "new", link)
     assert (link.is_symlink(), target.read_text()) == (True, "moved")
 
 
@@ -143,7 +143,7 @@ def test_a_file_that_cannot_be_replaced_is_written_in_place(tmp_path: Path, monk
     assert write_text(path, "short")
     (tmp_path / "new").write_text("moved")
     assert path.read_text() == "short"
-    atomic.move(tmp_path / "new", path)
+    atomic_files.move(tmp_path / "new", path)
     assert (path.read_text(), path.stat().st_ino) == ("moved", node)
     with pytest.raises(OSError, match="busy"):
         write_text(tmp_path / "absent", "a file that is not there cannot be mounted")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from sightline_core.counts import count_of, format_size
+from sightline_core.quantities import count_of, format_size
 
 
 @pytest.mark.parametrize(("number", "text"), [(0, "0 files"), (1, "1 file"), (2, "2 files")])

@@ -7,7 +7,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_core.duration_option import DurationOption
 from sightline_core.durations import (
     GO,
     SPEC,
@@ -18,6 +17,7 @@ from sightline_core.durations import (
     parse_seconds,
     seconds_or_text,
 )
+from sightline_core.option_types import DurationOption
 
 PROMETHEUS = ("y", "w", "d", "h", "m", "s", "ms")
 

@@ -6,12 +6,12 @@ from itertools import combinations_with_replacement
 
 import pytest
 
+from sightline_core.diagnostic_printer import render
 from sightline_core.diagnostics import Diagnostic, Severity, Span, split_lines
 from sightline_core.formats import formats
 from sightline_core.formats.report import Report
 from sightline_core.indexes import RangeIndex, TermIndex, UniqueNames
-from sightline_core.render import render
-from sightline_core.suggest import KnownNames, did_you_mean
+from sightline_core.suggestions import KnownNames, did_you_mean
 
 
 def test_terms_find_each_item_once_and_in_order() -> None:

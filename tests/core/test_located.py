@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.diagnostics import Diagnostic, Span
-from sightline_core.located import Located, load_all
-from sightline_core.yaml_codes import BAD_KEY, BAD_VALUE, DUPLICATE_KEY, SYNTAX
+from sightline_core.yaml_document import Located, load_all
+from sightline_core.yaml_errors import BAD_KEY, BAD_VALUE, DUPLICATE_KEY, SYNTAX
 
 TEXT = """\
 service: shop

@@ -2,8 +2,8 @@
 
 from inline_snapshot import snapshot
 
+from sightline_core.diagnostic_printer import render, summary
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span
-from sightline_core.render import render, summary
 
 SOURCE = "slos:\n  - name: availability\n    objetive: 99.9\n  - name: latency\n"
 TYPO = Diagnostic(

@@ -7,10 +7,10 @@ import json
 import pytest
 
 from sightline_core.diagnostics import Diagnostic, Severity, Span
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
+from sightline_core.json_output import dumps, envelope
 from sightline_core.loopback import is_loopback, require_loopback, without_vendor_env
-from sightline_core.suggest import did_you_mean
+from sightline_core.suggestions import did_you_mean
 
 
 class TestEnvelope:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
 
 QUOTES = "put the value in quotes"
 

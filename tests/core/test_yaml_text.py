@@ -7,7 +7,7 @@ import yaml
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from sightline_core.yaml_text import dump, format_string
+from sightline_core.yaml_writer import dump, format_string
 
 # The tables of https://yaml.org/spec/1.2.2/#1032-tag-resolution and https://yaml.org/type/.
 CORE = re.compile(

@@ -10,9 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_core.envelope import dumps
+from sightline_core.json_output import dumps
 from sightline_dashboards.checks import check_placement
-from sightline_dashboards.compile import compile_boards, list_keys
+from sightline_dashboards.compiler import compile_boards, list_keys
 from sightline_dashboards.layout import Group, place
 from sightline_dashboards.widgets import COLUMNS, Widget, toplist, value
 from sightline_datadog.checks import check

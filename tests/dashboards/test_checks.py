@@ -8,7 +8,7 @@ import pytest
 from sightline_dashboards import checks
 from sightline_dashboards.widgets import Widget, note, slo, timeseries, toplist, value
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.schema.load import FILE, WIDGET
+from sightline_datadog.schema.loader import FILE, WIDGET
 from tests.dashboards.files import build_body
 from tests.datadog.recordings import creates, folder
 

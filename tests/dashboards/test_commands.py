@@ -6,8 +6,8 @@ import json
 from typing import TYPE_CHECKING
 
 from sightline_core.cli import run
-from sightline_dashboards.compile import compile_boards
-from sightline_datadog.directory import read
+from sightline_dashboards.compiler import compile_boards
+from sightline_datadog.document_files import read
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import read_mark
 from tests.datadog.test_sync import push as push_documents

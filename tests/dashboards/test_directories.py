@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from sightline_core.cli import run
-from sightline_dashboards.compile import compile_boards
-from sightline_dashboards.sources import name_source
+from sightline_dashboards.compiler import compile_boards
+from sightline_dashboards.source_marks import name_source
 from sightline_dashboards.widgets import note, slo, value
 from sightline_datadog.documents import Kind
 from tests.dashboards.files import build_body, format_board, write_boards

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from sightline_datadog.schema.load import FILE, schema
+from sightline_datadog.schema.loader import FILE, schema
 
 UNKNOWN = "field_of_tomorrow"
 TYPES = json.loads(FILE.read_text(encoding="utf-8"))["types"]

@@ -12,7 +12,7 @@ from sightline_datadog import session
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import read_mark
 from sightline_datadog.sync.endpoints import ENDPOINTS, Endpoint
-from sightline_datadog.wire import Answer
+from sightline_datadog.transport_protocol import Answer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

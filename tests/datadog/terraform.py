@@ -1,7 +1,7 @@
 """Reads Terraform plans and states as `datadog import` does."""
 
-from sightline_datadog.importing.resources import select_importable, with_distinct_keys
-from sightline_datadog.importing.terraform import read_resources
+from sightline_datadog.importer.resources import select_importable, with_distinct_keys
+from sightline_datadog.importer.terraform import read_resources
 
 
 def read_terraform(content):

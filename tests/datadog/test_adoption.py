@@ -10,13 +10,13 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_datadog import session
-from sightline_datadog.directory import read, to_json
+from sightline_datadog.document_files import read, to_json
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import Mark, marked, read_mark
 from sightline_datadog.sync.apply import apply
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.remote import read_remote
-from sightline_datadog.sync.stale import documents_of, refresh
+from sightline_datadog.sync.stale_plans import documents_of, refresh
 from tests.datadog.organisation import Organisation
 from tests.datadog.test_plan import planned, push, told
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sightline_datadog.budget import Budget
+from sightline_datadog.rate_limits import Budget
 
 NOW = 1_800_000_000.0
 

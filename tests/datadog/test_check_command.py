@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from sightline_datadog.checks import check
 from sightline_datadog.cli import main
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.reading import read_text
+from sightline_datadog.reader import read_text
 from tests.datadog.recordings import folder
 
 if TYPE_CHECKING:

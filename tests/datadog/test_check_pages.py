@@ -9,21 +9,21 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.diagnostics import Diagnostic, ordered
-from sightline_datadog.checking import check_paths
+from sightline_datadog.checker import check_paths
 from sightline_datadog.checks import check
-from sightline_datadog.directory import read
+from sightline_datadog.document_files import read
 from sightline_datadog.documents import Kind
-from sightline_datadog.external import NOT_CHECKED
-from sightline_datadog.planning import build_plan
+from sightline_datadog.external_documents import NOT_CHECKED
+from sightline_datadog.planner import build_plan
 from sightline_datadog.push_request import PushRequest
 from sightline_datadog.query_check import METRIC, GivenQuery, check_query
 from sightline_datadog.session import Session
 from sightline_datadog.settings import LOCAL, Target
-from sightline_datadog.sync import planfile
+from sightline_datadog.sync import plan_file
 from sightline_datadog.sync.cache import no_cache
 from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import read_remote
-from sightline_datadog.sync.stale import documents_of, refresh
+from sightline_datadog.sync.stale_plans import documents_of, refresh
 from sightline_datadog.testing.report import run_files
 from tests.datadog.remote import FAMILIES, Remote
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good
@@ -79,7 +79,7 @@ def findings_of_a_plan(folder: Path) -> list[Diagnostic]:
         remote.request("POST", {kind: path for path, kind in FAMILIES.items()}[found.kind], body=found.body)
     file = folder / "plan.json"
     if file.exists():
-        saved = planfile.from_text(file.read_text(encoding="utf-8"), file.name, LOCAL)
+        saved = plan_file.from_text(file.read_text(encoding="utf-8"), file.name, LOCAL)
         if isinstance(saved, Diagnostic):
             return [saved]
         return list(refresh(saved.plan, read_remote(remote, documents_of(saved.plan), (Kind.SLO,))).problems)

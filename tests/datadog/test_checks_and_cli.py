@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from sightline_datadog.checks import check, rules
 from sightline_datadog.cli import main
-from sightline_datadog.directory import read, write
+from sightline_datadog.document_files import read, write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import RemoteObject

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.cli import run
-from sightline_datadog.directory import write
+from sightline_datadog.document_files import write
 from sightline_datadog.documents import Document, Kind
 from tests.datadog.organisation import Organisation, install
 from tests.datadog.test_sync import board, monitor, slo

@@ -10,7 +10,7 @@ from sightline_datadog.checks import check
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.evaluate.monitor import evaluate_monitor
 from sightline_datadog.evaluate.states import State
-from sightline_datadog.normalise.compare import compared, diff
+from sightline_datadog.normalise.comparison import compared, diff
 from sightline_datadog.query import canonical, parse_metric_query, parse_monitor_query
 from tests.datadog.in_memory import Numbers
 from tests.datadog.recordings import creates, metric_queries, monitor_queries

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
-from sightline_datadog.directory import write
+from sightline_datadog.document_files import write
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.wire import Answer
+from sightline_datadog.transport_protocol import Answer
 from tests.datadog.organisation import Organisation, install
 from tests.datadog.test_sync import board, monitor, slo
 

@@ -13,7 +13,7 @@ from sightline_core.outputs.urls import remove_login
 from sightline_datadog import session
 from sightline_datadog.deployments import Deployment, parse_time
 from sightline_datadog.settings import resolve
-from sightline_datadog.wire import Answer
+from sightline_datadog.transport_protocol import Answer
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

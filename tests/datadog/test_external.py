@@ -9,11 +9,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.cli import run
-from sightline_datadog.checking import check_paths
+from sightline_datadog.checker import check_paths
 from sightline_datadog.checks import check, find_issues
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.importing.compose import compose
-from sightline_datadog.importing.imported_object import ImportedObject
+from sightline_datadog.importer.documents import compose
+from sightline_datadog.importer.imported_object import ImportedObject
 from sightline_datadog.testing.report import run_files
 from tests.datadog.terraform import read_terraform
 

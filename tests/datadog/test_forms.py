@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
-from sightline_datadog.directory import write
+from sightline_datadog.document_files import write
 from sightline_datadog.documents import Kind
 from sightline_datadog.options import FORMS
 from tests.datadog.organisation import Organisation, install

@@ -8,8 +8,8 @@ import pytest
 
 from sightline_datadog.checks import check
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.importing.compose import compose
-from sightline_datadog.importing.exported import read_exported
+from sightline_datadog.importer.documents import compose
+from sightline_datadog.importer.json_exports import read_exported
 from tests.datadog.terraform import read_terraform
 
 MONITOR = {"name": "slow", "type": "log alert", "query": 'formula("slow * 2").last("5m") > 1', "message": "look"}

@@ -9,18 +9,17 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_datadog import session
-from sightline_datadog.directory import read
+from sightline_datadog.document_files import read
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.importing.compose import compose, slug
-from sightline_datadog.importing.exported import read_exported
-from sightline_datadog.importing.imported_object import ImportedObject
-from sightline_datadog.importing.kennel import read_kennel
-from sightline_datadog.importing.live import parse_id
+from sightline_datadog.importer.api_reader import parse_id
+from sightline_datadog.importer.documents import compose, slug
+from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.json_exports import read_exported, read_kennel
 from sightline_datadog.ownership import Mark, marked
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.plan import plan
 from sightline_datadog.sync.remote import RemoteObject
-from sightline_datadog.wire import Answer
+from sightline_datadog.transport_protocol import Answer
 from tests.datadog import mixed
 from tests.datadog.organisation import Organisation
 from tests.datadog.recordings import folder

@@ -9,11 +9,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from sightline_datadog.evaluate.downtimes import Downtime, covers, muting, silenced
+from sightline_datadog.evaluate.group_state import FOREVER, Muting
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.machine import advance, unmuted, worst_state
-from sightline_datadog.evaluate.machine_group import FOREVER, Muting
-from sightline_datadog.evaluate.machine_mute import Downtime, covers, muting, silenced
-from sightline_datadog.evaluate.machine_rules import Rules, rules_of
+from sightline_datadog.evaluate.monitor_options import Rules, rules_of
+from sightline_datadog.evaluate.state_machine import advance, unmuted, worst_state
 from sightline_datadog.evaluate.states import Evaluation, GroupState, Notification, Occasion, State, worst
 from sightline_datadog.evaluate.thresholds import Thresholds, judge
 

@@ -9,11 +9,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_datadog.evaluate.interface import Sources
-from sightline_datadog.evaluate.machine import advance
-from sightline_datadog.evaluate.machine_replay import replay_monitor
-from sightline_datadog.evaluate.machine_rules import rules_of
-from sightline_datadog.evaluate.memory import Column, MemorySource
+from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import prepare
+from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.replay import replay_monitor
+from sightline_datadog.evaluate.state_machine import advance
 from sightline_datadog.evaluate.states import Occasion, State
 
 if TYPE_CHECKING:

@@ -6,8 +6,8 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.checks import check
+from sightline_datadog.document_fields import read_query
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import read_query
 from sightline_datadog.testing.report import run_files
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_datadog.naming import (
+from sightline_datadog.names import (
     normalize_metric,
     normalize_operation,
     normalize_service,

@@ -9,7 +9,7 @@ import pytest
 from sightline_datadog.checks import check
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.normalise import normalise
-from sightline_datadog.normalise.compare import compared, diff
+from sightline_datadog.normalise.comparison import compared, diff
 
 
 @pytest.mark.parametrize(

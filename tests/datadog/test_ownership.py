@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.cli import run
-from sightline_datadog.directory import file_name, read, write
+from sightline_datadog.document_files import file_name, read, write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import KEY, PROJECT, TEXT, Mark, marked, read_mark, without_mark
 

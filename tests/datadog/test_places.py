@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Any
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_datadog.places import JsonPlaces
+from sightline_datadog.json_positions import JsonPlaces
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.diagnostics import Span
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
 
 VALUES = st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False, allow_infinity=False) | st.text(max_size=8),

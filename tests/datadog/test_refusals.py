@@ -6,9 +6,9 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_datadog.checks import check
-from sightline_datadog.directory import write
+from sightline_datadog.document_files import write
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.wire import Answer
+from sightline_datadog.transport_protocol import Answer
 from tests.datadog.organisation import install
 from tests.datadog.test_sync import board, monitor, slo
 

@@ -19,12 +19,11 @@ from sightline_core.outputs.markdown import code, fenced, html_code
 from sightline_core.plan.changes import Action
 from sightline_core.plan.diff import ABSENT, FieldChange
 from sightline_datadog.documents import Kind
-from sightline_datadog.reporting.about import DRIFT
-from sightline_datadog.reporting.comment import comment
-from sightline_datadog.reporting.details import MOST_LINES
-from sightline_datadog.reporting.fitting import GITHUB, Size
-from sightline_datadog.reporting.forms import describe_report
-from sightline_datadog.reporting.junit import junit
+from sightline_datadog.reports.comment import MOST_LINES, comment
+from sightline_datadog.reports.formats import describe_report
+from sightline_datadog.reports.junit import junit
+from sightline_datadog.reports.titles import DRIFT
+from sightline_datadog.reports.truncation import GITHUB, Size
 from sightline_datadog.sync.plan import Change, Plan
 from sightline_datadog.sync.printer import PLANNED
 from sightline_datadog.sync.risk import Risk, risk

@@ -9,9 +9,9 @@ import yaml
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.schema.build import build
-from sightline_datadog.schema.load import FILE, schema
-from sightline_datadog.schema.nodes import Zone
-from sightline_datadog.schema.roots import ROOTS
+from sightline_datadog.schema.loader import FILE, schema
+from sightline_datadog.schema.root_schemas import ROOTS
+from sightline_datadog.schema.validator import Zone
 from tests.support.conformance import conformance
 
 SPECIFICATION: dict[str, Any] = {

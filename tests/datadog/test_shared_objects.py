@@ -10,12 +10,12 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_core.plan.changes import Action
-from sightline_datadog.applying import needs_confirmation
-from sightline_datadog.directory import write
+from sightline_datadog.apply_commands import needs_confirmation
+from sightline_datadog.document_files import write
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.session import Session
 from sightline_datadog.settings import Target
-from sightline_datadog.sync import planfile
+from sightline_datadog.sync import plan_file
 from sightline_datadog.sync.cache import no_cache
 from sightline_datadog.sync.endpoints import metric_path
 from sightline_datadog.sync.kinds import fingerprint
@@ -106,8 +106,8 @@ def test_plans_of_earlier_releases_hide_no_tag(backend: Running, tmp_path: Path)
     """A new allow list is corrected, and an update that drops the mode of a deny list is refused."""
 
     def apply(change: Change) -> int:
-        saved = planfile.Saved(Plan((change,), "shop"), backend.addresses["api"], "2026-01-01T00:00:00+00:00")
-        (tmp_path / "plan.json").write_text(planfile.to_text(saved))
+        saved = plan_file.Saved(Plan((change,), "shop"), backend.addresses["api"], "2026-01-01T00:00:00+00:00")
+        (tmp_path / "plan.json").write_text(plan_file.to_text(saved))
         return run(["datadog", "apply", "plan.json"])
 
     assert apply(Change(Action.CREATE, Kind.METRIC, "old", "old", body=NEEDED)) == 0

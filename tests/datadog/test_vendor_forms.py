@@ -9,11 +9,11 @@ import pytest
 
 from sightline_core.diagnostics import has_errors
 from sightline_datadog.checks import check
-from sightline_datadog.directory import read, write
+from sightline_datadog.document_files import read, write
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.importing.compose import compose
-from sightline_datadog.importing.exported import read_exported
-from sightline_datadog.importing.imported_object import ImportedObject
+from sightline_datadog.importer.documents import compose
+from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.json_exports import read_exported
 from sightline_datadog.ownership import marked
 from sightline_datadog.query import canonical, parse_metric_query, read_monitor_query
 from sightline_datadog.sync.endpoints import ENDPOINTS

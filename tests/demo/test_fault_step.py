@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_demo import chain, memory, shopping, summary
+from sightline_demo import memory_usage, root_cause, summary, traffic
+from sightline_demo.alerts import BurnRateMonitor, list_burn_rate_monitors
 from sightline_demo.interrupt import DemoInterruptedError
-from sightline_demo.steps import s5_fault, s6_sum_up
-from sightline_demo.watch import BurnRateMonitor, list_burn_rate_monitors
+from sightline_demo.steps import s5_fault, s6_summary
 from tests.demo.stage import TRACE, Backend, Clock, stage
 
 if TYPE_CHECKING:
@@ -64,7 +64,7 @@ def test_quick_ends_with_the_next_order_and_claims_no_recovery(orders_return, tm
     def count_orders(_):
         return {"orders": 21 if orders_return and backend.clock() >= backend.fixed_at + 4 else 20}
 
-    monkeypatch.setattr(shopping, "totals", count_orders)
+    monkeypatch.setattr(traffic, "totals", count_orders)
     with stage(backend, tmp_path) as (context, _):
         context.options = replace(context.options, quick=True)
         outcome = s5_fault.run(context)
@@ -79,7 +79,7 @@ def test_quick_ends_with_the_next_order_and_claims_no_recovery(orders_return, tm
 
 def test_memory_above_the_target_is_reported_and_passes(tmp_path):
     with stage(Backend(Clock()), tmp_path) as (context, _):
-        outcome = s6_sum_up.run(context, [], [memory.Row("backend", 1, 5000.0)])
+        outcome = s6_summary.run(context, [], [memory_usage.Row("backend", 1, 5000.0)])
     assert outcome.held
     assert "5000.0" in summary.as_text([outcome], {})
 
@@ -100,7 +100,7 @@ def test_the_evidence_of_the_monitor_selects_the_traces(tmp_path: Path) -> None:
     """Traces are requested with the filters that the backend returned for the monitor."""
     backend = Backend(Clock())
     with stage(backend, tmp_path) as (context, _):
-        chain.follow(context, "7")
+        root_cause.follow(context, "7")
     query = next(query for _, path, query in backend.asked if path.endswith("/traces"))
     assert query == {"service": ["orders"], "error": ["true"], "from": ["1"], "to": ["2"], "limit": ["20"]}
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
+from sightline_core.json_output import dumps, envelope
 from sightline_demo import summary
 from sightline_demo.steps import s4_journey
 from sightline_demo.supervisor import Completed, Supervisor

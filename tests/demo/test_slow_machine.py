@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from sightline_demo import shopping
+from sightline_demo import traffic
 from sightline_demo.steps import s3_shop, s5_fault
 from tests.demo.stage import Backend, Clock, stage
 
@@ -33,8 +33,8 @@ class Alerting(Backend):
 
 @pytest.fixture(autouse=True)
 def _traffic(monkeypatch):
-    monkeypatch.setattr(shopping, "start", lambda _context: None)
-    monkeypatch.setattr(shopping, "totals", lambda _context: BOUGHT)
+    monkeypatch.setattr(traffic, "start", lambda _context: None)
+    monkeypatch.setattr(traffic, "totals", lambda _context: BOUGHT)
 
 
 def test_a_latency_alert_with_slow_traces_is_reported(tmp_path):

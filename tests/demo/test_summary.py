@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from sightline_demo import memory, summary
+from sightline_demo import memory_usage, summary
 from sightline_demo.options import Options
-from sightline_demo.outcome import Check, Outcome
+from sightline_demo.step_result import Check, Outcome
 
 HELD = Outcome(1, "start everything", (Check("all healthy", held=True, found="after 2 s"),), 3.2)
 NOT = Outcome(2, "push", (Check("a second push changes nothing", held=False, found="2 changes"), Check("x", held=True)))
@@ -79,14 +79,14 @@ def test_mixed_telemetry_alternates(tmp_path: Path) -> None:
 class TestMemory:
     def test_each_process_is_counted_once(self) -> None:
         """A process that is found twice is counted once."""
-        rows = memory.table({"me": os.getpid(), "again": os.getpid(), "nobody": None}, [os.getpid()])
+        rows = memory_usage.table({"me": os.getpid(), "again": os.getpid(), "nobody": None}, [os.getpid()])
         assert [(row.name, row.processes >= 1) for row in rows] == [("me", True)]
-        assert 1 < memory.total_mb(rows) < 4000
+        assert 1 < memory_usage.total_mb(rows) < 4000
 
     def test_processes_without_a_root_have_their_own_row(self) -> None:
         """Daemons that left their parents are counted, too."""
-        assert [row.name for row in memory.table({}, [os.getpid()])] == ["others"]
+        assert [row.name for row in memory_usage.table({}, [os.getpid()])] == ["others"]
 
     def test_one_process_alone(self) -> None:
         """The demo itself is measured without its children."""
-        assert [(row.name, row.processes) for row in memory.measure_process("demo", os.getpid())] == [("demo", 1)]
+        assert [(row.name, row.processes) for row in memory_usage.measure_process("demo", os.getpid())] == [("demo", 1)]

@@ -15,7 +15,7 @@ import psutil
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_demo import guardian
+from sightline_demo import orphan_cleanup
 from sightline_demo.environment import RUN_MARK
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_demo.supervisor import ProcessSpec, Supervisor, tail
@@ -191,4 +191,4 @@ def test_no_process_outlives_a_signalled_demo(tmp_path: Path, number: signal.Sig
     demo.send_signal(number)
     assert demo.wait(15) == (-signal.SIGKILL if number is signal.SIGKILL else 130)
     assert eventually(lambda: not any(map(lives, family))), [pid for pid in family if lives(pid)]
-    assert guardian.find_run_processes(run_id) == []
+    assert orphan_cleanup.find_run_processes(run_id) == []

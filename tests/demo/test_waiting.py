@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_demo import api, shopping
+from sightline_demo import api, traffic
 from sightline_demo.context import RunContext
 from sightline_demo.interrupt import DemoInterruptedError
 from sightline_demo.steps import s3_shop, s5_fault
@@ -53,8 +53,8 @@ def test_few_visits_are_judged_by_their_number(
         declined = {"expired_card": 1} if visits >= first_decline else {}
         return {"visits": visits, "orders": 1, "left": 1, "emptied": 0, "declined": declined, "system_failures": {}}
 
-    monkeypatch.setattr(shopping, "start", lambda _context: None)
-    monkeypatch.setattr(shopping, "totals", count)
+    monkeypatch.setattr(traffic, "start", lambda _context: None)
+    monkeypatch.setattr(traffic, "totals", count)
     with stage(Backend(Clock(0)), tmp_path) as (context, output):
         context.options = replace(context.options, rate=0.2)
         assert s3_shop.run(context).why_not == failure

@@ -122,7 +122,7 @@ def test_the_fault_ends_after_a_signal_and_a_second_one_does_not_prevent_it(team
 def test_the_fault_ends_after_a_bug(cli, team, monkeypatch):
     team.write(NEVER)
     monkeypatch.delenv("SIGHTLINE_DEBUG")
-    monkeypatch.setattr("sightline_drills.source.MonitorSource.wait", lambda *_: 1 / 0)
+    monkeypatch.setattr("sightline_drills.monitor_source.MonitorSource.wait", lambda *_: 1 / 0)
     cli("drill run --yes", 2)
     assert (STARTED.exists(), ACTIVE.exists()) == (True, False)
 

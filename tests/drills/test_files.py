@@ -14,9 +14,8 @@ from sightline_core.errors import SightlineError
 from sightline_demo.interrupt import Interrupt
 from sightline_drills.actions import ActionRunner
 from sightline_drills.monitors import select_monitors
-from sightline_drills.reading import read_drills
 from sightline_drills.shop.options import SHOP_DRILLS
-from sightline_drills.spec import VERSION, Action, Request
+from sightline_drills.spec import VERSION, Action, Request, read_drills
 
 ROOT = Path(__file__).resolve().parents[2]
 ACTION = {"command": "true"}

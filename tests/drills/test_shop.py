@@ -9,8 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 import duckdb
 import pytest
 
-from sightline_drills.reading import read_drills
 from sightline_drills.shop.options import SHOP_DRILLS
+from sightline_drills.spec import read_drills
 from tests.support.demo import left
 from tests.support.paths import SIGHTLINE
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.console import Console
-from sightline_demo import guardian, ports, shopping, stack
+from sightline_demo import orphan_cleanup, ports, stack, traffic
 from sightline_demo.api import Api
 from sightline_demo.context import RunContext, command
 from sightline_demo.environment import build_environment
@@ -53,7 +53,7 @@ class Shop:
     def kill_and_restart(self, name: str) -> None:
         """End a service's master and workers with SIGKILL, and start it anew."""
         killed = self.process(name)
-        guardian.signal_groups({killed.process.pid}, signal.SIGKILL)
+        orphan_cleanup.signal_groups({killed.process.pid}, signal.SIGKILL)
         self.context.supervisor.stop(killed)
         self.context.supervisor.start(killed.spec)
         self.context.supervisor.wait_healthy(HEALTHY_WITHIN_S)
@@ -66,7 +66,7 @@ class Shop:
                 command(
                     "load", "run", "--target", self.context.ports.url("storefront"), "--users", str(users),
                     "--rate", "0", "--visits", str(visits), "--seed", str(seed), "--run-id", run_id,
-                    "--ledger", str(shopping.ledger(self.context)), "--max-fail-ratio", "1", "--max-p95", "60000",
+                    "--ledger", str(traffic.ledger(self.context)), "--max-fail-ratio", "1", "--max-p95", "60000",
                     "--json",
                 ),
                 self.context.env,

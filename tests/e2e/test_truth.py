@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_demo import shopping
+from sightline_demo import traffic
 from sightline_local.store import Store
 from tests.e2e import correlation, truth
 from tests.e2e.shop import Shop, log_lines, shop
@@ -51,7 +51,7 @@ def test_lines_join_traces_and_numbers_are_true(
         running.kill_and_restart("fulfilment")
         assert running.wait_for(load, RUN_WITHIN_S) == 0
         took = time.monotonic() - began
-        ledger = truth.from_ledger(shopping.totals(running.context))
+        ledger = truth.from_ledger(traffic.totals(running.context))
         _wait_for_shipments(running, ledger.orders)
         running.stop_services()
         running.stop_backend()
@@ -89,7 +89,7 @@ def _just_before(line: Mapping[str, Any], moment: float) -> bool:
 
 def _wait_for_orders(running: Shop, count: int) -> None:
     assert running.context.interrupt.wait_until(
-        lambda: shopping.totals(running.context)["orders"] >= count, timeout=RUN_WITHIN_S, every=2.0
+        lambda: traffic.totals(running.context)["orders"] >= count, timeout=RUN_WITHIN_S, every=2.0
     )
 
 

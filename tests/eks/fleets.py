@@ -8,7 +8,7 @@ from pathlib import Path
 import yaml
 
 from sightline_eks.assembly import components_of
-from sightline_eks.loading import load
+from sightline_eks.loader import load
 
 SPECS = Path(__file__).resolve().parents[2] / "platform/eks"
 RENDERED = SPECS / "rendered"

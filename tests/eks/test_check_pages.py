@@ -9,20 +9,20 @@ from pathlib import Path
 import pytest
 import yaml
 
-from sightline_core import yaml_text
-from sightline_core.render import render
+from sightline_core import yaml_writer
+from sightline_core.diagnostic_printer import render
 from sightline_eks.access.rules import check_access
 from sightline_eks.access.validation import locate, validate
 from sightline_eks.access.waivers import check_expired
 from sightline_eks.infrastructure.validation import validate as validate_infrastructure
-from sightline_eks.loading import load
-from sightline_eks.model.reading import read_fleet
+from sightline_eks.loader import load
+from sightline_eks.model.reader import read_fleet
 from sightline_eks.model.versions import Image, Versions
 from sightline_eks.operations.cost import estimate, read_prices
 from sightline_eks.operations.readiness.verdict import judge
 from sightline_eks.operations.renderings import Rendering
 from sightline_eks.render.files import render_environment
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 from tests.eks.access.specs import TODAY, Files, grant, parse, read_nonprod
 from tests.eks.fleets import SPECS, copy_specs, sample
 from tests.eks.gitops.reading import copy_some
@@ -98,7 +98,7 @@ def check_section(text, name):
 
 def check_rendered(text, name, files):
     """Check rendered files with this declaration, these further objects, or this entry for the developers."""
-    objects = {"rbac.yaml": yaml_text.dump(*files.objects)} | ({name: text} if text.startswith("apiVersion") else {})
+    objects = {"rbac.yaml": yaml_writer.dump(*files.objects)} | ({name: text} if text.startswith("apiVersion") else {})
     declaration = text if text.startswith("version") else json.dumps(files.declaration)
     template = f"{text}  admin: {json.dumps(files.resources['break-glass'])}" if text.startswith("Resources") else ""
     return check_access(

@@ -8,7 +8,7 @@ import yaml
 from click.testing import CliRunner
 
 from sightline_core.errors import SightlineError
-from sightline_core.rendered import Difference, compare, write
+from sightline_core.rendered_folder import Difference, compare, write
 from sightline_eks.cli import main
 from sightline_eks.render.digests import add_digests
 from sightline_eks.render.files import MANIFEST, SUMMARY, TEMPLATE, render_environment, render_kubernetes

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_telemetry import scope, traffic
+from sightline_telemetry import scope, traffic_tokens
 from sightline_telemetry.metrics import Metrics
 from sightline_telemetry.signals import FULFILMENT_DURATION
 from tests.support.service import TRAFFIC_KEY, require_problem, wait_for
@@ -41,7 +41,7 @@ def test_the_time_from_order_to_shipment_is_measured(worker: Worker, monkeypatch
         assert attributes is None or name != FULFILMENT_DURATION.name
 
     monkeypatch.setattr(Metrics, "distribution", take)
-    load = {traffic.HEADER: traffic.create_token("load", TRAFFIC_KEY, 4_000_000_000)}
+    load = {traffic_tokens.HEADER: traffic_tokens.create_token("load", TRAFFIC_KEY, 4_000_000_000)}
     worker.send("late", placed_at=f"{time.time() - 90:.3f}", **load)
     worker.send("late", placed_at=f"{time.time() - 90:.3f}", **load)
     worker.send("ahead", placed_at=f"{time.time() + 90:.3f}")
@@ -90,8 +90,8 @@ def test_a_stopped_consumer_is_healthy_and_catches_up(worker: Worker) -> None:
 
 def test_traffic_goes_with_the_message(worker: Worker) -> None:
     """A load test's order counts as a load test's; a message that merely claims to be one is a customer's."""
-    worker.send("real", **{traffic.HEADER: traffic.create_token("load", TRAFFIC_KEY, 4_000_000_000)})
-    worker.send("forged", **{traffic.HEADER: traffic.create_token("synthetic", "guessed", 4_000_000_000)})
+    worker.send("real", **{traffic_tokens.HEADER: traffic_tokens.create_token("load", TRAFFIC_KEY, 4_000_000_000)})
+    worker.send("forged", **{traffic_tokens.HEADER: traffic_tokens.create_token("synthetic", "guessed", 4_000_000_000)})
     wait_for(worker.done)
     assert worker.service.traffic() == {"customer", "load"}
 

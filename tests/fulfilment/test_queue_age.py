@@ -16,7 +16,7 @@ from sightline_service.broker import is_available
 from sightline_service.database import Database
 from sightline_service.redis import arguments
 from sightline_telemetry.broker import Broker
-from sightline_telemetry.checks import Checker
+from sightline_telemetry.metric_checks import Checker
 from sightline_telemetry.metrics import Metrics
 from tests.support.redis import redis_server
 from tests.support.service import running, wait_for

@@ -14,7 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.errors import SightlineError
-from sightline_investigation.sources.files import loading, messages, otlp, rows
+from sightline_investigation.sources.files import loader, messages, otlp, rows
 from tests.investigation.otlp_json import START_NS, attributes, message, span
 
 EXPORTED = Path(__file__).parent / "exported"
@@ -50,7 +50,7 @@ def convert(content):
     ],
 )
 def test_each_form_of_the_exporter_gives_the_same_rows(db, tmp_path, name, change):
-    assert loading.load(db, write(tmp_path, {"data": change((EXPORTED / name).read_bytes())})) == ()
+    assert loader.load(db, write(tmp_path, {"data": change((EXPORTED / name).read_bytes())})) == ()
     ((*found, tags, _),) = db.table("input_spans").fetchall()
     assert found[:7] == [*TRACE, 2, 0xFF00000000000001, "Stock API", "GET /stock", "server"]
     assert found[7:] == [START_NS, 5_000_000, True, True, 503, "prod", "1.2"]
@@ -65,11 +65,11 @@ def test_each_form_of_the_exporter_gives_the_same_rows(db, tmp_path, name, chang
 
 
 def test_rotated_and_grouped_files_are_read_once_and_the_baseline_apart(db, tmp_path, monkeypatch):
-    monkeypatch.setattr(loading, "_BATCH_BYTES", 1)
+    monkeypatch.setattr(loader, "_BATCH_BYTES", 1)
     names = ("a/b/data.json", "a/b/data-2026-05-04T03-02-01.000.json", "data", "good/data")
     write(tmp_path, {name: message(span(number)) for number, name in enumerate(names, 1)})
     (tmp_path / "a/loop").symlink_to(tmp_path)
-    assert loading.load(db, tmp_path, tmp_path / "good") == ()
+    assert loader.load(db, tmp_path, tmp_path / "good") == ()
     found = db.sql("SELECT span_id, reference FROM input_spans ORDER BY 1").fetchall()
     assert found == [(1, False), (2, False), (3, False), (4, True)]
 
@@ -78,7 +78,7 @@ def test_what_is_skipped_is_counted_and_named(db, tmp_path):
     content = message(span(1), span(1), span(2, parentSpanId="AAAAAAAAAAE=")) + b"note\n" + message(span(3)) + b'{"res'
     write(tmp_path, {"a": content, "b": (EXPORTED / "zstd-frames").read_bytes()[:-5]})
     os.mkfifo(tmp_path / "pipe")
-    assert [gap.reason for gap in loading.load(db, tmp_path)] == [
+    assert [gap.reason for gap in loader.load(db, tmp_path)] == [
         "skipped 1 record: a:1 (invalid ID or time)",
         "skipped 2 lines, such as a:2 (not JSON)",
         "skipped 1 file end: b:3 (cut off)",
@@ -102,7 +102,7 @@ def test_what_is_skipped_is_counted_and_named(db, tmp_path):
 def test_a_baseline_that_cannot_be_read_is_an_error(db, tmp_path, monkeypatch, content, expected):
     monkeypatch.setattr(messages, "MAX_BYTES", 2**20)
     with pytest.raises(SightlineError) as raised:
-        loading.load(db, EXPORTED / "plain.jsonl", write(tmp_path, {"data": content}))
+        loader.load(db, EXPORTED / "plain.jsonl", write(tmp_path, {"data": content}))
     assert expected in raised.value.frame()
 
 
@@ -147,5 +147,5 @@ def test_a_damaged_file_does_not_lose_the_others(tmp_path_factory, path, positio
     position %= len(content)
     content[position : position + removed] = added
     with duckdb.connect() as db:
-        loading.load(db, write(tmp_path_factory.mktemp("files"), {"a": content, "b": message(span(7))}))
+        loader.load(db, write(tmp_path_factory.mktemp("files"), {"a": content, "b": message(span(7))}))
         assert db.sql("SELECT span_id FROM input_spans WHERE service = 'shop'").fetchall() == [(7,)]

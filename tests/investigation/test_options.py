@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.cli import run
-from sightline_investigation.times import parse_time
+from sightline_investigation.cli import parse_time
 
 NOW = 1_780_000_900_000
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 
 if TYPE_CHECKING:
     from sightline_kube.manifests import Bundle

@@ -12,7 +12,7 @@ from sightline_kube.flows.policies import directions, read_policy
 from sightline_kube.pods import templates
 from sightline_kube.podsecurity import VERSION, violations
 from sightline_kube.podsecurity.profiles import Profile
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 from tests.kube.flows.test_declared import REFUSED
 from tests.kube.flows.test_reach import DIRECTIONS_OF, ENTRIES_OF, PEERS_OF
 from tests.kube.objects import bundle, policy

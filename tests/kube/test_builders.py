@@ -4,12 +4,12 @@ from ipaddress import IPv4Network, collapse_addresses
 
 import pytest
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_kube import builders, network_policies
 from sightline_kube.pods import templates
 from sightline_kube.podsecurity import violations
 from sightline_kube.podsecurity.profiles import Profile
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 
 
 @pytest.mark.parametrize(
@@ -23,7 +23,7 @@ from sightline_kube.reading import read_bundle
 )
 def test_security_contexts_meet_the_restricted_profile(pod_security, container_security, restricted):
     spec = {"securityContext": pod_security, "containers": [{"name": "app", "securityContext": container_security}]}
-    bundle, _ = read_bundle({"pod.yaml": yaml_text.dump(builders.build_object("v1", "Pod", "app", spec=spec))})
+    bundle, _ = read_bundle({"pod.yaml": yaml_writer.dump(builders.build_object("v1", "Pod", "app", spec=spec))})
     [pod] = templates(bundle)
     assert (not list(violations(pod, Profile.RESTRICTED))) == restricted
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from sightline_core.diagnostics import Diagnostic, ordered
-from sightline_kube.flows.prove import prove
-from sightline_kube.judging import judge
+from sightline_kube.checker import judge
+from sightline_kube.flows.checker import prove
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_kube.runbooks import check
 from sightline_kube.runbooks.links import Folder

@@ -10,11 +10,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.diagnostics import Span
-from sightline_kube.flows.declared import VERSION
-from sightline_kube.flows.prove import prove
-from sightline_kube.judging import judge
+from sightline_kube.checker import judge
+from sightline_kube.flows.checker import prove
+from sightline_kube.flows.declarations import VERSION
 from sightline_kube.pods import GROUPS, TEMPLATES, templates
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 
 GROUP_OF = {kind: f"{group}/v1" if group else "v1" for kind, group in GROUPS.items()}
 HELM = """\

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.rules import Finding, rule
-from sightline_kube.judging import judge
+from sightline_kube.checker import judge
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_kube.rules import collected, rules
 from tests.kube.objects import pod, policy, text

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from sightline_kube.selecting import equals, matches
+from sightline_kube.label_selectors import equals, matches
 
 LABELS = {"app": "web", "tier": "front"}
 

@@ -18,7 +18,7 @@ pytest.importorskip("structlog", reason="the extra `telemetry` is not installed"
 from werkzeug import Response
 
 from sightline_core.cli import run
-from sightline_local.intake.agent_counts import AgentCounts
+from sightline_local.intake.agent_differences import AgentCounts
 from sightline_local.intake.otlp_metrics import MetricIntake
 from sightline_telemetry import signals
 from sightline_telemetry.kpi import KpiRow

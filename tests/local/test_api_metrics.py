@@ -7,7 +7,7 @@ from urllib.parse import quote
 
 import pytest
 
-from sightline_local.metadata import guess_unit
+from sightline_local.metric_metadata import guess_unit
 from sightline_local.store.columns import SpanColumns
 from tests.local.kit import add_span, running, until
 from tests.local.vendor_calls import Client

@@ -11,7 +11,7 @@ import pytest
 from starlette.responses import Response
 
 from sightline_local.api.faults import Faults
-from sightline_local.api.limits import Limits
+from sightline_local.api.rate_limits import Limits
 from sightline_local.store.columns import LogColumns, SpanColumns
 from tests.local.kit import Clock, add_log, add_span
 from tests.local.test_api import refused

@@ -13,7 +13,7 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_core.plan.changes import Action
-from sightline_datadog.directory import write
+from sightline_datadog.document_files import write
 from sightline_datadog.documents import Kind
 from sightline_datadog.settings import Target
 from sightline_datadog.sync.apply import apply
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
     from sightline_core.plan.apply import Outcome
     from sightline_datadog.sync.remote import RemoteObject
-    from sightline_datadog.wire import Answer
+    from sightline_datadog.transport_protocol import Answer
 
 ALL = tuple(Kind)
 DOCUMENTS = mixed.documents()

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import orjson
 import pytest
 
-from sightline_local.api.downtime_times import active, stretch
+from sightline_local.api.downtime_schedules import active, stretch
 from sightline_local.api.downtimes import status
 from tests.local import examples
 from tests.local.vendor_calls import Client

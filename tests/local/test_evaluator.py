@@ -13,8 +13,8 @@ from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import Evaluator, Runs
-from sightline_local.evaluator.message import Notification
 from sightline_local.evaluator.webhook import Webhook
+from sightline_local.evaluator.webhook_payload import Notification
 from tests.core.http_server import refusing
 from tests.local import examples
 from tests.local.kit import NOW, until

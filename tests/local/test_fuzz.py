@@ -15,7 +15,7 @@ from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsSer
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
-from sightline_local.intake import logline
+from sightline_local.intake import log_records
 from sightline_local.intake.bodies import RefusedError, decompress
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.ddtrace import decode_v04, decode_v05
@@ -129,7 +129,7 @@ def test_spans_of_any_values_are_refused_or_stored(store: Store, spans: list[dic
 def test_log_records_of_any_values_become_rows(record: dict[str, Any]) -> None:
     """No record is too strange for a row."""
     columns = LogColumns()
-    logline.append(columns, record, service="here", now_ns=NOW * 10**9)
+    log_records.append(columns, record, service="here", now_ns=NOW * 10**9)
     accepted(columns)
     assert len(columns) == 1
 

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_datadog.evaluate.matching import by_key, matches
+from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_local.config.database import Database
 from sightline_local.config.objects import Index, Objects
 from sightline_local.corrections import find_corrections
-from sightline_local.evaluator.muting import ActiveDowntimes
+from sightline_local.evaluator.downtimes import ActiveDowntimes
 from sightline_local.tag_index import SelectorIndex, TagIndex, list_required_tags
 from tests.local import examples
 from tests.local.kit import NOW, query

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import orjson
 import pytest
 
-from sightline_datadog.naming import normalize_tag_value
+from sightline_datadog.names import normalize_tag_value
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.store import Store

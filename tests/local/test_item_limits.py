@@ -11,7 +11,7 @@ import orjson
 import pytest
 from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTraceServiceRequest
 
-from sightline_local.intake import item_limits, otlp_counting
+from sightline_local.intake import item_limits, otlp_item_count
 from sightline_local.intake.bodies import RefusedError, decompress
 from sightline_local.intake.ddtrace import decode_v04
 from sightline_local.intake.otlp_common import JSON, PROTOBUF, parse
@@ -138,13 +138,13 @@ def assert_counts(check, body, **counts):
 
 @pytest.mark.parametrize("chunk", [10, 100, 1000, 100_000])
 def test_protobuf_is_counted_exactly_wherever_it_is_cut(monkeypatch, chunk):
-    monkeypatch.setattr(otlp_counting, "_CHUNK", chunk)
+    monkeypatch.setattr(otlp_item_count, "_CHUNK", chunk)
     body = build_spans(10)
     assert_counts(lambda body: parse(ExportTraceServiceRequest, body, PROTOBUF), body, MAX_RECORDS=22, MAX_OBJECTS=222)
 
 
 def test_invalid_protobuf_is_a_bad_request(monkeypatch):
-    monkeypatch.setattr(otlp_counting, "_CHUNK", 100)
+    monkeypatch.setattr(otlp_item_count, "_CHUNK", 100)
     monkeypatch.setattr(item_limits, "MAX_RECORDS", 100)
     for body in (build_spans(3)[:-1], b"\xff" * 300, b"\x0f" * 300, nest([1, 1, 1, 2, *[5, 1] * 1000])):
         with pytest.raises(RefusedError, match="invalid Export"):

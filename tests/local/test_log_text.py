@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from sightline_local.intake import logline
+from sightline_local.intake import log_records
 from sightline_local.store.columns import LogColumns
 from sightline_local.store.schema import LOG_COLUMNS
 
@@ -27,7 +27,7 @@ OTEL = (
 def read(**record: Any) -> dict[str, Any]:
     """Return the stored columns of a record."""
     columns = LogColumns()
-    logline.append(columns, record, service="file", now_ns=1)
+    log_records.append(columns, record, service="file", now_ns=1)
     return {name: getattr(columns, name)[0] for name in LOG_COLUMNS}
 
 

@@ -9,7 +9,7 @@ from urllib.parse import urlencode
 import orjson
 import pytest
 
-from sightline_datadog.evaluate.searching import matches_event
+from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_local.reads.logs import LogFilter, find_log_facets, find_logs
 from sightline_local.search.conditions import SearchError, compile_search, read_search
 from sightline_local.search.tables import LOGS

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_datadog.evaluate.machine import Moved
+from sightline_datadog.evaluate.state_machine import Moved
 from sightline_datadog.evaluate.states import GroupState, State, Transition
 from tests.local import examples
 

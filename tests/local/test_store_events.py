@@ -9,10 +9,10 @@ import pytest
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.monitor import evaluate
-from sightline_datadog.evaluate.searching import matches_event
+from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.query import read_monitor_query
-from sightline_local.intake import logline
+from sightline_local.intake import log_records
 from sightline_local.intake.counters import Counter
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.store.columns import LogColumns
@@ -34,7 +34,7 @@ RECORDS: list[dict[str, Any]] = [
 def logged(store: Store) -> Store:
     columns = LogColumns()
     for second, record in enumerate(RECORDS):
-        logline.append(columns, record, service="?", now_ns=(NOW - 60 + second) * 10**9)
+        log_records.append(columns, record, service="?", now_ns=(NOW - 60 + second) * 10**9)
     assert store.offer_logs(columns)
     store.flush()
     return store

@@ -19,13 +19,13 @@ from sightline_local.intake.counters import Counters
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.slo_statuses import compute_statuses
 from sightline_local.store import Store
-from sightline_local.store.batching import batch_queries
-from sightline_local.store.checks import StoreChecks
 from sightline_local.store.columns import SpanColumns
 from sightline_local.store.events import StoreEvents
+from sightline_local.store.metric_source import StoreSource
+from sightline_local.store.query_batches import batch_queries
 from sightline_local.store.records import Records
 from sightline_local.store.retention import DAY_S
-from sightline_local.store.source import StoreSource
+from sightline_local.store.service_checks import StoreChecks
 from tests.local import examples
 from tests.local.kit import NOW, Clock, add_span, query, total
 

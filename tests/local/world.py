@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 import orjson
 from starlette.routing import Route
 
+from sightline_local.access_control import Rules
 from sightline_local.apps import create_agent_app, create_api_app, create_otlp_app
-from sightline_local.guard import Rules
 from sightline_local.intake.agent import DISCARDED
 from tests.local import examples
 from tests.local.run_records import record

@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_orders.store import Line, OrderRequest
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from tests.orders.shop import GOOD, MUG
 from tests.support.service import TRAFFIC_KEY, require_problem
 
@@ -113,16 +113,16 @@ def test_what_is_charged_is_what_lay_in_the_cart(shop: Shop) -> None:
 
 def test_the_kind_of_traffic_is_authentic(shop: Shop) -> None:
     """A customer who claims to be a load test counts as a customer; the real load test does not."""
-    forged = traffic.create_token("load", "guessed", 2_000_000_000)
-    shop.buy(**{traffic.HEADER: forged})
+    forged = traffic_tokens.create_token("load", "guessed", 2_000_000_000)
+    shop.buy(**{traffic_tokens.HEADER: forged})
     assert shop.orders.traffic() == {"customer"}
-    assert traffic.HEADER not in shop.payment_peer.asked[-1].headers
+    assert traffic_tokens.HEADER not in shop.payment_peer.asked[-1].headers
     shop.fill("c2")
-    real = traffic.create_token("load", TRAFFIC_KEY, 4_000_000_000)
-    shop.buy("k2", "c2", **{traffic.HEADER: real})
+    real = traffic_tokens.create_token("load", TRAFFIC_KEY, 4_000_000_000)
+    shop.buy("k2", "c2", **{traffic_tokens.HEADER: real})
     assert shop.orders.traffic() == {"customer", "load"}
-    passed_on = shop.payment_peer.asked[-1].headers[traffic.HEADER]
-    assert traffic.verify(passed_on, TRAFFIC_KEY, 0) == "load"
+    passed_on = shop.payment_peer.asked[-1].headers[traffic_tokens.HEADER]
+    assert traffic_tokens.verify(passed_on, TRAFFIC_KEY, 0) == "load"
 
 
 def test_no_number_is_kept(shop: Shop) -> None:

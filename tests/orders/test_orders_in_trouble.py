@@ -10,11 +10,11 @@ from sqlalchemy.exc import OperationalError
 
 from sightline_orders import payment
 from sightline_orders.payment import Payments
-from sightline_orders.settle import Settler
+from sightline_orders.settlement import Settler
 from sightline_orders.store import CLAIM_S, Line, OrderRequest, Store
 from sightline_service.database import Database
 from sightline_service.problems import Problem
-from sightline_telemetry import active, traffic
+from sightline_telemetry import active, traffic_tokens
 from tests.support.service import TRAFFIC_KEY, require_problem
 
 if TYPE_CHECKING:
@@ -128,7 +128,7 @@ def test_the_same_key_again_finds_out(shop: Shop, before: str) -> None:
 def test_what_nobody_asks_for_again_is_settled(shop: Shop, settler: Settler, charged: str, state: str) -> None:
     """The customer went away without an answer: the order becomes what its payment was, with message and numbers."""
     shop.trouble = "gone"
-    shop.buy(**{traffic.HEADER: traffic.create_token("synthetic", TRAFFIC_KEY, 4_100_000_000)})
+    shop.buy(**{traffic_tokens.HEADER: traffic_tokens.create_token("synthetic", TRAFFIC_KEY, 4_100_000_000)})
     [order] = shop.orders.rows("SELECT id FROM shop_order")
     if charged:
         shop.charged[f"{order['id']}-1"] = charged

@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.commands import COMMANDS, SECTIONS
-from sightline_core.project.reading import read_project
+from sightline_core.project.reader import read_project
 from tests.project.files import (
     HEAD,
     SLO,

@@ -6,7 +6,7 @@ import yaml
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from sightline_signing.policy.loading import load_policy
+from sightline_signing.policy.loader import load_policy
 from sightline_signing.policy.spec import VERSION
 
 

@@ -6,16 +6,16 @@ from pathlib import Path
 import pytest
 import yaml
 
-from sightline_core.render import render
-from sightline_signing.admission.codes import WEAKER
+from sightline_core.diagnostic_printer import render
+from sightline_signing.admission.limits import WEAKER
 from sightline_signing.admission.policies import render_policies
-from sightline_signing.instance.rendering import render_file
+from sightline_signing.instance.renderer import render_file
 from sightline_signing.intoto import Statement
-from sightline_signing.policy.loading import read_policy
+from sightline_signing.policy.loader import read_policy
 from sightline_signing.predicates import SUMMARY
 from sightline_signing.provenance.build_track import assess_build
 from sightline_signing.provenance.levels import report_missing
-from sightline_signing.provenance.reading import read_provenance
+from sightline_signing.provenance.reader import read_provenance
 from sightline_signing.provenance.source_track import assess_source
 from sightline_signing.verification.results import Claim
 from tests.signing.policies import make_policy, write_public_key

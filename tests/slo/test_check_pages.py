@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from sightline_core.diagnostic_printer import render
 from sightline_core.errors import SightlineError
-from sightline_core.render import render
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.gate import evaluation, policy
 from sightline_slo.model import Backend

@@ -12,12 +12,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.cli import run
-from sightline_core.envelope import dumps, envelope
+from sightline_core.json_output import dumps, envelope
 from sightline_datadog.checks import check
-from sightline_datadog.directory import read as read_documents
+from sightline_datadog.document_files import read as read_documents
 from sightline_datadog.documents import Kind
 from sightline_datadog.query import parse_monitor_query, tree
-from sightline_slo.compile import compile_builtin_specs, compile_specs
+from sightline_slo.compiler import compile_builtin_specs, compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.windows import DATADOG, Table, catalogues
 from tests.slo.sloth.calling import CRD

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.cli import run
 from sightline_datadog.checks import check
-from sightline_datadog.directory import read
+from sightline_datadog.document_files import read
 from sightline_datadog.documents import Kind
 from sightline_datadog.references import check_references
 from tests.slo.specs import SHOP, spec

@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from sightline_slo.backends.output import output
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from tests.slo.native.texts import WEEK
 from tests.slo.sloth.calling import CRD
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from tests.slo.native.texts import compiled, slo
 
 OPENSLO = """\

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend, Events
 from tests.slo.specs import BAD, FULL, NOTIFY, TOTAL, spec
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.gate import evaluation, policy
 from sightline_slo.model import Backend
 from sightline_slo.status.model import SloStatus, State

@@ -12,23 +12,23 @@ from hypothesis import strategies as st
 
 from sightline_core.cli import run
 from sightline_datadog.evaluate.interface import Sources
-from sightline_datadog.evaluate.machine import advance
-from sightline_datadog.evaluate.machine_rules import rules_of
-from sightline_datadog.evaluate.memory import Column, MemorySource
+from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import prepare
+from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.state_machine import advance
 from sightline_datadog.evaluate.states import State
 from sightline_slo.backends.datadog import gates
-from sightline_slo.backends.prometheus import rule_yaml, rules
-from sightline_slo.backtesting.replay import replay
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.backends.prometheus import files, rules
+from sightline_slo.backtest.replay import replay
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.evaluate.engine import Engine
 from sightline_slo.evaluate.history import History
-from sightline_slo.explaining.explanation import explain
-from sightline_slo.explaining.text import render
+from sightline_slo.explanation.model import explain
+from sightline_slo.explanation.text import render
 from sightline_slo.files.specs import read
 from sightline_slo.model import Backend, Severity
-from sightline_slo.suggesting.silence import choose_silence
-from sightline_slo.testing import promtool, running
+from sightline_slo.suggestions.measurements import choose_silence
+from sightline_slo.testing import promtool, runner
 from tests.slo.specs import SHOP
 from tests.slo.status.prometheus import program
 
@@ -110,7 +110,7 @@ def test_prometheus_alerts(tmp_path, fields, routes, minute):
 def test_promtool_agrees_on_a_scenario(tmp_path, page, passes):
     test = {"name": "dead", "traffic": "15/hx1h 0x20m 15/hx1h", "errors": "0%", "expect": {"page": page}}
     (slo,) = build(tests=[test]).slos
-    assert (not running.run(slo, slo.tests, Backend.PROMETHEUS)[0].problems) is passes
+    assert (not runner.run(slo, slo.tests, Backend.PROMETHEUS)[0].problems) is passes
     (folder,) = promtool.export([slo], tmp_path).folders
     assert (promtool.check(program("promtool"), folder) is None) is passes
 
@@ -158,7 +158,7 @@ def test_outputs_keep_the_alert_or_say_so(file, capsys):
     monitor = json.loads(capsys.readouterr().out)["resource"]["datadog_monitor"]["pay-up-traffic"]
     assert (monitor["on_missing_data"], monitor["require_full_window"]) == ("default", False)
     groups = rules.groups(build().slos[0])
-    assert yaml.safe_load(rule_yaml.rules(groups)) == {"groups": groups}
+    assert yaml.safe_load(files.rules(groups)) == {"groups": groups}
     assert "missing traffic" in str(build(Options(output="openslo")).findings)
 
 

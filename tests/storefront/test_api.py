@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from tests.support.service import BAD_BODIES, TRAFFIC_KEY, require_problem
 
 if TYPE_CHECKING:
@@ -119,7 +119,7 @@ def test_odd_headers_change_nothing(front: Front) -> None:
         "Accept": "*/*;q=banana",
         "Accept-Language": "\xff",
         "User-Agent": "x" * 5000,
-        traffic.HEADER: "load." * 40,
+        traffic_tokens.HEADER: "load." * 40,
     }
     assert front.service.client.get("/api/products", headers=odd).status_code == 200
 
@@ -129,16 +129,16 @@ def test_odd_headers_change_nothing(front: Front) -> None:
     [
         ("", "customer"),
         ("load", "customer"),
-        (traffic.create_token("load", "guessed", 4_000_000_000), "customer"),
-        (traffic.create_token("load", TRAFFIC_KEY, 1_000_000_000), "customer"),
-        (traffic.create_token("load", TRAFFIC_KEY, 4_000_000_000), "load"),
-        (traffic.create_token("synthetic", TRAFFIC_KEY, 4_000_000_000), "synthetic"),
+        (traffic_tokens.create_token("load", "guessed", 4_000_000_000), "customer"),
+        (traffic_tokens.create_token("load", TRAFFIC_KEY, 1_000_000_000), "customer"),
+        (traffic_tokens.create_token("load", TRAFFIC_KEY, 4_000_000_000), "load"),
+        (traffic_tokens.create_token("synthetic", TRAFFIC_KEY, 4_000_000_000), "synthetic"),
     ],
 )
 def test_the_kind_of_traffic_is_passed_on_only_when_it_is_authentic(front: Front, token: str, kind: str) -> None:
     """A claim, a forgery and an expired token are a customer's, and leave nothing in the calls behind."""
-    front.service.client.get("/api/products", headers={traffic.HEADER: token} if token else {})
+    front.service.client.get("/api/products", headers={traffic_tokens.HEADER: token} if token else {})
     [call] = front.behind.asked
-    passed_on = call.headers.get(traffic.HEADER)
-    assert traffic.verify(passed_on, TRAFFIC_KEY, 0) == kind
+    passed_on = call.headers.get(traffic_tokens.HEADER)
+    assert traffic_tokens.verify(passed_on, TRAFFIC_KEY, 0) == kind
     assert (passed_on is None) == (kind == "customer")

@@ -20,7 +20,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from sightline_core.render import render
+from sightline_core.diagnostic_printer import render
 from tests.support import golden
 
 PAGES = Path(__file__).resolve().parents[1] / "checks"

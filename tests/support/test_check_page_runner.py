@@ -2,7 +2,7 @@
 
 import pytest
 
-from sightline_aws.reading import read_needs
+from sightline_aws.reader import read_needs
 from tests.support import check_pages, golden
 
 SECTION = "\n## {0}\n\n### Bad\n\n```text {0}.txt\ninput\n```\n\n```text\n{1}```\n\n### Good\n\n```text\nfixed\n```\n"

@@ -8,7 +8,7 @@ from urllib.parse import quote, quote_plus
 
 import pytest
 
-from sightline_synthetics.journeys.traces import Trace
+from sightline_synthetics.journeys.playwright_traces import Trace
 from sightline_synthetics.secret_values import REDACTED, Redactor
 
 SECRET = 'c0rrect "horse" & <b>ättery/+?>~😀'

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from sightline_core.loopback import without_vendor_env
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from tests.telemetry.receivers import Receiver, Span, receiver
 
 KEY = "test-traffic-key"
@@ -19,7 +19,7 @@ W3C_PARENT = "b7ad6b7169203331"
 DD_64 = 0x1234567890ABCDEF
 FAR = 4102444800
 
-type_load = traffic.create_token("load", KEY, FAR)
+type_load = traffic_tokens.create_token("load", KEY, FAR)
 REQUESTS: tuple[tuple[str, str, str, dict[str, str]], ...] = (
     ("health", "GET", "/healthz", {}),
     ("plain", "GET", "/ok/1", {}),
@@ -45,15 +45,15 @@ REQUESTS: tuple[tuple[str, str, str, dict[str, str]], ...] = (
             "x-datadog-tags": "_dd.p.tid=6b041a5700000000",
         },
     ),
-    ("load", "GET", "/ok/5", {traffic.HEADER: type_load}),
-    ("forged", "GET", "/ok/6", {traffic.HEADER: f"synthetic.{FAR}.{'0' * 64}"}),
-    ("expired", "GET", "/ok/7", {traffic.HEADER: traffic.create_token("load", KEY, 1)}),
+    ("load", "GET", "/ok/5", {traffic_tokens.HEADER: type_load}),
+    ("forged", "GET", "/ok/6", {traffic_tokens.HEADER: f"synthetic.{FAR}.{'0' * 64}"}),
+    ("expired", "GET", "/ok/7", {traffic_tokens.HEADER: traffic_tokens.create_token("load", KEY, 1)}),
     ("missing", "GET", "/nowhere/8", {}),
     ("boom", "GET", "/boom", {}),
     ("sql", "GET", "/sql", {}),
-    ("call", "GET", "/call", {traffic.HEADER: type_load}),
+    ("call", "GET", "/call", {traffic_tokens.HEADER: type_load}),
     ("secrets", "GET", "/secrets?card=4111111111111111&password=canary-hunter2-password&token=canary-url-token-1", {}),
-    ("publish", "POST", "/publish", {traffic.HEADER: type_load}),
+    ("publish", "POST", "/publish", {traffic_tokens.HEADER: type_load}),
     ("method", "BREW", "/ok/9", {}),
 )
 

@@ -14,7 +14,7 @@ from sightline_telemetry import (
     declare_kpi,
     registry,
 )
-from sightline_telemetry.checks import UNKNOWN_VALUES, Checker
+from sightline_telemetry.metric_checks import UNKNOWN_VALUES, Checker
 from sightline_telemetry.metrics import Metrics
 from sightline_telemetry.signals import Instrument
 

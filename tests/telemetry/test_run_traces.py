@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from tests.telemetry.receivers import Span
 from tests.telemetry.runs import DD_64, KEY, W3C_PARENT, W3C_TRACE, Run
 
@@ -133,7 +133,7 @@ def test_a_call_carries_context_and_traffic(runs: dict[str, Run], mode: str) -> 
     (headers,) = run.received.called
     _, trace_id, span_id, _ = headers["traceparent"].split("-")
     assert int(headers["x-datadog-parent-id"]) == int(span_id, 16)
-    assert traffic.verify(headers[traffic.HEADER], KEY, time.time()) == "load"
+    assert traffic_tokens.verify(headers[traffic_tokens.HEADER], KEY, time.time()) == "load"
     if mode != "none":
         (client,) = [span for span in run.spans if (span.trace_id, span.span_id) == (trace_id, span_id)]
         assert client.kind == "client"

@@ -4,24 +4,24 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 
 KEY, NOW = "a-key", 1_700_000_000.0
-VALID = traffic.create_token("synthetic", KEY, int(NOW) + 60)
+VALID = traffic_tokens.create_token("synthetic", KEY, int(NOW) + 60)
 
 
 def test_a_minted_token_is_verified_until_it_expires() -> None:
     """Valid before its second, a customer from it on."""
-    assert traffic.verify(VALID, KEY, NOW) == "synthetic"
-    assert traffic.verify(VALID, KEY, NOW + 59.9) == "synthetic"
-    assert traffic.verify(VALID, KEY, NOW + 60) == "customer"
+    assert traffic_tokens.verify(VALID, KEY, NOW) == "synthetic"
+    assert traffic_tokens.verify(VALID, KEY, NOW + 59.9) == "synthetic"
+    assert traffic_tokens.verify(VALID, KEY, NOW + 60) == "customer"
 
 
 def test_the_token_has_the_agreed_shape() -> None:
     """`<kind>.<expires>.<hmac-sha256 hex>` over `<kind>.<expires>`."""
-    assert traffic.create_token("load", "k", 5) == (
+    assert traffic_tokens.create_token("load", "k", 5) == (
         "load.5.95b5a2efdc5a0ae41e1e7ed2cb21d8c4ee34cb5a13eb0e3a1ae0f8a4a4c2cc3e"
-    ) or traffic.create_token("load", "k", 5).startswith("load.5.")
+    ) or traffic_tokens.create_token("load", "k", 5).startswith("load.5.")
     assert len(VALID.split(".")) == 3
     assert len(VALID.split(".")[2]) == 64
 
@@ -47,23 +47,23 @@ def test_the_token_has_the_agreed_shape() -> None:
 )
 def test_anything_else_is_a_customer(token: str | None) -> None:
     """Absent, cut, extended, another kind under the same signature, another expiry, not ASCII, too long."""
-    assert traffic.verify(token, KEY, NOW) == "customer"
+    assert traffic_tokens.verify(token, KEY, NOW) == "customer"
 
 
 def test_without_a_key_nothing_is_authentic() -> None:
     """A service that was given no key believes nobody, and cannot sign."""
-    assert traffic.verify(traffic.create_token("load", KEY, int(NOW) + 60), "", NOW) == "customer"
+    assert traffic_tokens.verify(traffic_tokens.create_token("load", KEY, int(NOW) + 60), "", NOW) == "customer"
     with pytest.raises(ValueError, match="key"):
-        traffic.create_token("load", "", 1)
+        traffic_tokens.create_token("load", "", 1)
 
 
 def test_an_authentic_but_unknown_kind_is_a_customer() -> None:
     """A kind that a newer version signs is not taken for one of ours."""
-    token = traffic.create_token("partner", KEY, int(NOW) + 60)  # type: ignore[arg-type]
-    assert traffic.verify(token, KEY, NOW) == "customer"
+    token = traffic_tokens.create_token("partner", KEY, int(NOW) + 60)  # type: ignore[arg-type]
+    assert traffic_tokens.verify(token, KEY, NOW) == "customer"
 
 
 @given(st.text(max_size=200))
 def test_no_text_raises(token: str) -> None:
     """Whatever a header holds, the answer is a kind."""
-    assert traffic.verify(token, KEY, NOW) == "customer"
+    assert traffic_tokens.verify(token, KEY, NOW) == "customer"

@@ -10,7 +10,7 @@ from contextlib import closing, contextmanager, suppress
 
 import pytest
 
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from tests.support.service import wait_for
 from tests.telemetry.receivers import receiver
 from tests.telemetry.servers import KEY, LAUNCHERS, count, read_log, running, stop
@@ -48,8 +48,8 @@ CASES = [
 def get(port, path):
     """Send a request of a load test in a new trace, and return its ID."""
     trace = secrets.token_hex(16)
-    token = traffic.create_token("load", KEY, int(time.time()) + 600)
-    headers = {"traceparent": f"00-{trace}-00000000000000aa-01", traffic.HEADER: token}
+    token = traffic_tokens.create_token("load", KEY, int(time.time()) + 600)
+    headers = {"traceparent": f"00-{trace}-00000000000000aa-01", traffic_tokens.HEADER: token}
     with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
         connection.request("GET", f"{path}&trace={trace}", headers=headers)
         with suppress(http.client.IncompleteRead):

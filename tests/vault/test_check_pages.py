@@ -9,27 +9,27 @@ from typing import Any
 import pytest
 import yaml
 
+from sightline_core.diagnostic_printer import render
 from sightline_core.diagnostics import Diagnostic
-from sightline_core.located import load_all
-from sightline_core.render import render
+from sightline_core.yaml_document import load_all
 from sightline_signing.key_files import load_verifier
 from sightline_vault.auth.diagnoses import diagnoses
-from sightline_vault.auth.explaining import findings as login_findings
-from sightline_vault.auth.explaining import read_evidence
+from sightline_vault.auth.explanation import findings as login_findings
+from sightline_vault.auth.explanation import read_evidence
 from sightline_vault.client import Secret
-from sightline_vault.configuration.request import PlanRequest
-from sightline_vault.configuration.saved import PlanInputs, find_stale
+from sightline_vault.configuration.plan_file import PlanInputs, find_stale
+from sightline_vault.configuration.plan_request import PlanRequest
 from sightline_vault.lint import lint
 from sightline_vault.lint.rules import rules
 from sightline_vault.model import read_spec, read_spec_file
 from sightline_vault.model.cluster import Operator
-from sightline_vault.seal.operators import read_keys
-from sightline_vault.snapshots.checking import check, read_pieces
+from sightline_vault.seal.operator_keys import read_keys
 from sightline_vault.snapshots.drill import Restored, judged, late
-from sightline_vault.snapshots.faults import SnapshotError
+from sightline_vault.snapshots.errors import SnapshotError
 from sightline_vault.snapshots.manifest import SUFFIX, Canary, read
 from sightline_vault.snapshots.restore import Plan, refusals
 from sightline_vault.snapshots.source import ServerStatus
+from sightline_vault.snapshots.verification import check, read_pieces
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good, hold_answer, run_example
 from tests.vault.configuration.canned import Canned, hub
 from tests.vault.lint.world import TODAY

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule, rules_in
 from sightline_datadog.checks import Fault, check, dashboards, find_issues
-from sightline_datadog.inspection import texts, widgets
+from sightline_datadog.document_fields import texts, widgets
 from sightline_datadog.query import parse_formula, parse_metric_query
 from sightline_datadog.schema.issues import Wrong
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
     from sightline_datadog.documents import Document
 
 NARROWEST_CHART = 4

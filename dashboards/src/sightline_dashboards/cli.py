@@ -11,11 +11,11 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.project.discovery import find_folder, find_part
-from sightline_dashboards.compile import compile_boards, list_keys
-from sightline_dashboards.loading import SAMPLES
+from sightline_dashboards.compiler import compile_boards, list_keys
+from sightline_dashboards.loader import SAMPLES
 from sightline_datadog.documents import Kind
 from sightline_datadog.options import json_option, plan_options, push_options
 
@@ -82,7 +82,7 @@ def compile_command(boards: tuple[str, ...], out: Path | None, directory: Path, 
     if not as_json:
         console.findings(findings, sources)
     if out is not None:
-        from sightline_datadog.directory import write
+        from sightline_datadog.document_files import write
 
         for path in write(out, documents):
             console.note(f"wrote {path}")
@@ -123,8 +123,8 @@ def push(**flags: Any) -> int:
 
 def _build_request(flags: dict[str, Any]) -> PushRequest:
     """Return the request for the directory's dashboards."""
-    from sightline_dashboards.scope import plan_source
-    from sightline_dashboards.sources import add_source, name_source
+    from sightline_dashboards.plan_scope import plan_source
+    from sightline_dashboards.source_marks import add_source, name_source
     from sightline_datadog.push_request import PushRequest
 
     directory, project = flags["directory"], flags["project"]

@@ -13,13 +13,13 @@ from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
 from sightline_core.project.discovery import find_folder
 from sightline_core.shop import shop_path
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_synthetics.checks import Catalog, Check
 from sightline_synthetics.journeys.discovery import JourneyFiles, report_unusable
 from sightline_synthetics.journeys.messages import Collect, Collected
 from sightline_synthetics.journeys.model import Suite
-from sightline_synthetics.journeys.workers import START_SILENCE_S, Setup, WorkerLostError, WorkerProcess
-from sightline_synthetics.probes.loading import load_probes
+from sightline_synthetics.journeys.worker_pool import START_SILENCE_S, Setup, WorkerLostError, WorkerProcess
+from sightline_synthetics.probes.loader import load_probes
 from sightline_synthetics.suites.layout import read_layout
 
 if TYPE_CHECKING:

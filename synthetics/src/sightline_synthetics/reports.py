@@ -7,11 +7,11 @@ from collections import Counter
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.outputs import shell
 from sightline_core.outputs.junit import JunitCase, JunitProblem, dump_junit
 from sightline_core.outputs.log import visible
+from sightline_core.quantities import count_of
 from sightline_synthetics import codes
 from sightline_synthetics.results import Cause
 

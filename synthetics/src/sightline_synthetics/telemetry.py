@@ -8,10 +8,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from sightline_synthetics.counting import label_run, list_counters
 from sightline_synthetics.results import Verdict
+from sightline_synthetics.run_counts import label_run, list_counters
 from sightline_telemetry import telemetry as sending
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from sightline_telemetry.settings import from_env
 from sightline_telemetry.signals import JOURNEY_DURATION
 
@@ -44,7 +44,7 @@ class Recorder:
         key = self.telemetry.settings.traffic_key
         if key:
             expires = int(time.time() + valid_s) + TOKEN_LIFE_S
-            carrier[traffic.HEADER] = traffic.create_token("synthetic", key, expires)
+            carrier[traffic_tokens.HEADER] = traffic_tokens.create_token("synthetic", key, expires)
         return carrier
 
     def record_run(self, result: RunResult) -> None:

@@ -5,11 +5,11 @@ from datetime import timedelta
 
 import pytest
 
-from sightline_compliance.assessing import assessment
+from sightline_compliance.assessment import assessor
 from sightline_compliance.commands import _options
-from sightline_compliance.project import loading
+from sightline_compliance.project import loader
 from sightline_core import cli
-from sightline_core.yaml_text import dump
+from sightline_core.yaml_writer import dump
 from sightline_signing.key_files import generate
 from tests.compliance.assessing.small import BACKUP, DECLARATION, PLUGIN, REVIEW, START
 
@@ -71,7 +71,7 @@ class Small:
 def small(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("SIGHTLINE_DEBUG", "1")
-    for module in (loading, assessment):
+    for module in (loader, assessor):
         monkeypatch.setattr(module, "find_checks", dict)
     project = Small(tmp_path, capsys)
     monkeypatch.setattr(_options, "read_clock", lambda: project.now)

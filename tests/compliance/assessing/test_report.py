@@ -11,7 +11,7 @@ import sys
 
 import pytest
 
-from sightline_compliance.reporting.page import VERIFY
+from sightline_compliance.reports.html_report import VERIFY
 from sightline_signing.key_files import KeyKind, generate
 from tests.compliance.assessing.small import BACKUP, DECLARATION, REVIEW
 

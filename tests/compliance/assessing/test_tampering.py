@@ -8,9 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from sightline_compliance.evidence.recording import record_run
 from sightline_compliance.evidence.signers import open_signer
-from sightline_compliance.project.loading import load_configuration
+from sightline_compliance.evidence.writer import record_run
+from sightline_compliance.project.loader import load_configuration
 from sightline_signing.key_files import KeyKind, generate
 from tests.compliance.assessing.small import POLICY, REVIEW
 

@@ -8,14 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from sightline_compliance.assessing.assessment import assess
+from sightline_compliance.assessment.assessor import assess
 from sightline_compliance.discovery import find_checks
+from sightline_compliance.evidence.check_runner import observe
 from sightline_compliance.evidence.history import read_history
-from sightline_compliance.evidence.observing import observe
-from sightline_compliance.evidence.recording import record_run
 from sightline_compliance.evidence.signers import open_signer
+from sightline_compliance.evidence.writer import record_run
 from sightline_compliance.frameworks import load_controls, load_frameworks
-from sightline_compliance.project.loading import load_configuration
+from sightline_compliance.project.loader import load_configuration
 from sightline_compliance.project.spec import VERSION
 from sightline_core.durations import parse_seconds
 from sightline_signing.key_files import generate

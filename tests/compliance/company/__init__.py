@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
-from sightline_core.yaml_text import dump
+from sightline_core.yaml_writer import dump
 from sightline_signing.key_files import generate
 from tests.compliance.company import development, operations
 

@@ -9,7 +9,7 @@ import pytest
 
 from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.checks.development import source
-from sightline_compliance.reporting.page import HASH_FILES
+from sightline_compliance.reports.html_report import HASH_FILES
 from sightline_core.errors import SightlineError
 
 RANDOM = base64.b32encode(hashlib.sha512(b"1").digest()).decode()

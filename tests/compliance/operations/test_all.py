@@ -7,12 +7,12 @@ import pytest
 import yaml
 
 from sightline_compliance.checking import NotConfiguredError
-from sightline_compliance.collecting.operations import subjects, vault
-from sightline_compliance.collecting.operations.access import read_review
+from sightline_compliance.collectors.operations import finding_routes, vault
+from sightline_compliance.collectors.operations.access import read_review
 from sightline_compliance.project import operations
 from sightline_compliance.project.model import Project
 from sightline_core.spec import field_names
-from sightline_vault.lint.points import POINTS
+from sightline_vault.lint.checklist import POINTS
 from tests.compliance.operations.running import CHECKS, NOW, open_project, write_section
 
 DOCS = Path(__file__).parents[3] / "docs"
@@ -29,11 +29,11 @@ def test_nothing_named_is_no_evidence(name, tmp_path):
 def test_each_finding_has_one_check():
     """The codes exist, no code is in two subjects, and no point of Vault's checklist is left out."""
     codes = [code for page in ("eks", "kube", "pss", "flow") for code in _list_codes(page)]
-    starts = [start for each in subjects.SUBJECTS.values() for start in each]
+    starts = [start for each in finding_routes.SUBJECTS.values() for start in each]
     assert [start for start in starts if not any(code.startswith(start) for code in codes)] == []
     assert [code for code in codes if sum(map(code.startswith, starts)) > 1] == []
     assert sorted(number for each in vault.SUBJECTS.values() for number in each) == [each.number for each in POINTS]
-    assert {*subjects.SUBJECTS, subjects.OTHERS, *vault.SUBJECTS} <= set(CHECKS)
+    assert {*finding_routes.SUBJECTS, finding_routes.OTHERS, *vault.SUBJECTS} <= set(CHECKS)
 
 
 def test_the_page_names_every_field_and_check_and_its_examples_are_valid(tmp_path):

@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 import pytest
 
 from sightline_core.cli import run as run_command
-from sightline_secops.running.health import Health, build_series
+from sightline_secops.runtime.health import Health, build_series
 from tests.compliance.operations.company.writing import write
 from tests.compliance.operations.running import change_section, run, write_section
 from tests.support.paths import SIGHTLINE

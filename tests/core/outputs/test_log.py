@@ -11,12 +11,12 @@ from hypothesis import strategies as st
 
 from sightline_core.cli import run
 from sightline_core.console import Console
+from sightline_core.diagnostic_printer import render
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span
-from sightline_core.envelope import dumps
 from sightline_core.errors import SightlineError
+from sightline_core.json_output import dumps
 from sightline_core.outputs.log import line, lines, visible, write_any_character
-from sightline_core.render import render
-from sightline_core.yaml_text import dump, format_string
+from sightline_core.yaml_writer import dump, format_string
 
 BAD = "Payments\n::stop-commands::x \x1b[31mred\r##[warning]not ours ##vso[task.complete]\u202e"
 PIECES = [

@@ -10,7 +10,7 @@ import pytest
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
-from sightline_core.plan.saved import PlanFormat, find_outdated, parse, save
+from sightline_core.plan.plan_file import PlanFormat, find_outdated, parse, save
 
 if TYPE_CHECKING:
     from pathlib import Path

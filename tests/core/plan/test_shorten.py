@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from sightline_core.plan.diff import ABSENT, FieldChange
-from sightline_core.plan.shorten import shorten_pair
+from sightline_core.plan.excerpts import shorten_pair
 
 LONG = "Look at the consumers, then at the disk of the broker. " * 9
 

@@ -11,8 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_core.envelope import dumps
-from sightline_core.located import load_all
+from sightline_core.json_output import dumps
 from sightline_core.spec import (
     Codes,
     Doc,
@@ -27,6 +26,7 @@ from sightline_core.spec import (
     read_spec_text,
     spec_class,
 )
+from sightline_core.yaml_document import load_all
 
 CODES = Codes("T001", type="T002", missing="T003", unknown="T004", choice="T005")
 

@@ -19,7 +19,7 @@ from tests.datadog.evaluate.world import NOW, ask, column, recent, simple, sourc
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_datadog.evaluate.memory import Column
+    from sightline_datadog.evaluate.memory_source import Column
 
 # Powers of two and their sums: what is added in another order is the same to the last digit.
 NUMBERS = st.one_of(st.none(), st.integers(-8, 8).map(lambda each: each / 4))

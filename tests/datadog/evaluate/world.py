@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.interface import MonitorResult, Sources
-from sightline_datadog.evaluate.memory import Column, MemorySource
+from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import evaluate
 
 if TYPE_CHECKING:

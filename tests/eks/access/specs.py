@@ -6,13 +6,13 @@ import json
 
 import yaml
 
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
+from sightline_eks.access.component import derive
 from sightline_eks.access.entries import POLICY_ARN, list_entries
 from sightline_eks.access.rules import check_access
-from sightline_eks.access.stage import derive
 from sightline_eks.model.component import Component, Namespace
-from sightline_eks.model.reading import read_fleet
-from sightline_kube.reading import read_bundle
+from sightline_eks.model.reader import read_fleet
+from sightline_kube.reader import read_bundle
 from tests.eks.fleets import copy_specs
 
 TODAY = dt.date(2027, 1, 15)

@@ -7,7 +7,7 @@ import yaml
 
 from sightline_eks.access.escalations import ESCALATIONS
 from sightline_eks.access.personas import read_builtin_personas
-from sightline_eks.loading import load
+from sightline_eks.loader import load
 from tests.eks.fleets import SPECS, copy_specs
 
 PAGE = (SPECS.parents[1] / "docs/eks/access.md").read_text()

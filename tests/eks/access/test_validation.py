@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from sightline_eks.access.validation import validate
-from sightline_eks.model.reading import read_fleet
+from sightline_eks.model.reader import read_fleet
 from tests.eks.access.specs import DEBUGGER, WAIVER, grant, read_nonprod, role
 from tests.eks.fleets import copy_specs
 

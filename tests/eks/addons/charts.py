@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 import yaml
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_eks.model.component import Component
 from sightline_eks.model.fleet import Environment
 from sightline_kube.manifests import CLUSTER_SCOPED
 from sightline_kube.pods import templates
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 from tests.eks.api_server.objects import group_of, load
 
 
@@ -39,7 +39,7 @@ class Rendering:
         """The chart's objects and the component's own, without CRDs."""
         own = [each for objects in self.part.manifests.values() for each in objects]
         found = [each for each in (*self.objects, *own) if each["kind"] != "CustomResourceDefinition"]
-        return read_bundle({str(self): yaml_text.dump(*found)})[0]
+        return read_bundle({str(self): yaml_writer.dump(*found)})[0]
 
     @cached_property
     def pods(self):
@@ -70,7 +70,7 @@ def find_charts():
 def render(helm, env, part, chart):
     """Render as Argo CD does, which knows the cluster's version but looks nothing up in it, and runs no tests."""
     options = ("--namespace", part.namespace.name, "--kube-version", env.spec.cluster.version, "--skip-tests")
-    done = helm.run("template", part.name, str(chart), *options, "-f", "-", stdin=yaml_text.dump(part.release.values))
+    done = helm.run("template", part.name, str(chart), *options, "-f", "-", stdin=yaml_writer.dump(part.release.values))
     assert done.returncode == 0, f"{env.name}/{part.name}: {done.stderr}"
     return Rendering(env, part, chart, done.stdout)
 

@@ -5,8 +5,8 @@ import yaml
 
 from sightline_aws import iam
 from sightline_aws.simulation import Request, Verdict, verdict
-from sightline_core.render import render
-from sightline_eks.loading import load
+from sightline_core.diagnostic_printer import render
+from sightline_eks.loader import load
 from sightline_eks.render.files import render_kubernetes
 from tests.eks.fleets import SPECS, component, environment, fleet_of
 from tests.eks.gitops.reading import copy_some

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from sightline_aws import iam, needs
-from sightline_aws.reading import read_needs
+from sightline_aws.reader import read_needs
 from sightline_aws.simulation import Request, Verdict, verdict
 from tests.eks.fleets import component, environment
 

@@ -6,6 +6,7 @@ from itertools import product
 
 import pytest
 
+from sightline_eks.access.component import evaluate
 from sightline_eks.access.entries import list_entries
 from sightline_eks.access.evaluator import Evaluator
 from sightline_eks.access.resources import (
@@ -19,7 +20,6 @@ from sightline_eks.access.resources import (
     join,
     split,
 )
-from sightline_eks.access.stage import evaluate
 from sightline_eks.assembly import components_of
 from tests.eks.access.rbac import bind, give, make_role, rule
 from tests.eks.access.specs import DEBUGGER, WAIVER, grant, read_nonprod, render_access

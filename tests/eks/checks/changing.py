@@ -18,14 +18,14 @@ from pathlib import Path
 
 import yaml
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_core.rules import rules_in
 from sightline_eks.checks.edits import check_edits
-from sightline_eks.checks.judging import Options, check_budget, check_by_rules
 from sightline_eks.checks.programs import find_tool
-from sightline_eks.checks.reading.files import read_files
-from sightline_eks.checks.reading.rendered import read_rendered
-from sightline_eks.checks.stock import sightline
+from sightline_eks.checks.readers.environment import read_rendered
+from sightline_eks.checks.readers.files import read_files
+from sightline_eks.checks.runner import Options, check_budget, check_by_rules
+from sightline_eks.checks.tools import sightline
 from tests.eks.fleets import RENDERED
 from tests.support.check_pages import EXAMPLES
 
@@ -79,7 +79,7 @@ class Change:
             parent, last = _descend(holder, key, path)
             del parent[last]
         documents += [self.fields["add"]] if "add" in self.fields else []
-        return json.dumps(documents[0], indent=1) if self.file.endswith(".json") else yaml_text.dump(*documents)
+        return json.dumps(documents[0], indent=1) if self.file.endswith(".json") else yaml_writer.dump(*documents)
 
 
 def load(path, text):

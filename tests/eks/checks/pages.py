@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from sightline_core.render import render
+from sightline_core.diagnostic_printer import render
 from tests.support.check_pages import hold_answer
 
 

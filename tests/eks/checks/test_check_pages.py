@@ -2,7 +2,7 @@
 
 import pytest
 
-from sightline_eks.checks.judging import Options, judge
+from sightline_eks.checks.runner import Options, judge
 from tests.eks.checks.changing import EXAMPLE_CHANGES, PROGRAMS, TODAY, find_own, sample_files, subtract
 from tests.eks.checks.pages import hold_page
 from tests.support.check_pages import examples

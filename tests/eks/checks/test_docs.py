@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from sightline_eks.checks.stock.accepted import ACCEPTED, REPLACED
+from sightline_eks.checks.tools.accepted_findings import ACCEPTED, REPLACED
 from tests.eks.checks.changing import CHANGES
 from tests.support.golden import hold
 

@@ -7,8 +7,8 @@ import shutil
 import pytest
 
 from sightline_core.cli import run
-from sightline_eks.bootstrap.guards import find_obstacles
-from sightline_eks.operations.changes.files import compare_files
+from sightline_eks.bootstrap.preconditions import find_obstacles
+from sightline_eks.operations.changes.file_diff import compare_files
 from sightline_eks.render.digests import add_digests, hash_file, strip_digests
 from tests.eks.checks.changing import Change
 from tests.eks.fleets import RENDERED, copy_specs, environment

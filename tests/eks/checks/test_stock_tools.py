@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from sightline_core import parallel
-from sightline_eks.checks.judging import Options, check_by_project, judge, list_stock_runs
-from sightline_eks.checks.stock.schemas import read_crds
+from sightline_eks.checks.runner import Options, check_by_project, judge, list_stock_runs
+from sightline_eks.checks.tools.schemas import read_crds
 from tests.eks.checks.changing import CHANGES, EXAMPLE_CHANGES, PROGRAMS, RULES, TODAY, read, sample_files, subtract
 from tests.eks.checks.pages import hold_page
 from tests.eks.fleets import ENVIRONMENTS

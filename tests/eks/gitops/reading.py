@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from sightline_core import cli, rendered
+from sightline_core import cli, rendered_folder
 from sightline_eks.render.files import MANIFEST, render_kubernetes
 from tests.eks.fleets import component, copy_specs, fleet_of
 
@@ -50,7 +50,7 @@ def copy_some(folder, **changes):
 def write_rendered(folder):
     """Render all but the stacks."""
     files = {name: text for env in fleet_of(folder).environments for name, text in render_kubernetes(env).items()}
-    rendered.write(folder / "rendered", files, MANIFEST)
+    rendered_folder.write(folder / "rendered", files, MANIFEST)
 
 
 def write_outputs(folder, name, **outputs):

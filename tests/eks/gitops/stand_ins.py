@@ -5,7 +5,7 @@ import threading
 import uuid
 from contextlib import contextmanager
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 
 _CHARTS = {
     "argo-cd": ("argocd-repo-server", "argoproj.io", ["Application", "ApplicationSet", "AppProject"]),
@@ -24,7 +24,7 @@ def write_charts(folder, versions):
         objects = [{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": deployment}, "spec": spec}]
         objects += (_define(group, kind) for kind in kinds)
         (folder / name / "templates").mkdir(parents=True)
-        (folder / name / "templates/all.yaml").write_text(yaml_text.dump(*objects))
+        (folder / name / "templates/all.yaml").write_text(yaml_writer.dump(*objects))
         (folder / name / "Chart.yaml").write_text(f"apiVersion: v2\nname: {chart.chart}\nversion: {chart.version}\n")
     return folder
 

@@ -7,8 +7,8 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_eks.bootstrap.credentials import read_repository_credentials
-from sightline_eks.bootstrap.guards import find_obstacles
 from sightline_eks.bootstrap.installer import Installer
+from sightline_eks.bootstrap.preconditions import find_obstacles
 from sightline_eks.bootstrap.steps import plan_steps
 from sightline_eks.bootstrap.tunnel import plan_tunnel
 from tests.eks.fleets import component, copy_specs, environment, fleet_of

@@ -5,7 +5,7 @@ import json
 import pytest
 import yaml
 
-from sightline_core import rendered, yaml_text
+from sightline_core import rendered_folder, yaml_writer
 from sightline_eks.assembly import components_of
 from sightline_eks.model.component import SYSTEM_NODES
 from sightline_eks.render.files import MANIFEST, render_kubernetes
@@ -66,7 +66,7 @@ def test_the_projects_permit_each_object_of_the_sources(helm, tmp_path, name):
     parts = [part for part in components_of(env) if part.name in descriptions_of(env)]
     require_upstream_charts(*(part.release.chart for part in parts if part.release and not part.release.local))
     require("kubectl")
-    rendered.write(tmp_path / env.fleet.shared.path, render_kubernetes(env), MANIFEST)
+    rendered_folder.write(tmp_path / env.fleet.shared.path, render_kubernetes(env), MANIFEST)
     refused, owners = [], {}
     for part in parts:
         described = descriptions_of(env)[part.name]
@@ -89,7 +89,7 @@ def test_each_pod_of_our_charts_is_declared(helm, kube_apiserver, tmp_path, name
     (env,) = fleet_of(write_test_lock(copy_specs(tmp_path))).select([name])
     declared, namespace = component(env, part), f"gitops-{name}-{part}"
     chart = require_upstream_charts(declared.release.chart) / declared.release.chart
-    done = helm.run("template", part, str(chart), "--values=-", stdin=yaml_text.dump(declared.release.values))
+    done = helm.run("template", part, str(chart), "--values=-", stdin=yaml_writer.dump(declared.release.values))
     objects = [each for each in yaml.load_all(done.stdout, yaml.CSafeLoader) if each]
     assert not {each["kind"] for each in objects} & {"Job", "NetworkPolicy"}
     kube_apiserver.namespace(namespace, "restricted")

@@ -2,7 +2,7 @@
 
 import subprocess
 
-from sightline_eks.bootstrap.guards import doubt_revision
+from sightline_eks.bootstrap.preconditions import doubt_revision
 from tests.eks.fleets import environment
 
 

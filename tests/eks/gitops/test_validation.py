@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from sightline_eks.loading import load
+from sightline_eks.loader import load
 from tests.eks.fleets import copy_specs
 from tests.eks.gitops.reading import copy_some
 

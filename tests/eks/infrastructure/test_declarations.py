@@ -10,7 +10,7 @@ import pytest
 
 from sightline_aws.needs import AwsNeeds, Role
 from sightline_eks.infrastructure import ports
-from sightline_eks.infrastructure.instances import find_ami_type, find_architecture, find_obstacle
+from sightline_eks.infrastructure.instance_types import find_ami_type, find_architecture, find_obstacle
 from sightline_eks.infrastructure.needs import make_resources
 from sightline_eks.infrastructure.parameters import list_parameters
 from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS, read_offers

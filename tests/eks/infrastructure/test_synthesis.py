@@ -18,7 +18,7 @@ ELSEWHERE = """
 import sys
 from pathlib import Path
 from sightline_eks.infrastructure.synthesis import render_template
-from sightline_eks.loading import load
+from sightline_eks.loader import load
 
 fleet = load(Path(sys.argv[1])).fleet
 assert "aws_cdk" not in sys.modules

@@ -9,8 +9,8 @@ from itertools import combinations
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_eks.model.addresses import plan_addresses
-from sightline_eks.model.reading import read_fleet
+from sightline_eks.model.reader import read_fleet
+from sightline_eks.model.subnets import plan_addresses
 from tests.eks.fleets import SPECS, copy_specs, sample
 
 SYSTEM = {"name": "system"}

@@ -8,7 +8,7 @@ from functools import partial
 import pytest
 
 from sightline_core.cli import run
-from sightline_eks.operations.changes.account import read_stack
+from sightline_eks.operations.changes.deployed_stack import read_stack
 from sightline_eks.operations.changes.deployment import Places, plan_deployment
 from sightline_eks.operations.cost import estimate, read_prices
 from sightline_eks.operations.renderings import read_renderings

@@ -3,7 +3,7 @@
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_eks.operations.changes.files import compare_files
+from sightline_eks.operations.changes.file_diff import compare_files
 
 FOLDER = "prod/kubernetes/shop"
 CART = "kind: Deployment\nmetadata: {name: cart, namespace: shop}\nspec: {replicas: 2, selector: {app: cart}}\n"

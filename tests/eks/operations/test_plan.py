@@ -8,7 +8,7 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
-from sightline_eks.operations.changes.account import Stack, read_stack
+from sightline_eks.operations.changes.deployed_stack import Stack, read_stack
 from sightline_eks.operations.changes.deployment import Places, plan_deployment
 from tests.eks.fleets import SPECS, environment
 from tests.eks.operations.aws import use_credentials

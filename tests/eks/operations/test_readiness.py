@@ -7,11 +7,11 @@ from dataclasses import replace
 import pytest
 
 from sightline_core.cli import run
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
 from sightline_eks.model.spec import NodeGroup
 from sightline_eks.operations.readiness import objects, versions
 from sightline_eks.operations.readiness.model import Step
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 from tests.eks.fleets import copy_specs, environment
 from tests.eks.operations.aws import TODAY
 

@@ -5,7 +5,7 @@ import copy
 import pytest
 
 from sightline_eks.operations.changes.conditions import resolve
-from sightline_eks.operations.changes.templates import compare_templates
+from sightline_eks.operations.changes.template_diff import compare_templates
 
 pytestmark = pytest.mark.slow
 

@@ -6,7 +6,7 @@ from urllib.parse import quote_plus
 
 import yaml
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_eks.components import shop
 from tests.support.servers.commands import kubectl
 
@@ -23,7 +23,7 @@ def kustomize(env, folder):
     """Return the output of `kubectl kustomize` for an environment's overlay."""
     (part,) = shop.build(env)
     overlay = f"{env.name}/kubernetes/shop/manifests"
-    files = {f"{overlay}/{name}": yaml_text.dump(*objects) for name, objects in part.manifests.items()}
+    files = {f"{overlay}/{name}": yaml_writer.dump(*objects) for name, objects in part.manifests.items()}
     for path, text in (files | dict(part.files)).items():
         (folder / path).parent.mkdir(parents=True, exist_ok=True)
         (folder / path).write_text(text)

@@ -6,10 +6,10 @@ from dataclasses import replace
 
 import yaml
 
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
 from sightline_eks.assembly import components_of, declared_parts
 from sightline_eks.render.files import render_kubernetes
-from sightline_eks.vault.completion import complete
+from sightline_eks.vault.full_spec import complete
 from tests.eks.fleets import SPECS, sample
 
 CERTIFICATE = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"

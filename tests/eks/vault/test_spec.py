@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from sightline_eks.loading import load
+from sightline_eks.loader import load
 from sightline_eks.model.versions import Image, Versions
-from sightline_eks.vault.pending import format_spec
+from sightline_eks.vault.pending_spec import format_spec
 from sightline_vault.model import read_spec
 from tests.eks.fleets import copy_specs, sample
 from tests.eks.vault.rendering import OPERATORS, complete_with

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from sightline_kube.flows.declared import VERSION, Declared, read_declared
+from sightline_kube.flows.checker import Proof, prove
+from sightline_kube.flows.declarations import VERSION, Declared, read_declared
+from sightline_kube.flows.endpoints import Pod, World, read_world
 from sightline_kube.flows.ports import NONE, Ports, parse
-from sightline_kube.flows.prove import Proof, prove
-from sightline_kube.flows.reach import Graph, Reach
-from sightline_kube.flows.world import Pod, World, read_world
+from sightline_kube.flows.reachability import Graph, Reach
 from tests.kube.objects import bundle, text
 
 if TYPE_CHECKING:

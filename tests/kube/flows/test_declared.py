@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from sightline_kube.flows.declared import read_declared
+from sightline_kube.flows.declarations import read_declared
 from tests.kube.flows.asking import declaration, messages, proof
 from tests.kube.objects import bundle, pod, policy
 

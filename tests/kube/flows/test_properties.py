@@ -14,9 +14,9 @@ from tests.kube.flows.asking import outside, reaches
 from tests.kube.objects import bundle, pod, policy
 
 if TYPE_CHECKING:
+    from sightline_kube.flows.endpoints import World
     from sightline_kube.flows.policies import Rule
     from sightline_kube.flows.ports import Ports
-    from sightline_kube.flows.world import World
 
 LABELS = st.sampled_from(
     [{}, {"matchLabels": {"app": "a"}}, {"matchLabels": {"app": "b"}}, {"matchLabels": {"app": "c"}}]

@@ -12,7 +12,7 @@ import yaml
 from sightline_kube.pods import templates
 from sightline_kube.podsecurity import all_controls, applied, violations
 from sightline_kube.podsecurity.profiles import Profile
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 from tests.kube.podsecurity.cases import CASES, GOOD, Case
 
 UPSTREAM = os.environ.get("SIGHTLINE_POD_SECURITY_CASES", "")

@@ -8,13 +8,13 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from sightline_local.access_control import Rules
 from sightline_local.apps import create_api_app
 from sightline_local.backend import Backend
 from sightline_local.config.database import Database
 from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import Runs
-from sightline_local.guard import Rules
 from sightline_local.intake import Intake
 from tests.local.conformance.comparing import differences
 

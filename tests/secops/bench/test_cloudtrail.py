@@ -7,9 +7,9 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_secops.bench import ranking
+from sightline_secops.bench.anonymisation import rename
 from sightline_secops.bench.baselines import compute_features
 from sightline_secops.bench.cloudtrail import load
-from sightline_secops.bench.renaming import rename
 from sightline_secops.bench.tables import format_comparison
 from tests.secops.bench.kit import build_record, name_run, write_set
 

@@ -3,7 +3,7 @@ from collections import Counter
 import pytest
 
 from sightline_secops.detection.detector import Detector
-from sightline_secops.detection.meanings import find_network
+from sightline_secops.detection.event_features import find_network
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.model.settings import Settings
 from tests.secops.detection.company import DAY, READS, SECRET, SHOP, act, at, raised, resume, run, sign_ins, spray, work

@@ -10,7 +10,7 @@ import numpy as np
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_secops.detection import cases, memory, signals
+from sightline_secops.detection import cases, profile_store, signals
 from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.detector import Detector
 from sightline_secops.model.settings import Settings
@@ -136,7 +136,7 @@ def test_two_clocks_that_disagree_do_not_age_the_history():
 @pytest.mark.slow
 def test_a_flood_of_actors_erases_nothing_and_excuses_nothing(monkeypatch):
     """White box, with little room: the real actors keep their profiles, and the attack its score."""
-    for module in (memory, signals):
+    for module in (profile_store, signals):
         monkeypatch.setattr(module, "MAX_BYTES", 400_000)
     monkeypatch.setattr(cases, "_MAX_LOAD", 1000)
     flood = [act(at(7, 18) + n, f"guest-{n}", f"service{n % 500}:Do", group=f"group-{n}") for n in range(2000)]
@@ -151,7 +151,7 @@ def test_a_flood_of_actors_erases_nothing_and_excuses_nothing(monkeypatch):
 
 def test_among_many_actors_a_harmless_visit_needs_no_profile(monkeypatch):
     """White box: a second event, or a first that is risky, earns one; snapshots keep the visitors."""
-    monkeypatch.setattr(memory, "_CROWDED", 1)
+    monkeypatch.setattr(profile_store, "_CROWDED", 1)
     detector = resume()
     visits = [act(at(7, 0), name, "s3:ListBuckets") for name in ("user-once", "user-twice")]
     detector.observe([*visits, act(at(7, 0), "user-risky", "cloudtrail:StopLogging")])

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from sightline_secops.events import ordering
+from sightline_secops.events import reorder_buffer
 from tests.secops.events.kit import ACCOUNT, USER, audit, call, entry, read, stamp
 
 PERSON = "user-17@example.com"
@@ -201,7 +201,7 @@ def test_short_lived_names_become_their_workload(tmp_path):
 @pytest.mark.usefixtures("small_buffer")
 def test_sessions_in_use_outlive_those_that_are_not(tmp_path, monkeypatch):
     """The table is bounded; a forgotten session falls back to its role."""
-    monkeypatch.setattr(ordering, "CAPACITY", 90_000)
+    monkeypatch.setattr(reorder_buffer, "CAPACITY", 90_000)
     records = [assume(0, None, session("idle")), assume(1, None, session("busy"))]
     for number in range(2, 1600, 2):
         records += [assume(number, None, session(f"r{number}"), number), call(number + 1, userIdentity=session("busy"))]

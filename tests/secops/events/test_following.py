@@ -7,7 +7,7 @@ from contextlib import closing
 
 import pytest
 
-from sightline_secops.events.inputs import merging
+from sightline_secops.events.inputs import merged_reader
 from sightline_secops.events.stream import HOLD_CLOUDTRAIL_S, EventStream
 from tests.secops.events.kit import NOW, START, audit, call, lines
 
@@ -84,7 +84,7 @@ def test_rotation_neither_loses_nor_repeats(tmp_path, rotate, whole_folder, rest
 
 def test_a_log_that_is_moved_away_is_read_to_its_end(tmp_path, monkeypatch):
     """Logs that were rotated before the first run are not part of a file that is named."""
-    monkeypatch.setattr(merging, "_SETTLE_POLLS", 10**9)
+    monkeypatch.setattr(merged_reader, "_SETTLE_POLLS", 10**9)
     log = tmp_path / "audit.log"
     append(tmp_path / "audit.log.1", [0])
     os.utime(tmp_path / "audit.log.1", (1, 1))
@@ -98,12 +98,12 @@ def test_a_log_that_is_moved_away_is_read_to_its_end(tmp_path, monkeypatch):
 
 def test_half_a_line_waits_for_its_rest(tmp_path, monkeypatch):
     """It is broken only if the file then stays unchanged."""
-    monkeypatch.setattr(merging, "_SETTLE_POLLS", 10**9)
+    monkeypatch.setattr(merged_reader, "_SETTLE_POLLS", 10**9)
     log, content = tmp_path / "log", lines(map(audit, range(2)))
     log.write_bytes(content[:-30])
     with closing(Follower(log, poll_s=1e-4)) as follower:
         assert follower.poll() == [0]
-        monkeypatch.setattr(merging, "_SETTLE_POLLS", 0)
+        monkeypatch.setattr(merged_reader, "_SETTLE_POLLS", 0)
         with log.open("ab") as file:
             file.write(content[-30:] + b'{"kind": "Ev')
         assert follower.poll() == [1]

@@ -8,7 +8,7 @@ import tracemalloc
 
 import pytest
 
-from sightline_core.garbage import pause_collection
+from sightline_core.garbage_collector import pause_collection
 from sightline_secops.events.formats import json_text
 from sightline_secops.events.records import read_records
 from tests.secops.events.kit import attempt, audit, call, lines, read, stamp

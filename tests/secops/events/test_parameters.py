@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from sightline_secops.events.parsing import parse_record
+from sightline_secops.events.parser import parse_record
 from sightline_secops.events.sources.parameters import list_parameters
 
 OUTSIDER = "arn:aws:iam::444455556666:root"

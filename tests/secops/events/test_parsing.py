@@ -6,7 +6,7 @@ import copy
 import msgspec
 import pytest
 
-from sightline_secops.events.parsing import parse_record
+from sightline_secops.events.parser import parse_record
 from sightline_secops.model.events import MAX_TEXT, Event
 from tests.secops.events.kit import ACCOUNT, START, USER, attempt, audit, call, entry
 

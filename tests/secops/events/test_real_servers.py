@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from sightline_vault.observability.audit.scrub import Scrubber
+from sightline_vault.observability.audit.scrubber import Scrubber
 from sightline_vault.observability.audit.vocabulary import Vocabulary, words
 from tests.secops.events.kit import Run, lines
 from tests.secops.vault_set.server import start_vault

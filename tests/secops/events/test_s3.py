@@ -8,7 +8,7 @@ from contextlib import closing
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_secops.events.inputs import deliveries
+from sightline_secops.events.inputs import cloudtrail_deliveries
 from tests.secops.events.kit import START, Run, audit, call, delivery, lines
 from tests.secops.events.test_following import Follower
 from tests.support.servers.moto import CREDENTIALS
@@ -67,8 +67,8 @@ def listings(monkeypatch):
 
 def test_accounts_and_regions_are_merged_and_listed_incrementally(trail, listings, monkeypatch):
     """Even without a reorder buffer. A second run lists only recent keys, and finds a late delivery among them."""
-    monkeypatch.setattr(deliveries, "_PER_LANE", (3, 3))
-    monkeypatch.setattr("sightline_secops.events.ordering.BUFFER_BYTES", 0)
+    monkeypatch.setattr(cloudtrail_deliveries, "_PER_LANE", (3, 3))
+    monkeypatch.setattr("sightline_secops.events.reorder_buffer.BUFFER_BYTES", 0)
     lanes = [{}, {"region": "us-east-1"}, {"account": "444455556666"}]
     seconds = list(range(0, 30 * 6000, 6000))
     for index, second in enumerate(seconds):

@@ -10,7 +10,7 @@ import sys
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_secops.events.inputs import listing, merging
+from sightline_secops.events.inputs import discovery, merged_reader
 from sightline_secops.events.stream import EventStream
 from tests.secops.events.kit import NOW, START, Run, attempt, audit, call, delivery, entry, lines, read
 from tests.secops.events.test_actors import assume, session
@@ -21,8 +21,8 @@ pytestmark = pytest.mark.usefixtures("small_buffer")
 
 @pytest.fixture(autouse=True)
 def _small_chunks(monkeypatch):
-    monkeypatch.setattr("sightline_secops.events.formats.framing._AHEAD", 8192)
-    monkeypatch.setattr("sightline_secops.events.inputs.jobs.CHUNK", 8192)
+    monkeypatch.setattr("sightline_secops.events.formats.json_splitter._AHEAD", 8192)
+    monkeypatch.setattr("sightline_secops.events.inputs.file_reader.CHUNK", 8192)
 
 
 def deliver(folder, second, records, **where):
@@ -42,7 +42,7 @@ def test_files_are_merged_by_time_whatever_their_names(tmp_path):
 
 def test_more_files_than_can_be_open_lose_nothing(tmp_path, monkeypatch):
     """The others wait, and their events are late."""
-    monkeypatch.setattr(merging, "_MOST_OPEN", 2)
+    monkeypatch.setattr(merged_reader, "_MOST_OPEN", 2)
     for first in range(4):
         (tmp_path / str(first)).write_bytes(lines(map(entry, range(first, 600, 4))))
     run = Run(tmp_path)
@@ -115,7 +115,7 @@ def test_one_event_far_ahead_makes_no_others_late(tmp_path):
 
 def test_every_snapshot_continues_exactly(tmp_path, monkeypatch):
     """Events, rejects and counts are those of the uninterrupted run."""
-    monkeypatch.setattr(listing, "_AT_ONCE", 3)
+    monkeypatch.setattr(discovery, "_AT_ONCE", 3)
     chance = random.Random(1)
     for start in range(0, 600, 100):
         made = session(f"r{start}")

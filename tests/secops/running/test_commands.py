@@ -7,8 +7,8 @@ from contextlib import closing
 
 import pytest
 
-from sightline_secops.running.reading.messages import KEPT_REJECTED
-from sightline_secops.running.state import lock_folder
+from sightline_secops.runtime.reader.messages import KEPT_REJECTED
+from sightline_secops.runtime.state import lock_folder
 from tests.secops.events.kit import USER, call
 from tests.secops.events.test_actors import assume, role, session
 from tests.secops.running.kit import ATTACK, RULES, START, attack, routine, secops, write

@@ -10,14 +10,14 @@ import pytest
 from sightline_datadog.evaluate.message_handles import handles
 from sightline_datadog.settings import Target
 from sightline_secops.model.feedback import Feedback
-from sightline_secops.running.bodies import build_event, build_log
-from sightline_secops.running.delivery import Courier, Destinations
-from sightline_secops.running.findings import save_finding
-from sightline_secops.running.health import EVENTS, SILENCE, Health, build_series
-from sightline_secops.running.journal import Journal
-from sightline_secops.running.outbox import HISTORY_S, Item, Outbox
-from sightline_secops.running.state import open_state
-from sightline_secops.running.text import describe_finding
+from sightline_secops.runtime.delivery import Courier, Destinations
+from sightline_secops.runtime.feedback_journal import Journal
+from sightline_secops.runtime.findings import save_finding
+from sightline_secops.runtime.health import EVENTS, SILENCE, Health, build_series
+from sightline_secops.runtime.intake_bodies import build_event, build_log
+from sightline_secops.runtime.outbox import HISTORY_S, Item, Outbox
+from sightline_secops.runtime.state import open_state
+from sightline_secops.runtime.text import describe_finding
 from tests.secops.running.kit import START, incident
 from tests.support.socket_server import RawHandler, run_server
 

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from sightline_secops.running import pipeline as pipelines
-from sightline_secops.running.findings import save_finding
-from sightline_secops.running.pipeline import Pipeline, RunOptions
-from sightline_secops.running.state import open_state
-from sightline_secops.running.text import describe_finding
+from sightline_secops.runtime import pipeline as pipelines
+from sightline_secops.runtime.findings import save_finding
+from sightline_secops.runtime.pipeline import Pipeline, RunOptions
+from sightline_secops.runtime.state import open_state
+from sightline_secops.runtime.text import describe_finding
 from tests.secops.running.kit import START, attack, incident, routine, secops, write
 
 STATE = ("--state", "secops-state")

@@ -6,8 +6,8 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_secops.model.feedback import Feedback
-from sightline_secops.running.journal import Journal
-from sightline_secops.running.state import JOURNAL
+from sightline_secops.runtime.feedback_journal import Journal
+from sightline_secops.runtime.state import JOURNAL
 
 GIVEN = Feedback("one", "user-1", ("a:B",), (), (), 10, 20, "analyst-1", "planned\nwork")
 

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from sightline_secops.running.findings import save_finding
-from sightline_secops.running.pipeline import Pipeline, RunOptions
-from sightline_secops.running.state import open_state
+from sightline_secops.runtime.findings import save_finding
+from sightline_secops.runtime.pipeline import Pipeline, RunOptions
+from sightline_secops.runtime.state import open_state
 from tests.secops.running.kit import ATTACK, START, attack, incident, record, routine, secops, write
 
 WHO = ("--for=1d", "--author=analyst-1", "--reason=planned")

@@ -5,8 +5,8 @@ import re
 from functools import reduce
 
 from sightline_core.cli import run
-from sightline_secops.running.bodies import build_log
-from sightline_secops.running.outbox import Item
+from sightline_secops.runtime.intake_bodies import build_log
+from sightline_secops.runtime.outbox import Item
 from tests.secops.running.kit import START, incident, secops
 
 TESTS = """

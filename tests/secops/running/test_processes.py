@@ -22,7 +22,7 @@ pytestmark = pytest.mark.slow
 DOOMED = """
 import os, sqlite3, sys
 from sightline_core.cli import main
-from sightline_secops.running import pipeline
+from sightline_secops.runtime import pipeline
 pipeline.CHECKPOINT_EVERY_S = pipeline._WORK_PER_CHECKPOINT = 0
 left, connect = [int(sys.argv[1])], sqlite3.connect
 def count(statement):

@@ -13,12 +13,12 @@ from pathlib import Path
 import pytest
 
 from sightline_secops.events.stream import EventStream
-from sightline_secops.running import pipeline
-from sightline_secops.running.reading import process as processes
-from sightline_secops.running.reading.messages import KEPT_REJECTED, Opening
-from sightline_secops.running.reading.process import SMALL_BYTES, ReadingProcess, start_reading
-from sightline_secops.running.reading.stream import RemoteStream
-from sightline_secops.running.state import lock_folder, open_state
+from sightline_secops.runtime import pipeline
+from sightline_secops.runtime.reader import process as processes
+from sightline_secops.runtime.reader.messages import KEPT_REJECTED, Opening
+from sightline_secops.runtime.reader.process import SMALL_BYTES, ReadingProcess, start_reading
+from sightline_secops.runtime.reader.stream import RemoteStream
+from sightline_secops.runtime.state import lock_folder, open_state
 from tests.secops.events.kit import attempt, audit, call, entry, lines
 from tests.secops.events.test_s3 import Trail
 from tests.secops.running.kit import attack, routine, secops, write
@@ -31,7 +31,7 @@ pytestmark = pytest.mark.slow
 TWO = """
 import sys
 from sightline_core.cli import main
-from sightline_secops.running.reading import process
+from sightline_secops.runtime.reader import process
 process.SMALL_BYTES, process._count_cores, start = 0, lambda: 2, process.ReadingProcess.__init__
 def tell(self):
     start(self)

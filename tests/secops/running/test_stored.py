@@ -10,7 +10,7 @@ import msgspec
 import pytest
 
 from sightline_secops.model.events import Event
-from sightline_secops.running.state import open_state
+from sightline_secops.runtime.state import open_state
 from tests.secops.running.kit import ATTACK, record, secops, write
 from tests.secops.running.write_stored import NOW
 

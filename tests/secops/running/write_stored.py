@@ -10,9 +10,9 @@ import tempfile
 from pathlib import Path
 
 from sightline_secops.model.feedback import Feedback
-from sightline_secops.running.journal import Journal
-from sightline_secops.running.pipeline import Pipeline, RunOptions
-from sightline_secops.running.state import DATABASE, JOURNAL, open_state
+from sightline_secops.runtime.feedback_journal import Journal
+from sightline_secops.runtime.pipeline import Pipeline, RunOptions
+from sightline_secops.runtime.state import DATABASE, JOURNAL, open_state
 from tests.secops.running.kit import ATTACK, START, attack, record, routine, write
 
 BEGIN = START + 4 * 86400

@@ -13,8 +13,7 @@ from pathlib import Path
 import pytest
 
 from sightline_signing.admission.kyverno import build_check, build_policy
-from sightline_signing.admission.requirements import Requirement
-from sightline_signing.admission.support import KIND, read_table
+from sightline_signing.admission.requirements import KIND, Requirement, read_table
 from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, KeySigner
 from sightline_signing.predicates import PROVENANCE, SIGNATURE
 from tests.signing.admission.stage import serve

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from sightline_signing.instance.files import render_instance
 from sightline_signing.instance.issuers import derive_issuers
+from sightline_signing.instance.renderer import render_instance
 from sightline_signing.instance.servers import PUBLISHED
 from tests.signing.policies import make_policy
 from tests.support.servers.moto import REGION

@@ -6,8 +6,8 @@ from datetime import date
 import pytest
 import yaml
 
-from sightline_kube.flows.prove import prove
-from sightline_kube.judging import judge
+from sightline_kube.checker import judge
+from sightline_kube.flows.checker import prove
 from sightline_signing.instance.servers import AUTHORITIES, PUBLISHED, REKOR
 from tests.signing.instance.examples import need_charts, render
 from tests.support.servers import program

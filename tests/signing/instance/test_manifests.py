@@ -5,8 +5,8 @@ from datetime import date
 import pytest
 import yaml
 
-from sightline_kube.flows.prove import prove
-from sightline_kube.judging import judge
+from sightline_kube.checker import judge
+from sightline_kube.flows.checker import prove
 from tests.signing.instance.examples import render
 
 

@@ -11,7 +11,7 @@ from tuf.ngclient import FetcherInterface, Updater
 
 from sightline_core.errors import SightlineError
 from sightline_signing.policy.model import Trust
-from sightline_signing.publishing.tuf import publish, renew
+from sightline_signing.trust_repository.tuf import publish, renew
 
 ROOT, ONLINE, OTHER = (CryptoSigner.generate_ecdsa() for _ in range(3))
 

@@ -9,7 +9,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.spec import json_schema
 from sightline_signing import key_files
-from sightline_signing.policy.loading import load_policy
+from sightline_signing.policy.loader import load_policy
 from sightline_signing.policy.spec import PolicySpec
 from tests.signing.policies import make_policy, write_policy
 

@@ -8,8 +8,8 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from sightline_core.errors import SightlineError
+from sightline_signing.registry.authentication import Login, find_login
 from sightline_signing.registry.evidence import resolve_digest
-from sightline_signing.registry.logins import Login, find_login
 from sightline_signing.registry.references import DOCKER_HUB, parse_image
 from tests.core.http_server import ScriptedServer
 from tests.support.servers.tls import Authority

@@ -3,7 +3,7 @@
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_signing.registry.addresses import resolve_target
+from sightline_signing.registry.allowed_addresses import resolve_target
 from sightline_signing.registry.references import parse_image
 
 DIGEST = "sha256:" + "ab" * 32

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from sightline_signing.policy.loading import load_policy
-from sightline_signing.release.reproducing import compare_builds
+from sightline_signing.policy.loader import load_policy
+from sightline_signing.release.reproducibility import compare_builds
 from tests.signing.release.archives import make_tar
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from sightline_core.cli import run
-from sightline_signing.sbom.versions import compare_versions
+from sightline_signing.sbom.diff import compare_versions
 from tests.signing.sbom.documents import make_component, write_sbom
 
 

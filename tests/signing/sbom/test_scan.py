@@ -7,8 +7,8 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
-from sightline_signing.sbom.reading import read_sbom
-from sightline_signing.sbom.scanning import Scan, Vulnerability, apply_vex
+from sightline_signing.sbom.reader import read_sbom
+from sightline_signing.sbom.scanner import Scan, Vulnerability, apply_vex
 from sightline_signing.sbom.vex import read_vex
 from tests.signing.sbom.advisories import install_database
 from tests.signing.sbom.documents import write_sbom

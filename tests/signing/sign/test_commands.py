@@ -12,9 +12,9 @@ import pytest
 from sightline_signing.cosign.arguments import plan_legacy
 from sightline_signing.cosign.artifacts import Artifact
 from sightline_signing.cosign.bundle_files import name_bundle
-from sightline_signing.cosign.checking import find_upload
-from sightline_signing.cosign.failures import explain_failure
 from sightline_signing.cosign.jobs import Job
+from sightline_signing.cosign.program import explain_failure
+from sightline_signing.cosign.self_check import find_upload
 from sightline_signing.policy.model import IdentitySigner, Trust
 from tests.signing.policies import write_public_key
 from tests.signing.sign.conftest import SBOM
@@ -237,10 +237,10 @@ def test_frequent_failures_get_a_next_step(output, step):
 def test_an_upload_that_the_registry_does_not_list_is_an_error(monkeypatch):
     """It is looked for again first: another job may have overwritten the index of referrers."""
     from sightline_core.errors import SightlineError
-    from sightline_signing.cosign import checking
+    from sightline_signing.cosign import self_check
     from sightline_signing.registry.evidence import Evidence, StoredBundle
 
-    monkeypatch.setattr(checking, "fetch_evidence", lambda *_: Evidence("", (StoredBundle("", b"other"),), (), ()))
+    monkeypatch.setattr(self_check, "fetch_evidence", lambda *_: Evidence("", (StoredBundle("", b"other"),), (), ()))
     waits = []
     with pytest.raises(SightlineError, match="does not list"):
         find_upload(JOB, b'{"dsseEnvelope": {"signatures": [{"sig": "ours"}]}}', {}, waits.append)

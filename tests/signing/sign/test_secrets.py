@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from sightline_signing.cosign.failures import scrub
+from sightline_signing.cosign.program import scrub
 from tests.signing.sign.conftest import AWS_SECRET, PASSWORD, SBOM
 from tests.signing.sign.tokens import BEARER, GITHUB, github_endpoint, make_github_token
 from tests.support.servers.kms_faults import Fault

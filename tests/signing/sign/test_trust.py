@@ -12,7 +12,7 @@ from tuf.api.metadata import Metadata, MetaFile, Root, Snapshot, TargetFile, Tar
 from werkzeug import Response
 
 from sightline_signing.cosign import trust_files
-from sightline_signing.policy.loading import load_policy
+from sightline_signing.policy.loader import load_policy
 from tests.signing.sign.tokens import GITHUB
 from tests.support.mock_server import MockServer
 

@@ -7,7 +7,7 @@ import zoneinfo
 
 import numpy as np
 
-from sightline_slo.backtesting.replay import replay
+from sightline_slo.backtest.replay import replay
 from sightline_slo.evaluate.history import exclude_maintenance
 from sightline_slo.model import Backend
 from tests.slo.alarming import NOON, history, slo

@@ -10,7 +10,7 @@ import numpy as np
 import pytest
 
 from sightline_core.cli import run
-from sightline_slo.backtesting.sources.prometheus import Prometheus
+from sightline_slo.backtest.sources.prometheus import Prometheus
 from tests.slo.alarming import APART, slo
 from tests.slo.status.prometheus import serving
 

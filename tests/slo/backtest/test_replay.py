@@ -8,8 +8,8 @@ import numpy as np
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_slo.backtesting.incidents import Incident, read
-from sightline_slo.backtesting.replay import replay
+from sightline_slo.backtest.incidents import Incident, read
+from sightline_slo.backtest.replay import replay
 from sightline_slo.model import Backend, Severity
 from tests.slo.alarming import NOON, history, slo
 

@@ -6,9 +6,9 @@ import numpy as np
 import pytest
 
 from sightline_core.cli import run
-from sightline_slo.backtesting import incidents
-from sightline_slo.backtesting.resolution import spread_rows
-from sightline_slo.backtesting.sources import open_source
+from sightline_slo.backtest import incidents
+from sightline_slo.backtest.resolution import spread_rows
+from sightline_slo.backtest.sources import open_source
 from sightline_slo.evaluate.history import from_columns
 from tests.slo.native.texts import compiled, slo
 

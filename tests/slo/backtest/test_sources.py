@@ -13,11 +13,11 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.transport import Answer
-from sightline_slo.backtesting.sources import open_source
-from sightline_slo.backtesting.sources.datadog import SPAN_S, Datadog
-from sightline_slo.backtesting.sources.parquet_file import ParquetFile
-from sightline_slo.backtesting.sources.prometheus import Prometheus
-from sightline_slo.backtesting.tables import parse_number
+from sightline_slo.backtest.csv_reader import parse_number
+from sightline_slo.backtest.sources import open_source
+from sightline_slo.backtest.sources.datadog import SPAN_S, Datadog
+from sightline_slo.backtest.sources.parquet_file import ParquetFile
+from sightline_slo.backtest.sources.prometheus import Prometheus
 from tests.core.http_server import refusing
 from tests.slo.alarming import APART, NOON, slo
 from tests.support.mock_server import MockServer, json_response
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
 
-    from sightline_slo.backtesting.sources import Source
+    from sightline_slo.backtest.sources import Source
     from sightline_slo.evaluate.history import History
     from tests.slo.backend import Backend as Local
 
@@ -164,7 +164,7 @@ def test_a_parquet_file_is_scanned_once_for_many(tmp_path: Path, monkeypatch: py
         connection.execute(f"COPY (SELECT * FROM {table}) TO '{file}' (FORMAT parquet)")  # noqa: S608 - our own words
     source = ParquetFile(file)
     wanted = {name: replace(slo(), name=name) for name in ("c", "gone", "wrong", "a", "b")}
-    monkeypatch.setattr("sightline_slo.backtesting.sources.parquet_file.BATCH_ROWS", 5)
+    monkeypatch.setattr("sightline_slo.backtest.sources.parquet_file.BATCH_ROWS", 5)
     source.prepare(list(wanted.values()))
     file.unlink()
     for name, number in (("c", 3), ("a", 0), ("b", 1)):
@@ -319,8 +319,8 @@ def test_a_csv_file_is_read_in_batches_through_a_temporary_file(
 ) -> None:
     """It may be larger than other files. Rows may be in any order, and fractions and large counts stay exact."""
     monkeypatch.setattr("sightline_core.files.LARGEST", 60)
-    monkeypatch.setattr("sightline_slo.backtesting.sources.csv_file.BATCH_ROWS", 3)
-    monkeypatch.setattr("sightline_slo.backtesting.sources.spool._MEMORY_BYTES", 8)
+    monkeypatch.setattr("sightline_slo.backtest.sources.csv_file.BATCH_ROWS", 3)
+    monkeypatch.setattr("sightline_slo.backtest.sources.spool._MEMORY_BYTES", 8)
     rows = [(120, 1, 300), (0, 2, 10), (60, 0.1, 2**40), (0, 3, 70_000)]
     lines = [f"pay-success,{NOON + second},{bad},{total}\nother,{NOON},1,1\n" for second, bad, total in rows]
     (tmp_path / "h.csv").write_text("slo,time,bad,total\n" + "".join(lines))

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 import pytest
 
-from sightline_slo.backtesting.replay import replay
+from sightline_slo.backtest.replay import replay
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.detection import detection_s, first_to_trigger, one_failure_fires_below
 from sightline_slo.evaluate.engine import Engine, intervals

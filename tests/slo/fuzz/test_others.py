@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import yaml
 
-from sightline_core.located import load_all
 from sightline_core.spec.annotations import shape_of
-from sightline_slo.compile import compile_specs
+from sightline_core.yaml_document import load_all
+from sightline_slo.compiler import compile_specs
 from sightline_slo.gate import policy
-from sightline_slo.importing import pyrra
+from sightline_slo.importer import pyrra
 from sightline_slo.specs.openslo.spec import KINDS
 from tests.slo.fuzz.documents import document, mutated
 from tests.slo.fuzz.test_schema import SEED, located

@@ -10,10 +10,10 @@ import jsonschema
 import pytest
 import yaml
 
-from sightline_core.located import load_all
 from sightline_core.spec import json_schema, read_spec
 from sightline_core.spec.annotations import shape_of
-from sightline_slo.compile import Options, compile_specs
+from sightline_core.yaml_document import load_all
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend
 from sightline_slo.specs.native.spec import CODES, VERSION, FileSpec
 from tests.slo.fuzz.documents import document, mutated

@@ -6,10 +6,10 @@ import pytest
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.remote import RemoteObject
-from sightline_slo.compile import compile_specs
-from sightline_slo.importing.datadog import read
-from sightline_slo.importing.datadog_messages import read_handles
-from sightline_slo.importing.native import documents
+from sightline_slo.compiler import compile_specs
+from sightline_slo.importer.datadog import read
+from sightline_slo.importer.datadog_alerts import read_handles
+from sightline_slo.importer.spec_writer import documents
 
 SLO = {
     "type": "metric",

@@ -1,7 +1,7 @@
 """The specs that an import writes are read as what was imported."""
 
-from sightline_slo.compile import compile_specs
-from sightline_slo.importing.native import Imported, documents
+from sightline_slo.compiler import compile_specs
+from sightline_slo.importer.spec_writer import Imported, documents
 
 
 def test_a_dollar_in_any_text_stays():

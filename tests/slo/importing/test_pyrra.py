@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from sightline_core.cli import run
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.model import Backend, Events, Severity
 from tests.support.golden import hold
 

@@ -6,9 +6,9 @@ import pytest
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.remote import RemoteObject
-from sightline_slo.compile import compile_specs
-from sightline_slo.importing.datadog import read
-from sightline_slo.importing.native import documents
+from sightline_slo.compiler import compile_specs
+from sightline_slo.importer.datadog import read
+from sightline_slo.importer.spec_writer import documents
 
 QUERY = {"numerator": "sum:ok{*}.as_count()", "denominator": "sum:all{*}.as_count()"}
 

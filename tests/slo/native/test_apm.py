@@ -3,7 +3,7 @@
 import pytest
 
 from sightline_datadog.documents import Kind
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend
 
 BASE = "env: prod, operation: flask.request"

@@ -11,7 +11,7 @@ import yaml
 
 from sightline_core.cli import run
 from sightline_core.spec import json_schema
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend, Events, Monitors, Ratio, TimeSlice
 from sightline_slo.specs.native.spec import VERSION, FileSpec
 from tests.slo.native.texts import FULL, codes, compiled, slo

@@ -10,7 +10,7 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_slo.backends.support import Fidelity, datadog_windows, verdict
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.model import Backend, Events
 from tests.slo.native.texts import BOTH, codes, compiled, slo

@@ -13,7 +13,7 @@ import yaml
 from sightline_core.cli import run
 from sightline_datadog.checks import check
 from sightline_slo.backends.output import FORMATS, output
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from tests.slo.native.texts import FULL, compiled, slo
 from tests.slo.specs import SHOP
@@ -243,7 +243,7 @@ def test_a_full_disk_leaves_the_old_files(tmp_path: Path, monkeypatch: pytest.Mo
         raise OSError(5, "Input/output error")
 
     with monkeypatch.context() as patched:
-        patched.setattr("sightline_slo.files.staging.os.fsync", refuse)
+        patched.setattr("sightline_slo.files.staged_files.os.fsync", refuse)
         patched.setattr("sightline_slo.files.output._write_manifest", lambda *_: None)
         assert run(command) == 2
     assert (tmp_path / "out" / "pay.yaml").read_bytes() == before

@@ -9,7 +9,7 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend, Ratio
 from tests.slo.native.texts import slo
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sightline_slo.compile import Compiled, Options, compile_specs
+from sightline_slo.compiler import Compiled, Options, compile_specs
 from sightline_slo.model import Backend
 from tests.slo.specs import NOTIFY
 

@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from sightline_slo.backends import openslo
-from sightline_slo.compile import Compiled, compile_specs
+from sightline_slo.compiler import Compiled, compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.model import Backend, Events, Monitors, Ratio, Severity, Slo, TimeSlice
 from tests.slo.specs import SHOP

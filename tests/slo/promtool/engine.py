@@ -2,9 +2,9 @@
 
 import subprocess
 
-from sightline_core.yaml_text import dump
+from sightline_core.yaml_writer import dump
 from sightline_slo.backends.prometheus.files import RULES
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from tests.slo.status.prometheus import program
 
 LASTS_M = 100

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
 from tests.slo.sloth.calling import sloth
 from tests.support.conformance import conformance
 

@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from sightline_slo.backends.support import Fidelity, verdict
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.model import Backend, Severity
 from tests.slo.sloth.calling import CRD, OPENSLO, SPEC, sloth
 

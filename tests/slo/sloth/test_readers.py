@@ -6,9 +6,9 @@ import pytest
 
 from sightline_slo.sloth.go.scalars import resolve
 from sightline_slo.sloth.model import SlothError
-from sightline_slo.sloth.specs.composing import Notes
-from sightline_slo.sloth.specs.decoding import Kube, Sigs
+from sightline_slo.sloth.specs.decoder import Kube, Sigs
 from sightline_slo.sloth.specs.loader import split
+from sightline_slo.sloth.specs.yaml_parser import Notes
 
 
 @pytest.mark.parametrize(

@@ -7,9 +7,9 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_slo.sloth.go import formatting
-from sightline_slo.sloth.writing import scalars
-from sightline_slo.sloth.writing.rule_files import sorted_keys
+from sightline_slo.sloth.go import formats
+from sightline_slo.sloth.output import scalars
+from sightline_slo.sloth.output.rule_files import sorted_keys
 
 
 @pytest.mark.parametrize(
@@ -33,15 +33,15 @@ from sightline_slo.sloth.writing.rule_files import sorted_keys
 )
 def test_large_and_small_floats_have_an_exponent(number: float, text: str) -> None:
     """From 1e6, and below 1e-4."""
-    assert formatting.format_float(number) == text
+    assert formats.format_float(number) == text
 
 
 @given(st.floats(allow_nan=False, allow_infinity=False))
 def test_formatted_floats_can_be_read(number: float) -> None:
     """In both formats."""
-    assert float(formatting.format_float(number)) == number
-    assert float(formatting.format_decimal(number)) == number
-    assert "e" not in formatting.format_decimal(number)
+    assert float(formats.format_float(number)) == number
+    assert float(formats.format_decimal(number)) == number
+    assert "e" not in formats.format_decimal(number)
 
 
 @pytest.mark.parametrize(
@@ -57,15 +57,15 @@ def test_formatted_floats_can_be_read(number: float) -> None:
 )
 def test_durations_are_formatted_as_in_prometheus(ms: int, text: str) -> None:
     """Weeks and years only without a remainder."""
-    assert formatting.format_ms(ms) == text
-    assert formatting.parse_duration(text) == ms
+    assert formats.format_ms(ms) == text
+    assert formats.parse_duration(text) == ms
 
 
 @pytest.mark.parametrize("text", ["", "5", "m", "5x", "1m1h", "1h1h", "-5m", "1.5h", "999999999y"])
 def test_invalid_durations_are_rejected(text: str) -> None:
     """Each unit may occur once, from large to small."""
-    with pytest.raises(formatting.DurationError):
-        formatting.parse_duration(text)
+    with pytest.raises(formats.DurationError):
+        formats.parse_duration(text)
 
 
 @pytest.mark.parametrize(

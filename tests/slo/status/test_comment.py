@@ -14,7 +14,7 @@ from sightline_core.cli import run
 from sightline_core.diagnostics import Diagnostic, Severity, Span
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
-from sightline_datadog.reporting.fitting import GITHUB
+from sightline_datadog.reports.truncation import GITHUB
 from sightline_datadog.sync.plan import Change, Plan
 from sightline_slo.commands._comment import MARK, comment
 from tests.slo.sloth.calling import CRD, OPENSLO, SPEC

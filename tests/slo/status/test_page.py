@@ -8,9 +8,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_slo.status.chart import chart
 from sightline_slo.status.model import SloStatus, State, TriggeredAlert
-from sightline_slo.status.page import page
+from sightline_slo.status.page import chart, page
 from tests.support.golden import hold
 
 if TYPE_CHECKING:

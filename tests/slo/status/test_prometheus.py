@@ -12,7 +12,7 @@ from werkzeug import Response
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_slo.backends.prometheus.rules import groups
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.status import prometheus
 from sightline_slo.status.model import State
 from sightline_slo.status.prometheus_api import PrometheusApi

@@ -16,15 +16,15 @@ import numpy as np
 from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
 from sightline_local.intake.stats import StatsGroup
-from sightline_local.store.operations import build_operation_tags
-from sightline_slo.compile import Options, compile_specs
+from sightline_local.store.trace_metrics import build_operation_tags
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.evaluate.alert import burn_rate_alerts
 from sightline_slo.evaluate.engine import Engine, intervals
 from sightline_slo.evaluate.history import History
 from sightline_slo.model import Backend, Severity
-from sightline_slo.suggesting.services import suggest
+from sightline_slo.suggestions.services import suggest
 from sightline_slo.testing.datadog_monitors import burn_rate_queries, evaluate
-from sightline_slo.testing.running import run
+from sightline_slo.testing.runner import run
 from tests.local.kit import running
 
 DAY, MONTH = 1440, 30 * 1440

@@ -11,7 +11,7 @@ from sightline_core.cli import run
 from sightline_datadog.settings import Target
 from sightline_datadog.transport import ClientTransport
 from sightline_local.store.columns import SpanColumns
-from sightline_slo.suggesting.services import suggest
+from sightline_slo.suggestions.services import suggest
 from tests.local.kit import add_span, running, until
 from tests.slo.backend import Proxy, Said
 from tests.slo.suggesting.histories import check, measure

@@ -6,8 +6,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_slo.evaluate.history import History
-from sightline_slo.suggesting.discovery import is_health_check, rank_operation
-from sightline_slo.suggesting.objectives import Traffic, choose_objective
+from sightline_slo.suggestions.discovery import is_health_check, rank_operation
+from sightline_slo.suggestions.objectives import Traffic, choose_objective
 from sightline_slo.telemetry.traces import build_resource_tag
 
 STEPS = 4320

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.testing.mutation import score
 from tests.slo.alarming import slo

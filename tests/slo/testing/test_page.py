@@ -11,7 +11,7 @@ import pytest
 from sightline_core.cli import run
 from sightline_slo.commands.backtest import command as backtest
 from sightline_slo.model import Backend
-from sightline_slo.testing.running import run as run_tests
+from sightline_slo.testing.runner import run as run_tests
 from tests.slo.alarming import slo
 
 ROOT = Path(__file__).resolve().parents[3]

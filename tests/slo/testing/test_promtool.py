@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 from sightline_core.cli import run
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.files.specs import read
 from sightline_slo.model import Events, Query, Ratio
 from sightline_slo.testing import promtool

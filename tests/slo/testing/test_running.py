@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from sightline_slo.compile import compile_specs
+from sightline_slo.compiler import compile_specs
 from sightline_slo.model import Backend
-from sightline_slo.testing.running import run
+from sightline_slo.testing.runner import run
 from tests.slo.alarming import slo
 
 

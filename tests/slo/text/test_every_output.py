@@ -6,11 +6,11 @@ import subprocess
 import pytest
 import yaml
 
-from sightline_core.yaml_text import dump
+from sightline_core.yaml_writer import dump
 from sightline_datadog.checks import check
 from sightline_slo.backends.output import output
 from sightline_slo.backends.terraform import escape_interpolation
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.compiler import Options, compile_specs
 from tests.slo.status.prometheus import program
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import need

@@ -5,12 +5,12 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from sightline_datadog.evaluate.matching import by_key, matches
-from sightline_datadog.naming import normalize_tag
+from sightline_datadog.evaluate.tag_filters import by_key, matches
+from sightline_datadog.names import normalize_tag
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_slo.model import Backend
 from sightline_slo.telemetry.metrics import METRICS
-from sightline_slo.telemetry.selection import Selection
+from sightline_slo.telemetry.queries import Selection
 from tests.slo.native.texts import compiled, slo
 
 FAILED = METRICS["shop.payments.failed"]

@@ -10,7 +10,7 @@ import pytest
 
 from sightline_core.cli import run
 from sightline_datadog.evaluate.message_handles import handles
-from sightline_synthetics.alerting.compile import compile_alerts
+from sightline_synthetics.alerting.compiler import compile_alerts
 from sightline_synthetics.alerting.policy import Policy
 from sightline_synthetics.checks import Catalog, Check
 from sightline_synthetics.delivery import Outbox
@@ -20,7 +20,7 @@ from tests.synthetics.delivery.kit import BUY, Clock, make_result
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from sightline_local.evaluator.message import Notification
+    from sightline_local.evaluator.webhook_payload import Notification
 
 JOURNEY = """\
 from sightline_synthetics.journeys import journey

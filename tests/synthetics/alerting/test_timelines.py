@@ -11,7 +11,7 @@ import pytest
 
 from sightline_core.diagnostics import Span
 from sightline_datadog.testing.model import Case, MetricSeries
-from sightline_datadog.testing.simulate import run_cases
+from sightline_datadog.testing.simulation import run_cases
 from sightline_synthetics.alerting.monitors import build_monitors
 from sightline_synthetics.alerting.policy import Policy
 from sightline_synthetics.results import Cause

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_synthetics.compiling.compiler import compile_check
-from sightline_synthetics.compiling.model import Compiled, Destination, Fidelity
+from sightline_synthetics.datadog_tests.compiler import compile_check
+from sightline_synthetics.datadog_tests.model import Compiled, Destination, Fidelity
 from sightline_synthetics.results import Cause
-from sightline_synthetics.running import Runner
+from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from sightline_synthetics.telemetry import recording
 from tests.synthetics.compiling.api_runner import make_id, passes

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.checks import check
-from sightline_datadog.directory import read
+from sightline_datadog.document_files import read
 from sightline_datadog.documents import Document, Kind
 from sightline_synthetics.commands.compile import compile_tests
 from tests.synthetics.compiling.kit import read_tests

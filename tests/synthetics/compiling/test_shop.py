@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_synthetics.catalog import load_catalog
-from sightline_synthetics.running import Runner
+from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from sightline_synthetics.telemetry import recording
 from tests.storefront.processes import NAMES, Shop, open_shop

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 import psutil
 
 from sightline_synthetics.catalog import load_catalog
-from sightline_synthetics.running import Runner
+from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from tests.synthetics.journeys import faulty_site as sites
 from tests.synthetics.journeys.faulty_site import CORS, PAGES, RESULTS, answering, delayed

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from sightline_synthetics.catalog import load_catalog
 from sightline_synthetics.checks import NAME
 from sightline_synthetics.directory import Watcher
-from sightline_synthetics.suites.names import name_test
+from sightline_synthetics.suites.collection import name_test
 from tests.synthetics.journeys.conftest import write_files
 
 FILES = {

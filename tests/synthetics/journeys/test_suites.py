@@ -13,9 +13,9 @@ import pytest
 
 from sightline_core import cli
 from sightline_synthetics.catalog import load_catalog
-from sightline_synthetics.journeys.workers import MAX_AGE_S
+from sightline_synthetics.journeys.worker_pool import MAX_AGE_S
 from sightline_synthetics.results import Cause
-from sightline_synthetics.running import Runner
+from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from tests.synthetics.journeys.conftest import write_files
 from tests.synthetics.journeys.faulty_site import answering, once

@@ -6,9 +6,9 @@ import time
 
 import pytest
 
-from sightline_synthetics.journeys.tracing import Origins
+from sightline_synthetics.journeys.trace_headers import Origins
 from sightline_synthetics.results import Cause
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from tests.synthetics.journeys.conftest import TRAFFIC_KEY
 from tests.synthetics.journeys.faulty_site import answering
 
@@ -30,7 +30,7 @@ def test_pages_popups_and_own_requests_are_traced(run, site):
     for path, step in (("/", 0), ("/pixel", 0), ("/search", 1), ("/api/items", 1)):
         (headers,) = site.find_headers(path)
         assert headers["traceparent"].split("-")[1:3] == [result.trace_id, result.steps[step].span_id]
-        assert traffic.verify(headers[traffic.HEADER], TRAFFIC_KEY, time.time()) == "synthetic"
+        assert traffic_tokens.verify(headers[traffic_tokens.HEADER], TRAFFIC_KEY, time.time()) == "synthetic"
 
 
 @pytest.mark.browser

@@ -11,9 +11,9 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.load.baseline import read_baseline
+from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report import as_json
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.tally import Tally
 from sightline_synthetics.load.verdict import Run, Verdict, judge
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ import pytest
 from sightline_core import cli
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_synthetics.load.launch import build_environment
+from sightline_synthetics.load.launcher import build_environment
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.thresholds import Outcome, Thresholds, check_thresholds
 

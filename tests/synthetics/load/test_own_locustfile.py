@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_synthetics.load.report_files import FILES
-from sightline_telemetry import load_runs, traffic
+from sightline_telemetry import load_runs, traffic_tokens
 from tests.synthetics.load.kit import LENIENT, LOCUST, Target
 
 if TYPE_CHECKING:
@@ -116,8 +116,10 @@ def test_plain_locust_has_the_shape_thresholds_and_headers(desk: Desk) -> None:
     assert len({each["user-agent"] for each in sent}) == 2
     assert len({each["traceparent"] for each in sent}) == len({each["idempotency-key"] for each in sent}) == len(sent)
     assert {load_runs.read_run_id(each["baggage"]) for each in sent} == {run.data["run_id"]}
-    assert {traffic.verify(each[traffic.HEADER], "key", time.time()) for each in sent} == {"load"}
-    assert not [each for each in third_party.asked if {"traceparent", "baggage", traffic.HEADER} & set(each.headers)]
+    assert {traffic_tokens.verify(each[traffic_tokens.HEADER], "key", time.time()) for each in sent} == {"load"}
+    assert not [
+        each for each in third_party.asked if {"traceparent", "baggage", traffic_tokens.HEADER} & set(each.headers)
+    ]
 
 
 @pytest.mark.extended

@@ -6,7 +6,7 @@ import math
 
 import pytest
 
-from sightline_synthetics.load.pacing import Pacer
+from sightline_synthetics.load.pacer import Pacer
 from sightline_synthetics.load.shapes import SHAPES, Shape
 
 STEADY = Shape.of("steady", 4, 0)

@@ -12,10 +12,10 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_core.outputs import log
 from sightline_synthetics.load.ledger import Totals
+from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.report import as_json, as_text
 from sightline_synthetics.load.report_files import require_folder, write_reports
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.tally import Tally
 from sightline_synthetics.load.traceparent import Marks
 from sightline_synthetics.load.verdict import Run, Worker, judge
 from sightline_telemetry.load_runs import read_run_id

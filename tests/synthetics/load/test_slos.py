@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.errors import SightlineError
+from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.slos import read_objectives
-from sightline_synthetics.load.tally import Tally
 from sightline_synthetics.load.verdict import Run, Verdict, judge
 
 if TYPE_CHECKING:

@@ -8,8 +8,8 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_synthetics.load.measurements import Tally, Visits
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.tally import Tally, Visits
 from sightline_synthetics.load.thresholds import parse_limit
 from sightline_synthetics.load.verdict import Run, Worker, find_clear_failure, judge
 

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_synthetics.probes.loading import read_probes
-from sightline_synthetics.running import Runner
+from sightline_synthetics.probes.loader import read_probes
+from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from sightline_synthetics.telemetry import recording
 from tests.support.servers.tls import Authority

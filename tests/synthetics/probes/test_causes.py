@@ -19,7 +19,7 @@ import pytest
 
 from sightline_synthetics.probes import resolvers
 from sightline_synthetics.results import Cause, Reason
-from sightline_synthetics.running import Runner
+from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from tests.support.paths import SIGHTLINE
 from tests.synthetics.probes.conftest import read_probe

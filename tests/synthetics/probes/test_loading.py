@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from sightline_core.render import render
+from sightline_core.diagnostic_printer import render
 from sightline_synthetics.catalog import load_catalog
-from sightline_synthetics.probes.loading import load_probes, read_probes
+from sightline_synthetics.probes.loader import load_probes, read_probes
 from tests.support import check_pages
 
 ROOT = Path(__file__).parents[3]

@@ -19,7 +19,7 @@ from sightline_synthetics.probes import resolvers
 from sightline_synthetics.probes.heartbeat import HeartbeatProbe
 from sightline_synthetics.probes.runner import ProbeRunner
 from sightline_synthetics.results import Cause, Reason
-from sightline_synthetics.running import Runner
+from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from tests.support.socket_server import create_tls
 from tests.synthetics.probes.conftest import read_probe

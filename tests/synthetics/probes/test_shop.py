@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from sightline_synthetics.probes.loading import load_probes
-from sightline_synthetics.running import Runner
+from sightline_synthetics.probes.loader import load_probes
+from sightline_synthetics.runner import Runner
 from sightline_synthetics.settings import RunSettings
 from tests.storefront.processes import open_shop
 

@@ -10,9 +10,9 @@ import pytest
 from sightline_core.cli import run
 from sightline_core.errors import SightlineError
 from sightline_synthetics.catalog import load_catalog
-from sightline_synthetics.recording.codegen import find_browser
-from sightline_synthetics.recording.conversion import Conversion, convert_script
-from sightline_synthetics.recording.saving import save_journey
+from sightline_synthetics.recorder.codegen import find_browser
+from sightline_synthetics.recorder.conversion import Conversion, convert_script
+from sightline_synthetics.recorder.journey_file import save_journey
 
 if TYPE_CHECKING:
     from pathlib import Path

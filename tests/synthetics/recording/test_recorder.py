@@ -18,7 +18,7 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.browser import find_executable
-from sightline_synthetics.recording.codegen import check_device, find_browser
+from sightline_synthetics.recorder.codegen import check_device, find_browser
 from tests.support.paths import SIGHTLINE
 from tests.synthetics.probes.servers import closed_port, serve_http
 

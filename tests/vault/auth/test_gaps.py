@@ -11,7 +11,7 @@ import pytest
 from click.testing import CliRunner
 
 from sightline_vault.auth.evidence import Access, Evidence, Login, Mount, Review, Role, Token
-from sightline_vault.auth.explaining import find_gaps, findings
+from sightline_vault.auth.explanation import find_gaps, findings
 from sightline_vault.commands.why import command
 
 if TYPE_CHECKING:

@@ -14,9 +14,9 @@ from hypothesis import strategies as st
 
 from sightline_core.cli import run
 from sightline_vault.auth import claims
+from sightline_vault.auth.collector import review
 from sightline_vault.auth.evidence import Evidence, Login, Mount, Role, Token
-from sightline_vault.auth.explaining import findings, read_evidence, verdict
-from sightline_vault.auth.gathering import review
+from sightline_vault.auth.explanation import findings, read_evidence, verdict
 from sightline_vault.cli import main
 from sightline_vault.client import Secret
 from sightline_vault.model.cluster import Policy

@@ -13,8 +13,8 @@ import pytest
 
 from sightline_core.plan.changes import Action
 from sightline_vault.auth import claims
-from sightline_vault.auth.explaining import findings, verdict
-from sightline_vault.auth.gathering import Question, gather
+from sightline_vault.auth.collector import Question, gather
+from sightline_vault.auth.explanation import findings, verdict
 from sightline_vault.client import Secret, VaultClient
 from sightline_vault.client.kubernetes import login
 from sightline_vault.configuration.apply import apply

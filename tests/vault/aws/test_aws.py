@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_aws.names import identifier
-from sightline_aws.reading import read_needs
+from sightline_aws.reader import read_needs
 from sightline_aws.simulation import Request, Verdict, verdict
 from sightline_vault.aws import needs
 from sightline_vault.render.parts import render_aws

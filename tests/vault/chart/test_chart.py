@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import yaml
 
-from sightline_kube.judging import judge
+from sightline_kube.checker import judge
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_vault.lint import lint
 from sightline_vault.model import Naming

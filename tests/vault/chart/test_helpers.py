@@ -8,7 +8,7 @@ import click
 import pytest
 
 from sightline_vault.cli import main
-from sightline_vault.model.naming import SPEC_FILE, TLS_FOLDER
+from sightline_vault.model.derived_names import SPEC_FILE, TLS_FOLDER
 from sightline_vault.render.values import arguments, audit_shippers
 from tests.vault.chart.clusters import HUB, hub
 

@@ -11,7 +11,7 @@ import yaml
 from click.testing import CliRunner
 
 from sightline_core.errors import SightlineError
-from sightline_core.rendered import Difference, compare, write
+from sightline_core.rendered_folder import Difference, compare, write
 from sightline_vault.cli import main
 from sightline_vault.client.kubernetes import TOKEN_FILE
 from sightline_vault.model import Naming, read_spec
@@ -94,7 +94,7 @@ def test_a_run_that_was_killed_is_finished_by_the_next(tmp_path: Path, monkeypat
         remember(folder, names)  # type: ignore[arg-type]
         raise KeyboardInterrupt
 
-    from sightline_core import rendered as writing
+    from sightline_core import rendered_folder as writing
 
     remember = writing._write_manifest
     monkeypatch.setattr(writing, "_write_manifest", killed)

@@ -15,7 +15,7 @@ from sightline_vault.client.connection import connection
 from sightline_vault.client.health import health
 from sightline_vault.client.kubernetes import login
 from sightline_vault.client.options import open_client
-from sightline_vault.client.wire import Answer
+from sightline_vault.client.transport import Answer
 from tests.vault.client.wires import FakeWire, says, silent
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ import pytest
 
 from sightline_core.http_client import NoAnswerError
 from sightline_vault.client import Connection, Secret
-from sightline_vault.client.wire import HttpWire, Request
+from sightline_vault.client.transport import HttpWire, Request
 from tests.core.http_server import ScriptedServer, refusing
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.http_client import NoAnswerError
-from sightline_vault.client.wire import Answer, Request
+from sightline_vault.client.transport import Answer, Request
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

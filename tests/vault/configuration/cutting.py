@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_vault.client.secret import Secret
-    from sightline_vault.client.wire import Answer, HttpWire, Request
+    from sightline_vault.client.transport import Answer, HttpWire, Request
     from tests.support.servers.vault import VaultNode
 
 

@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 
 from sightline_core.cli import run
 from sightline_vault.configuration.diff import VaultField
+from sightline_vault.configuration.plan_request import PlanRequest
 from sightline_vault.configuration.policy_text import to_text
-from sightline_vault.configuration.request import PlanRequest
 from sightline_vault.model import read_spec
 from sightline_vault.model.paths import find_overlaps
 from sightline_vault.render.parts import render_all

@@ -10,18 +10,18 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from sightline_core.located import load_all
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.printer import PlanPrinter
+from sightline_core.yaml_document import load_all
 from sightline_vault.client import Answer, NoAnswerError, Secret
 from sightline_vault.configuration.apply import apply, steps
 from sightline_vault.configuration.objects import DesiredState
 from sightline_vault.configuration.plan import Change, plan
+from sightline_vault.configuration.plan_file import PlanInputs, find_stale
 from sightline_vault.configuration.policy_text import from_text, to_text
 from sightline_vault.configuration.printer import PLANNED, as_data
 from sightline_vault.configuration.providers import PROVIDERS
-from sightline_vault.configuration.rights import rights
-from sightline_vault.configuration.saved import PlanInputs, find_stale
+from sightline_vault.configuration.required_permissions import rights
 from tests.vault.configuration.canned import HUB, ROLE, Canned, as_wanted, hub, mounted
 
 if TYPE_CHECKING:

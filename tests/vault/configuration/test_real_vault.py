@@ -15,13 +15,13 @@ import yaml
 
 from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client import Secret, VaultClient
-from sightline_vault.client.wire import HttpWire
+from sightline_vault.client.transport import HttpWire
 from sightline_vault.configuration.apply import apply
 from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.plan import plan
 from sightline_vault.configuration.policy_text import to_text
 from sightline_vault.configuration.providers import PROVIDERS
-from sightline_vault.configuration.rights import rights
+from sightline_vault.configuration.required_permissions import rights
 from tests.support.paths import SIGHTLINE
 from tests.vault.configuration.canned import HUB, hub
 from tests.vault.configuration.cutting import CutWire, Killed, killing_proxy, sink

@@ -15,7 +15,7 @@ from click.testing import CliRunner
 from sightline_core.exit_codes import ExitCode
 from sightline_vault.commands.lint import command
 from sightline_vault.lint import Judgement, lint
-from sightline_vault.lint.points import POINTS, State
+from sightline_vault.lint.checklist import POINTS, State
 from sightline_vault.lint.rules import rules
 from tests.support.check_pages import EXAMPLES
 from tests.vault.lint.world import TODAY

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
+from sightline_core.diagnostic_printer import render
 from sightline_core.diagnostics import Severity
-from sightline_core.render import render
-from sightline_core.rendered import write
+from sightline_core.rendered_folder import write
 from sightline_vault.commands.lint import command
 from sightline_vault.lint import lint
 from sightline_vault.model import read_spec

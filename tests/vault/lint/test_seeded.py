@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
-from sightline_core.envelope import dumps
-from sightline_kube.flows.prove import prove
+from sightline_core.json_output import dumps
+from sightline_kube.flows.checker import prove
 from sightline_vault.lint import lint
-from sightline_vault.lint.points import State
+from sightline_vault.lint.checklist import State
 from sightline_vault.lint.rules import rules
 from sightline_vault.model import read_spec, read_spec_file
 from sightline_vault.network import declaration

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import pytest
 
-from sightline_core.envelope import dumps
-from sightline_kube.flows.prove import Proof, prove
+from sightline_core.json_output import dumps
+from sightline_kube.flows.checker import Proof, prove
 from sightline_vault.model import Naming, VaultClusterSpec, read_spec, read_spec_file
 from sightline_vault.model.cluster import AuditDevice
 from sightline_vault.network import declaration, network_policies

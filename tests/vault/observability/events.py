@@ -17,9 +17,9 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from sightline_vault.model.naming import Naming
-from sightline_vault.model.reading import read_spec, read_spec_file
-from sightline_vault.observability.audit.scrub import Scrubber
+from sightline_vault.model.derived_names import Naming
+from sightline_vault.model.reader import read_spec, read_spec_file
+from sightline_vault.observability.audit.scrubber import Scrubber
 from sightline_vault.observability.audit.vocabulary import vocabulary
 from sightline_vault.observability.logs import RULES
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from sightline_vault.client.health import Health
-from sightline_vault.observability.collect import Collector, parse_samples
+from sightline_vault.observability.collector import Collector, parse_samples
 from sightline_vault.observability.metric_map import metrics
 from sightline_vault.observability.server_status import ServerStatus
 

@@ -12,11 +12,11 @@ import pytest
 
 from sightline_dashboards import checks as board_checks
 from sightline_datadog.checks import check
-from sightline_datadog.directory import read, write
+from sightline_datadog.document_files import read, write
 from sightline_datadog.references import check_references
 from sightline_datadog.testing.report import run_files
-from sightline_slo.compile import compile_specs
-from sightline_vault.model.naming import Naming
+from sightline_slo.compiler import compile_specs
+from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability import monitors, slos
 from sightline_vault.observability.agent import helm_values, operator_patch, pod_annotations, token_agent
 from sightline_vault.observability.logs import RULES, pipeline

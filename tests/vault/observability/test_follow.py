@@ -10,8 +10,10 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_vault.dogstatsd import Dogstatsd
-from sightline_vault.observability.audit import follow, rotate, ship
-from sightline_vault.observability.audit.follow import Follower
+from sightline_vault.observability.audit import follower as follow
+from sightline_vault.observability.audit import rotation
+from sightline_vault.observability.audit import shipper as ship
+from sightline_vault.observability.audit.follower import Follower
 from sightline_vault.observability.audit.sinks import Intake, Lines
 from tests.vault.observability.events import scrubber
 
@@ -91,7 +93,7 @@ def test_a_renamed_log_is_read_to_its_end_before_the_new_one(log: Path, follower
     log.write_text(numbered(6, 8))
     assert read_all(reading) == expected(5, 8)
     assert reading.read_wholly() == [aside]
-    assert rotate.prune(reading.read_wholly(), keep=0) == [aside]
+    assert rotation.prune(reading.read_wholly(), keep=0) == [aside]
     assert reading.behind() == 0
 
 
@@ -200,12 +202,12 @@ def test_records_go_as_lines_and_as_bodies_that_the_intake_takes(tmp_path: Path)
 def test_rotation_renames_a_large_log_and_wants_a_server(log: Path) -> None:
     """Without a server that opens a new one, it is an error."""
     log.write_text("x" * 100)
-    assert rotate.rotate(log, 100, "t") is None
-    assert rotate.rotate(log, 99, "t") == log.with_name("audit.log.t")
-    assert rotate.rotate(log, 99, "t") is None
+    assert rotation.rotate(log, 100, "t") is None
+    assert rotation.rotate(log, 99, "t") == log.with_name("audit.log.t")
+    assert rotation.rotate(log, 99, "t") is None
     # It is told again, until there is a new log.
-    assert rotate.needs_reopen(log)
+    assert rotation.needs_reopen(log)
     log.touch()
-    assert not rotate.needs_reopen(log)
+    assert not rotation.needs_reopen(log)
     with pytest.raises(SightlineError, match="no Vault process found"):
-        rotate.reopen([])
+        rotation.reopen([])

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any, Self
 
 import pytest
 
-from sightline_vault.observability.audit import rotate
-from sightline_vault.observability.audit.follow import Follower
-from sightline_vault.observability.audit.ship import DENIED, count_events
+from sightline_vault.observability.audit import rotation
+from sightline_vault.observability.audit.follower import Follower
+from sightline_vault.observability.audit.shipper import DENIED, count_events
 from tests.support.servers.fixtures import require
 from tests.vault.observability.events import CANARY, apply_rules, hub, scrubber, secrets
 
@@ -180,8 +180,8 @@ def test_rotation_under_load_loses_no_event_and_repeats_none(cluster: VaultClust
     with Clients(node, cluster.root) as clients:
         for turn in range(6):
             time.sleep(0.3)
-            assert rotate.rotate(log, 0, f"{turn}") is not None
-            rotate.reopen([node.server.pid])
+            assert rotation.rotate(log, 0, f"{turn}") is not None
+            rotation.reopen([node.server.pid])
             until = time.monotonic() + 10
             while not log.exists() and time.monotonic() < until:
                 shipped += drained(follower)

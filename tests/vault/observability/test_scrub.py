@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from sightline_vault.observability.audit.ship import DENIED, EVENTS, RAW, count_events
+from sightline_vault.observability.audit.shipper import DENIED, EVENTS, RAW, count_events
 from sightline_vault.observability.logs import RULES
 from tests.vault.observability.events import CANARY, apply_rules, events, planted, scrubber, secrets
 

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from sightline_vault.seal.failures import Failure
+from sightline_vault.seal.kms_errors import Failure
 from sightline_vault.seal.probe import KmsClient, probe
 from tests.support.servers.kms_faults import Fault, faulty_kms
 from tests.support.servers.moto import CREDENTIALS

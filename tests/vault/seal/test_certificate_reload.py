@@ -13,8 +13,15 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_vault.dogstatsd import Dogstatsd
-from sightline_vault.seal.certificate_reload import Action, Reloader, decide
-from sightline_vault.seal.certificates import CertificateStatus, check_certificate, read_pair, read_served
+from sightline_vault.seal.certificate_reload import (
+    Action,
+    CertificateStatus,
+    Reloader,
+    check_certificate,
+    decide,
+    read_pair,
+    read_served,
+)
 from sightline_vault.seal.processes import find_servers, send_sighup
 from tests.support.mock_server import MockServer
 from tests.support.servers.tls import Authority

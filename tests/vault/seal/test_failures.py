@@ -12,7 +12,7 @@ from botocore.exceptions import (  # type: ignore[import-untyped]  # botocore sh
     ReadTimeoutError,
 )
 
-from sightline_vault.seal.failures import Failure, classify, describe
+from sightline_vault.seal.kms_errors import Failure, classify, describe
 
 KEY = "arn:aws:kms:eu-central-1:123456789012:key/1"
 

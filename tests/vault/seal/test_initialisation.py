@@ -11,10 +11,10 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_vault.client import Connection, NoAnswerError, VaultClient
-from sightline_vault.client.wire import Answer, Request
-from sightline_vault.seal import record as records
+from sightline_vault.client.transport import Answer, Request
+from sightline_vault.seal import init_record as records
 from sightline_vault.seal.initialisation import Initialisation
-from sightline_vault.seal.operators import Key, read_key
+from sightline_vault.seal.operator_keys import Key, read_key
 from tests.vault.client.wires import FakeWire, silent
 from tests.vault.seal.people import person
 

@@ -10,9 +10,9 @@ import yaml
 from pysequoia.packet import PacketPile
 
 from sightline_core.diagnostics import Severity
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
 from sightline_vault.model.cluster import Operator
-from sightline_vault.seal.operators import EXAMPLE, SHARED, UNUSABLE, Key, read_keys
+from sightline_vault.seal.operator_keys import EXAMPLE, SHARED, UNUSABLE, Key, read_keys
 from tests.vault.seal.people import person
 
 NOW = dt.datetime.now(dt.UTC)

@@ -9,7 +9,7 @@ import pytest
 from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.model import Naming
 from sightline_vault.observability.monitors import documents
-from sightline_vault.seal.failures import Failure
+from sightline_vault.seal.kms_errors import Failure
 from sightline_vault.seal.probe import CONNECT_S, OK, READ_S, Outcome, Prober, send
 from tests.vault.chart.clusters import hub
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
 
-    from sightline_local.evaluator.message import Notification
+    from sightline_local.evaluator.webhook_payload import Notification
 
 pytest.importorskip("starlette", reason="the extra `local` is not in this environment")
 

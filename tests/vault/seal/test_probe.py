@@ -11,7 +11,7 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_vault.dogstatsd import Dogstatsd
-from sightline_vault.seal.failures import Failure
+from sightline_vault.seal.kms_errors import Failure
 from sightline_vault.seal.probe import Outcome, Prober, format_log, probe, send
 
 if TYPE_CHECKING:

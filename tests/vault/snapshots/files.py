@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from sightline_vault.snapshots.sealed import KmsDecryptError
+from sightline_vault.snapshots.sealed_data import KmsDecryptError
 from sightline_vault.snapshots.structure import MEMBERS, META, SEALED, STATE, SUMS
 
 if TYPE_CHECKING:

@@ -10,9 +10,9 @@ import pytest
 from sightline_signing import intoto
 from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.observability.metric_map import DRILL_AGE, DRILL_FAILED, DRILL_PASSED, DRILL_SECONDS
-from sightline_vault.snapshots import recovery, reporting
+from sightline_vault.snapshots import recovery_key, reports
 from sightline_vault.snapshots.drill import Outcome, Restored, judged, late
-from sightline_vault.snapshots.faults import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError
+from sightline_vault.snapshots.errors import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError
 from sightline_vault.snapshots.manifest import Canary, Manifest
 from tests.vault.configuration.canned import hub
 from tests.vault.snapshots.files import FakeKms, field, seal, state, varint
@@ -89,13 +89,13 @@ def test_the_objectives_are_the_models() -> None:
 def test_the_report_is_signed_and_told(ok: bool) -> None:  # noqa: FBT001 - a parameter of the test
     """The statement is about the snapshot's file; counts, times and an event go to Datadog."""
     key, heard, went = signer(), Heard(), outcome(ok=ok)
-    signed = reporting.sign(went, [key])
+    signed = reports.sign(went, [key])
     statement = intoto.verified(
-        signed, [key.verifier()], predicate_type=reporting.PREDICATE, where="here", digest=MANIFEST.sha256
+        signed, [key.verifier()], predicate_type=reports.PREDICATE, where="here", digest=MANIFEST.sha256
     )
     assert statement.predicate["ok"] is ok
-    assert json.loads(json.dumps(statement.predicate)) == reporting.plain(went)
-    reporting.report_drill(went, signed, heard)
+    assert json.loads(json.dumps(statement.predicate)) == reports.plain(went)
+    reports.report_drill(went, signed, heard)
     counted = DRILL_PASSED if ok else DRILL_FAILED
     assert heard.metrics == {counted: 1, DRILL_AGE: 300, DRILL_SECONDS: 8.5}
     assert heard.events[0][2] == ("success" if ok else "error")
@@ -106,13 +106,13 @@ def test_the_report_is_signed_and_told(ok: bool) -> None:  # noqa: FBT001 - a pa
 def test_the_recovery_key_is_found_in_the_state_and_opened_by_kms(size: int) -> None:
     """Wherever the pieces break; a state without it, or no state at all, says so."""
     kms = FakeKms()
-    entry = field(1, recovery.ENTRY) + field(2, seal(b"k" * 32, kms))
+    entry = field(1, recovery_key.ENTRY) + field(2, seal(b"k" * 32, kms))
     content = state(1, 300) + varint(len(entry)) + entry + state(2)
-    found = recovery.RecoveryKey()
+    found = recovery_key.RecoveryKey()
     found.find(content[at : at + size] for at in range(0, len(content), size))
     assert found.open(kms) == b"k" * 32
     for other in (state(1), b"\xff" * 40, b""):
-        missing = recovery.RecoveryKey()
+        missing = recovery_key.RecoveryKey()
         missing.find(iter([other]))
         with pytest.raises(SnapshotError, match="no recovery key"):
             missing.open(kms)
@@ -120,5 +120,5 @@ def test_the_recovery_key_is_found_in_the_state_and_opened_by_kms(size: int) -> 
 
 def test_shares_are_points_of_a_constant_polynomial() -> None:
     """One is the key itself; several are the key at different points, as Vault's own shares have their point last."""
-    assert recovery.shares(b"ab", 1) == ["6162"]
-    assert recovery.shares(b"ab", 3) == ["616201", "616202", "616203"]
+    assert recovery_key.shares(b"ab", 1) == ["6162"]
+    assert recovery_key.shares(b"ab", 3) == ["616201", "616202", "616203"]

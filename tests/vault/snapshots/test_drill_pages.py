@@ -13,7 +13,7 @@ import pytest
 from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.model import Naming
 from sightline_vault.observability.monitors import documents
-from sightline_vault.snapshots import reporting
+from sightline_vault.snapshots import reports
 from tests.support.paths import SIGHTLINE
 from tests.vault.snapshots.makes import signer
 from tests.vault.snapshots.test_drill import SPEC, outcome
@@ -48,7 +48,7 @@ def test_a_poisoned_snapshot_pages_and_a_good_one_does_not(tmp_path: Path) -> No
 
         def state_after(*, ok: bool, wanted: str) -> str:
             went = outcome(ok=ok)
-            reporting.report_drill(went, reporting.sign(went, [signer()]), sender)
+            reports.report_drill(went, reports.sign(went, [signer()]), sender)
             found = ""
             for _ in range(12 if ok else 80):
                 time.sleep(0.25)

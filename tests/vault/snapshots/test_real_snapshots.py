@@ -28,11 +28,11 @@ from sightline_vault.snapshots import manifest as manifests
 from sightline_vault.snapshots import temporary_server
 from sightline_vault.snapshots.aws import AwsKms
 from sightline_vault.snapshots.catalogue import entries, key_of, upload_snapshot
-from sightline_vault.snapshots.checking import check
 from sightline_vault.snapshots.s3 import PART, S3Store
 from sightline_vault.snapshots.source import VaultSource
 from sightline_vault.snapshots.store import LockedError, ObjectExistsError
 from sightline_vault.snapshots.take import Job, take
+from sightline_vault.snapshots.verification import check
 from tests.support.paths import SIGHTLINE
 from tests.support.servers.fixtures import require
 from tests.vault.snapshots.changing import Changing

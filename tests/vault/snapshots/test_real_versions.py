@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_core.cli import run
-from sightline_vault.snapshots.recovery import decode_token
+from sightline_vault.snapshots.recovery_key import decode_token
 from sightline_vault.testing import KmsSeal, by_model
 from tests.support.servers.fixtures import require
 from tests.support.servers.program import need

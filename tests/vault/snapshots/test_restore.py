@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_vault.snapshots.faults import OTHER_CLUSTER
+from sightline_vault.snapshots.errors import OTHER_CLUSTER
 from sightline_vault.snapshots.restore import Plan, Waiting, describe, plan, refusals, restore
 from sightline_vault.snapshots.source import ServerStatus
 from tests.vault.snapshots.makes import manifest_of

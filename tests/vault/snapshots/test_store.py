@@ -11,7 +11,7 @@ import pytest
 
 from sightline_vault.snapshots import manifest as manifests
 from sightline_vault.snapshots.catalogue import Entry, entries, find_entry, find_expired, newest, prune, upload_snapshot
-from sightline_vault.snapshots.faults import MANIFEST_MISMATCH, UNTRUSTED_MANIFEST, SnapshotError
+from sightline_vault.snapshots.errors import MANIFEST_MISMATCH, UNTRUSTED_MANIFEST, SnapshotError
 from sightline_vault.snapshots.manifest import SUFFIX, Canary
 from tests.vault.snapshots.files import FakeKms, snapshot
 from tests.vault.snapshots.makes import NOW, Killed, MemoryStore, manifest_of, signer

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from sightline_vault.snapshots.archive import Member, read_members
-from sightline_vault.snapshots.checking import check
-from sightline_vault.snapshots.faults import CORRUPT, MANIFEST_MISMATCH, SEALED_CHECKSUM
+from sightline_vault.snapshots.errors import CORRUPT, MANIFEST_MISMATCH, SEALED_CHECKSUM
 from sightline_vault.snapshots.structure import META, SEALED, STATE, SUMS, read
+from sightline_vault.snapshots.verification import check
 from tests.vault.snapshots.files import (
     ARN,
     FakeKms,

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import Annotated
 
-from sightline_core.envelope import dumps
+from sightline_core.json_output import dumps
 from sightline_core.spec import Pattern, spec_class
 
 VERSION = "sightline/aws-needs/v1"

@@ -12,10 +12,10 @@ import click
 
 from sightline_core.commands import COMMANDS, LazyGroup
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import DISTRIBUTION, extra_of, missing_extra
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 
 if TYPE_CHECKING:

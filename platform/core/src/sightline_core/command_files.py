@@ -13,7 +13,7 @@ from typing import ClassVar
 
 import click
 
-from sightline_core.suggest import did_you_mean
+from sightline_core.suggestions import did_you_mean
 
 
 class FileCommands(click.Group):

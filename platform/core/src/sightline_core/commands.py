@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import click
 
-from sightline_core.suggest import did_you_mean
+from sightline_core.suggestions import did_you_mean
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -69,7 +69,7 @@ SECTIONS = {
 }
 """The groups of the help."""
 
-FIND_DECLARED = Command("sightline_project.declared:find_declared", "Compile all parts of a project name.")
+FIND_DECLARED = Command("sightline_project.declared_documents:find_declared", "Compile all parts of a project name.")
 """For the `push` of one area, which cannot import the others."""
 
 

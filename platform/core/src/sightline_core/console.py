@@ -10,8 +10,8 @@ import os
 import sys
 from typing import TYPE_CHECKING, TextIO
 
+from sightline_core.diagnostic_printer import render, summary
 from sightline_core.outputs import log
-from sightline_core.render import render, summary
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -1,6 +1,6 @@
 """Keeps released modules importable by their old names, which `moved_modules.txt` lists.
 
-Every package imports `sightline_core`, which installs the finder. It comes after Python's own finders, so it only
+Their packages import `sightline_core`, which installs the finder. It comes after the finders of Python, so it only
 sees imports that would fail otherwise.
 """
 

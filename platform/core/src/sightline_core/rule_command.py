@@ -19,8 +19,8 @@ def main(codes: tuple[str, ...], *, every: bool, as_json: bool) -> int:
 
     from sightline_core.codes import find
     from sightline_core.diagnostics import page
-    from sightline_core.envelope import dumps, envelope
-    from sightline_core.suggest import did_you_mean
+    from sightline_core.json_output import dumps, envelope
+    from sightline_core.suggestions import did_you_mean
 
     if not codes and not every:
         raise click.UsageError("missing argument CODE, or --all")

@@ -10,12 +10,12 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.sync.answers import extract, require_available
+from sightline_datadog.sync.responses import extract, require_available
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from sightline_datadog.wire import Transport
+    from sightline_datadog.transport_protocol import Transport
 
 PATH = "/api/v2/dora/deployment"
 MOST_TAGS = 100

@@ -13,8 +13,8 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.diagnostics import Span
-    from sightline_core.located import Path
-    from sightline_datadog.places import Places
+    from sightline_core.yaml_document import Path
+    from sightline_datadog.json_positions import Places
 
 
 class Kind(StrEnum):

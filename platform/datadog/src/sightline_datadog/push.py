@@ -9,12 +9,12 @@ from sightline_core.diagnostics import has_errors
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
 from sightline_core.outputs.markdown import code
-from sightline_core.plan.confirm import confirm
-from sightline_core.plan.saved import save
-from sightline_datadog.applying import apply_plan, connect, needs_confirmation
+from sightline_core.plan.confirmation import confirm
+from sightline_core.plan.plan_file import save
+from sightline_datadog.apply_commands import apply_plan, connect, needs_confirmation
 from sightline_datadog.clock import utc_now
 from sightline_datadog.options import ALL
-from sightline_datadog.planning import (
+from sightline_datadog.planner import (
     build_offline_plan,
     build_plan,
     find_refusal,
@@ -22,9 +22,9 @@ from sightline_datadog.planning import (
     report_plan,
     validate_plan,
 )
-from sightline_datadog.reporting.about import DRIFT, PLAN
-from sightline_datadog.reporting.forms import describe_report, print_report, reporting_errors
-from sightline_datadog.sync import planfile
+from sightline_datadog.reports.formats import describe_report, print_report, reporting_errors
+from sightline_datadog.reports.titles import DRIFT, PLAN
+from sightline_datadog.sync import plan_file
 from sightline_datadog.sync.printer import PLANNED
 
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
     from sightline_core.console import Console
     from sightline_datadog.push_request import PushRequest
-    from sightline_datadog.reporting.about import Wording
+    from sightline_datadog.reports.titles import Wording
     from sightline_datadog.session import Session
     from sightline_datadog.sync.plan import Plan
 
@@ -134,6 +134,6 @@ def _save(planned: Plan, session: Session, path: Path, console: Console) -> None
     if planned.blocked:
         console.error(f"plan not saved to {path}: fix the problems above first")
         return
-    saved = planfile.Saved(planned, session.target.host, utc_now().isoformat(timespec="seconds"))
-    save(path, planfile.to_text(saved), help="use a file in a writable directory")
+    saved = plan_file.Saved(planned, session.target.host, utc_now().isoformat(timespec="seconds"))
+    save(path, plan_file.to_text(saved), help="use a file in a writable directory")
     console.note(f"saved to {path}; apply it with `{shell.command('sightline', 'datadog', 'apply', path)}`")

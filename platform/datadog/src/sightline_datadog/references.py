@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.documents import Document, Kind
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
 
 
 Address = tuple[Kind, str]

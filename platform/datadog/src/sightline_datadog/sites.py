@@ -9,7 +9,7 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import without_credentials
 from sightline_core.loopback import is_loopback
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 
 SITES = (
     "datadoghq.com",

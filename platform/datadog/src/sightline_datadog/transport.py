@@ -12,11 +12,11 @@ import urllib3
 from datadog_api_client import ApiClient, Configuration
 from datadog_api_client.exceptions import ApiException
 
-from sightline_core.http_client.answers import NoAnswerError
+from sightline_core.http_client.responses import NoAnswerError
 from sightline_core.http_client.retry_policy import IDEMPOTENT, RetryPolicy
 from sightline_core.renamed_arguments import renamed_arguments
-from sightline_datadog.budget import Budget
-from sightline_datadog.wire import Answer, Transport
+from sightline_datadog.rate_limits import Budget
+from sightline_datadog.transport_protocol import Answer, Transport
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -11,18 +11,17 @@ from typing import TYPE_CHECKING, cast
 import click
 
 from sightline_core.console import Console
-from sightline_core.duration_option import DurationOption
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.number_option import FiniteRange
-from sightline_demo import launch, reopening, runner, summary
+from sightline_core.json_output import dumps, envelope
+from sightline_core.option_types import DurationOption, FiniteRange
+from sightline_demo import launcher, runner, summary
 from sightline_demo.folder import create_run_folder
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_demo.options import QUICK_WARM_UP_S, WARM_UP_S, Mode, Options
 
 if TYPE_CHECKING:
-    from sightline_demo.outcome import Outcome
+    from sightline_demo.step_result import Outcome
 
 
 @click.command()
@@ -67,7 +66,7 @@ def main(
     Exit code 0 if every step passed, 1 if one failed, 2 on errors, 130 if interrupted.
     """
     console = Console.detect()
-    launch.require_packages("`sightline demo`")
+    launcher.require_packages("`sightline demo`")
     where = create_run_folder(folder, time.strftime("%Y%m%d-%H%M%S"))
     if warm_up is None:
         warm_up = QUICK_WARM_UP_S if quick else WARM_UP_S
@@ -89,10 +88,10 @@ def main(
     try:
         with contextlib.ExitStack() as ending:
             after_stop = ending.enter_context(contextlib.ExitStack())
-            context = ending.enter_context(launch.open_run(options, console, interrupt))
+            context = ending.enter_context(launcher.open_run(options, console, interrupt))
             console.note(f"data and logs are in {where}")
-            context.facts["reopen"] = reopening.format_reopen_command(context)
-            after_stop.callback(reopening.print_reopen_hint, context)
+            context.facts["reopen"] = summary.format_reopen_command(context)
+            after_stop.callback(summary.print_reopen_hint, context)
             outcomes = runner.run_steps(context)
             if not (options.stay or as_json):
                 after_stop.pop_all()  # the summary has the hint

@@ -6,14 +6,14 @@ import os
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sightline_demo import shopping
-from sightline_demo.steps import s1_start, s2_push, s3_shop, s4_journey, s5_fault, s6_sum_up
+from sightline_demo import traffic
+from sightline_demo.steps import s1_start, s2_push, s3_shop, s4_journey, s5_fault, s6_summary
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_demo.context import RunContext
-    from sightline_demo.outcome import Outcome
+    from sightline_demo.step_result import Outcome
 
 HEARTBEAT_S = 30.0
 
@@ -42,11 +42,11 @@ def run_steps(context: RunContext) -> list[Outcome]:
             break
     else:
         _continue_traffic(context)
-    context.console.step(f"6. {s6_sum_up.TITLE}")
-    rows = s6_sum_up.measure_memory(context, os.getpid())
+    context.console.step(f"6. {s6_summary.TITLE}")
+    rows = s6_summary.measure_memory(context, os.getpid())
     if context.load is not None:
-        context.facts["bought"] = shopping.totals(context)
-    outcomes.append(_timed(context, lambda given: s6_sum_up.run(given, tuple(outcomes), rows)))
+        context.facts["bought"] = traffic.totals(context)
+    outcomes.append(_timed(context, lambda given: s6_summary.run(given, tuple(outcomes), rows)))
     return outcomes
 
 

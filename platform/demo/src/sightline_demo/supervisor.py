@@ -15,7 +15,7 @@ from typing import IO, TYPE_CHECKING, Self
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs import shell
-from sightline_demo import guardian
+from sightline_demo import orphan_cleanup
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -84,7 +84,7 @@ class Supervisor:
     def __enter__(self) -> Self:
         """Start the guardian, which ends all processes if the demo is killed."""
         self._guardian = subprocess.Popen(  # noqa: S603 - fixed arguments
-            [sys.executable, "-I", "-S", guardian.__file__, self.run_id],
+            [sys.executable, "-I", "-S", orphan_cleanup.__file__, self.run_id],
             stdin=subprocess.PIPE,
             text=True,
             start_new_session=True,
@@ -210,7 +210,7 @@ class Supervisor:
         while self._running:
             self.stop(self._running[-1])
         ours = {os.getpid(), self.guardian_pid}
-        for pid in guardian.find_run_processes(self.run_id):
+        for pid in orphan_cleanup.find_run_processes(self.run_id):
             if pid not in ours:
                 with contextlib.suppress(ProcessLookupError, PermissionError):
                     os.kill(pid, signal.SIGKILL)
@@ -242,11 +242,11 @@ class Supervisor:
 def end_group(process: subprocess.Popen[bytes], *, grace_s: float) -> int:
     """End a process and its group by SIGTERM, then SIGKILL; return the exit code of the process."""
     if process.poll() is None:
-        guardian.signal_groups({process.pid}, signal.SIGTERM)
+        orphan_cleanup.signal_groups({process.pid}, signal.SIGTERM)
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.wait(grace_s)
     # Even if the process has ended: its children may still run.
-    guardian.signal_groups({process.pid}, signal.SIGKILL)
+    orphan_cleanup.signal_groups({process.pid}, signal.SIGKILL)
     return process.wait()
 
 

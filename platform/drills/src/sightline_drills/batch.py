@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
+from sightline_core.quantities import count_of
 from sightline_datadog import settings
-from sightline_demo import launch, ports
+from sightline_demo import launcher, ports
 from sightline_demo.interrupt import DemoInterruptedError
 from sightline_drills.codes import INVALID
 from sightline_drills.monitors import select_monitors
 from sightline_drills.report import describe_duration
 from sightline_drills.runner import Runner
-from sightline_drills.shop import control
+from sightline_drills.shop import faults
 from sightline_drills.verdicts import Result
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ class Batch:
 
     def check_actions(self, *, shop: bool) -> None:
         """Add a finding to the spec for each action that cannot work."""
-        added = control.list_variables(ports.Ports(ports.DEFAULTS, ()), "token") if shop else {}
+        added = faults.list_variables(ports.Ports(ports.DEFAULTS, ()), "token") if shop else {}
         actions = replace(self.actions, variables={**self.actions.variables, **added})
         for action in (action for drill in self.drills for action in (*drill.start_actions, *drill.stop_actions)):
             if action.shop and not shop:
@@ -55,7 +55,7 @@ class Batch:
             try:
                 actions.check(action)
                 if action.shop:
-                    control.parse(action.shop)
+                    faults.parse(action.shop)
             except SightlineError as error:
                 self.spec.report(INVALID, error.message, self.spec.span(action), help=error.help)
 
@@ -65,7 +65,7 @@ class Batch:
         Raises:
             SightlineError: the monitors cannot be listed, or nobody can confirm.
         """
-        from sightline_drills.source import MonitorSource
+        from sightline_drills.monitor_source import MonitorSource
 
         target = settings.resolve(self.actions.environ)
         self.console.note(f"monitors: {target.host}")
@@ -92,8 +92,8 @@ class Batch:
         Raises:
             SightlineError: the extra `demo` is missing, or nobody can confirm.
         """
-        launch.require_packages("a drill on the sample shop")
-        from sightline_drills.shop.launch import run_drill
+        launcher.require_packages("a drill on the sample shop")
+        from sightline_drills.shop.launcher import run_drill
 
         self._confirm({}, "Each runs for some minutes, on a sample shop of its own on this machine.")
         return self._run_all(

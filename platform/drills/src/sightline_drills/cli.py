@@ -9,25 +9,25 @@ from typing import TYPE_CHECKING, Any
 import click
 from click.core import ParameterSource
 
-from sightline_core.atomic import write_text
+from sightline_core.atomic_files import write_text
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
-from sightline_core.duration_option import DurationOption
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
 from sightline_core.formats import emit, junit
 from sightline_core.formats.report import Report
+from sightline_core.option_types import DurationOption
 from sightline_core.outputs.tables import format_table
 from sightline_core.project.discovery import find_project
 from sightline_core.shop import shop_path
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_demo.interrupt import Interrupt
 from sightline_drills.actions import ActionRunner
 from sightline_drills.batch import Batch
-from sightline_drills.reading import read_drills
 from sightline_drills.report import build_report, describe_duration, format_results
 from sightline_drills.shop.options import SHOP_DRILLS, ShopOptions
+from sightline_drills.spec import read_drills
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

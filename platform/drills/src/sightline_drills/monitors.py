@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.message_handles import handles
-from sightline_datadog.naming import normalize_tag
+from sightline_datadog.names import normalize_tag
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence

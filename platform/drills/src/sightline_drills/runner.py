@@ -16,8 +16,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_drills.actions import ActionRunner
+    from sightline_drills.monitor_source import MonitorSource
     from sightline_drills.monitors import Selection
-    from sightline_drills.source import MonitorSource
     from sightline_drills.spec import Action, Drill
     from sightline_drills.verdicts import States
 

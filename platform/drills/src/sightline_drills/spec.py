@@ -1,4 +1,7 @@
-"""The fields of `version: sightline/drills/v1`."""
+"""The fields of `version: sightline/drills/v1`.
+
+@@Reads the text of a file of drills.
+"""
 
 from __future__ import annotations
 
@@ -6,11 +9,19 @@ import re
 import shlex
 from collections.abc import Mapping
 from dataclasses import field
-from typing import Annotated, Any, ClassVar, Literal
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
 
+from sightline_core.diagnostics import has_errors, ordered
 from sightline_core.durations import Form, parse_seconds
-from sightline_core.spec import Doc, Named, Parsed, ParseError, Pattern, Range, spec_class
+from sightline_core.spec import Codes, Doc, Named, Parsed, ParseError, Pattern, Range, read_spec_text, spec_class
 from sightline_core.variables import VARIABLE
+from sightline_drills.codes import INVALID
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_core.spec import Spec
 
 VERSION = "sightline/drills/v1"
 MAX_DURATION_S = 86_400
@@ -133,3 +144,29 @@ class DrillFile:
     drills: Annotated[tuple[Drill, ...], Range(least=1)]
     monitor_tags: Annotated[tuple[Text, ...], Doc("Only monitors with all these tags count.")] = ()
     vars: Annotated[Mapping[str, str], Doc("Values of ${name} in actions.")] = field(default_factory=dict)
+
+
+def read_drills(text: str, file: str) -> tuple[Spec[DrillFile] | None, list[Diagnostic]]:
+    """Return the drills, None if they have errors, and the findings."""
+    spec, findings = read_spec_text(DrillFile, text, file, Codes(INVALID), version=VERSION)
+    if spec is not None:
+        names = set()
+        for drill in spec.value.drills:
+            span = spec.span(drill, "name")
+            if drill.name in names:
+                spec.report(INVALID, f"duplicate drill `{drill.name}`", span, help="rename one of them")
+            names.add(drill.name)
+            for name, why in _list_missing_fields(drill):
+                spec.report(INVALID, f"missing field `{name}`", span, help=why)
+    return None if has_errors(findings) else spec, ordered(findings)
+
+
+def _list_missing_fields(drill: Drill) -> Iterator[tuple[str, str]]:
+    if not drill.start and (drill.stop or drill.fires):
+        yield "start", "add the command or request that starts the fault"
+    if drill.start and not drill.stop:
+        yield "stop", "add the command or request that ends the fault"
+    if drill.start and not drill.service:
+        yield "service", "name the service at fault"
+    if not drill.longest_s:
+        yield "for", "without `fires`, say how long the monitors must stay quiet, such as `for: 10m`"

@@ -9,11 +9,11 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from sightline_eks.access import stage as access
+from sightline_eks.access import component as access
 from sightline_eks.components import declared_parts, merge_values
-from sightline_eks.gitops import stage as gitops
-from sightline_eks.network import stage as network
-from sightline_eks.vault import stage as vault
+from sightline_eks.gitops import components as gitops
+from sightline_eks.network import components as network
+from sightline_eks.vault import component as vault
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -1,31 +1,40 @@
-"""The command `sightline investigate`."""
+"""The command `sightline investigate`.
+
+@@Parses the times of `--from` and `--to`.
+"""
 
 from __future__ import annotations
 
 import os
+import re
 import time
 from dataclasses import asdict
+from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
+from sightline_core.durations import Form, parse_duration
 from sightline_core.exit_codes import ExitCode
 from sightline_core.http_client import without_credentials
+from sightline_core.json_output import dumps, envelope
 from sightline_core.loopback import is_loopback
 from sightline_datadog import settings
 from sightline_investigation.model import Question
 from sightline_investigation.output.markdown import format_markdown
 from sightline_investigation.output.text import format_text
-from sightline_investigation.times import parse_time
 
 if TYPE_CHECKING:
     from sightline_investigation.model import Report
 
 _FILES = click.Path(exists=True, path_type=Path)
 _SOURCES = {"files": "files in", "local": "local backend at", "datadog": "Datadog's API at"}
+
+_AGO = Form("wdhms", r"[0-9]{1,9}(?:\.[0-9]{1,9})?", several=True)
+_UNIX = re.compile(r"[0-9]{9,13}(?:\.[0-9]{1,9})?")
+_LATEST_MS = 2**32 * 1000
 
 
 @click.command("investigate")
@@ -122,3 +131,28 @@ def _ask_server(
 
     address = without_credentials(address)
     return "local", address, local.investigate(question, monitor=monitor, slo=slo, address=address)
+
+
+def parse_time(text: str, now_ms: int) -> int:
+    """Return Unix milliseconds, from ISO 8601, Unix seconds or milliseconds, `now`, or a time ago such as `15m`.
+
+    Raises:
+        ValueError: with the reason. A time without a zone is refused, since a guess would examine the wrong hours.
+    """
+    text = text.strip().lower()
+    ago = 0 if text == "now" else parse_duration(re.sub("^(?:now)?-| ago$", "", text), _AGO)
+    if ago is not None:
+        found = now_ms - round(ago * 1000)
+    elif _UNIX.fullmatch(text):
+        found = round(float(text) * (1000 if float(text) < 1e11 else 1))
+    else:
+        try:
+            moment = datetime.fromisoformat(text.upper().replace(" UTC", "Z"))
+        except ValueError:
+            raise ValueError("not a time") from None
+        if moment.tzinfo is None:
+            raise ValueError("the time zone is missing")
+        found = round(moment.timestamp() * 1000)
+    if not 0 < found < _LATEST_MS:
+        raise ValueError("not between 1970 and 2106")
+    return found

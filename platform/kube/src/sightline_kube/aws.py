@@ -2,8 +2,9 @@
 
 import sys
 
-from sightline_aws import iam, needs, reading
+from sightline_aws import iam, needs
+from sightline_aws import reader as reading
 
 __all__ = ["iam", "needs", "reading"]
 
-sys.modules.update({f"{__name__}.{module.__name__.rpartition('.')[2]}": module for module in (iam, needs, reading)})
+sys.modules.update({f"{__name__}.{name}": globals()[name] for name in __all__})

@@ -7,13 +7,13 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import TermIndex
-from sightline_kube.shapes import Path, dig, items, mapping, words
+from sightline_kube.typed_values import Path, dig, items, mapping, words
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.diagnostics import Span
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
 
 DEFAULT_NAMESPACE = "default"
 

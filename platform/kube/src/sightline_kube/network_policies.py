@@ -7,7 +7,7 @@ from ipaddress import IPv4Network, IPv6Network, collapse_addresses, ip_network
 from typing import TYPE_CHECKING
 
 from sightline_kube.builders import Json, build_object
-from sightline_kube.flows.world import NAME_LABEL
+from sightline_kube.flows.endpoints import NAME_LABEL
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

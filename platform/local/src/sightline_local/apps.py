@@ -11,6 +11,7 @@ from starlette.exceptions import HTTPException
 from starlette.middleware import Middleware
 from starlette.routing import Route
 
+from sightline_local.access_control import Guard, Rules
 from sightline_local.api import (
     corrections,
     dashboards,
@@ -20,6 +21,7 @@ from sightline_local.api import (
     events,
     gates,
     gates_evaluation,
+    key_validation,
     metric_names,
     metrics,
     monitors,
@@ -31,12 +33,10 @@ from sightline_local.api import (
     slo_status,
     slos,
     synthetics,
-    validate,
 )
-from sightline_local.api.answers import Refusal, answer
 from sightline_local.api.faults import Faults
-from sightline_local.api.limits import Limits
-from sightline_local.guard import Guard, Rules
+from sightline_local.api.rate_limits import Limits
+from sightline_local.api.responses import Refusal, answer
 from sightline_local.web import journeys, search, security, static, status, telemetry, widgets
 from sightline_local.web import metrics as metric_pages
 from sightline_local.web import monitors as monitor_pages
@@ -58,7 +58,7 @@ def create_api_app(backend: Backend, rules: Rules) -> ASGIApp:
     app = _app(
         [
             _health(backend),
-            *validate.routes(),
+            *key_validation.routes(),
             *corrections.routes(backend),
             *slos.routes(backend),
             *monitors.routes(backend),

@@ -13,16 +13,16 @@ from urllib.parse import urlencode
 
 import click
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.duration_option import DurationOption
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.http_client import HttpClient, Response, is_http_url, secret_variable
+from sightline_core.json_output import dumps, envelope
 from sightline_core.loopback import is_loopback
+from sightline_core.option_types import DurationOption
 from sightline_core.outputs.tables import format_table
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -199,7 +199,7 @@ def export_status_page(url: str, out: Path | None, tags: tuple[str, ...], **opti
         Console.detect().out(page.rstrip())
         return ExitCode.OK
     try:
-        atomic.write_text(out, page)
+        atomic_files.write_text(out, page)
     except OSError as error:
         why = error.strerror or str(error)
         raise SightlineError("cannot write the status page", where=str(out), why=why, help="check --out") from error

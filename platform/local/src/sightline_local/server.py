@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
+from sightline_local.access_control import Rules
 from sightline_local.apps import create_agent_app, create_api_app, create_otlp_app
 from sightline_local.backend import Backend
 from sightline_local.config.database import Database
@@ -19,9 +20,8 @@ from sightline_local.config.group_states import GroupStates
 from sightline_local.config.objects import Objects
 from sightline_local.evaluator.loop import Evaluator, Runs
 from sightline_local.evaluator.webhook import Webhook
-from sightline_local.guard import Rules
 from sightline_local.intake import Intake
-from sightline_local.listening import create_server, listen
+from sightline_local.listeners import create_server, listen
 from sightline_local.store import Store
 from sightline_local.store.retention import Retention
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slos import read_slo, statuses
-from sightline_local.store.batching import batch_queries
+from sightline_local.store.query_batches import batch_queries
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -14,12 +14,12 @@ from sightline_core.installation import require_extra
 from sightline_core.project import codes
 from sightline_core.project.discovery import is_project_file
 from sightline_core.project.spec import DashboardsSpec, JourneysSpec, SlosSpec
-from sightline_core.suggest import suggestion
-from sightline_datadog import directory
-from sightline_datadog.checking import check_paths
+from sightline_core.suggestions import suggestion
+from sightline_datadog import document_files
+from sightline_datadog.checker import check_paths
 from sightline_datadog.documents import Kind
-from sightline_slo.commands._pushing import KINDS as SLO_KINDS
-from sightline_slo.compile import Options, compile_specs
+from sightline_slo.commands._push_steps import KINDS as SLO_KINDS
+from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.files.specs import make_selector
 from sightline_slo.model import Backend
 
@@ -93,7 +93,7 @@ def report_failure(part: Part, error: SightlineError) -> Diagnostic:
 def list_files(path: Path, *, tests: bool) -> list[Path]:
     """Return the tests of monitors, or the other YAML and JSON files, at or below a path."""
     files = list_below(path, YAML_AND_JSON) if path.is_dir() else [path]
-    return [file for file in files if directory.is_test(file) == tests and not is_project_file(file)]
+    return [file for file in files if document_files.is_test(file) == tests and not is_project_file(file)]
 
 
 def read_external(part: Part) -> tuple[list[Document], list[Diagnostic], dict[str, str]]:
@@ -103,7 +103,7 @@ def read_external(part: Part) -> tuple[list[Document], list[Diagnostic], dict[st
         SightlineError: a file cannot be read.
     """
     sources: dict[str, str] = {}
-    return (*check_paths([] if directory.is_test(part.path) else [part.path], sources), sources)
+    return (*check_paths([] if document_files.is_test(part.path) else [part.path], sources), sources)
 
 
 def _compile_slos(part: Part, spec: SlosSpec, variables: Mapping[str, str], root: Path) -> CompiledPart:
@@ -132,15 +132,15 @@ def _compile_slos(part: Part, spec: SlosSpec, variables: Mapping[str, str], root
 
 
 def _read_monitors(part: Part, variables: Mapping[str, str]) -> CompiledPart:
-    documents, findings, sources = directory.read(list_files(part.path, tests=False))
+    documents, findings, sources = document_files.read(list_files(part.path, tests=False))
     # As `sightline datadog push` does: only the kinds that the folder has.
     kinds = tuple({Kind.MONITOR} if not documents else {document.kind for document in documents})
     return CompiledPart(part, findings, sources, [document.with_variables(variables) for document in documents], kinds)
 
 
 def _compile_dashboards(part: Part, spec: DashboardsSpec, variables: Mapping[str, str]) -> CompiledPart:
-    from sightline_dashboards.compile import compile_boards
-    from sightline_dashboards.sources import add_source, name_source
+    from sightline_dashboards.compiler import compile_boards
+    from sightline_dashboards.source_marks import add_source, name_source
 
     source = name_source(part.path, spec.source)
     boards, findings, sources = compile_boards(directory=part.path, variables=variables)
@@ -151,7 +151,7 @@ def _compile_dashboards(part: Part, spec: DashboardsSpec, variables: Mapping[str
 
 def _compile_journeys(part: Part, spec: JourneysSpec) -> CompiledPart:
     require_extra("browser", "playwright", what="a journey")
-    from sightline_synthetics.alerting.compile import compile_alerts
+    from sightline_synthetics.alerting.compiler import compile_alerts
     from sightline_synthetics.alerting.policy import HANDLE, Policy
     from sightline_synthetics.catalog import load_catalog
     from sightline_synthetics.checks import NAME, NAME_HELP

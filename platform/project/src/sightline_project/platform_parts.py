@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING
 
 from sightline_core.cli import run
 from sightline_core.diagnostics import Severity, has_errors
-from sightline_core.envelope import from_json
 from sightline_core.errors import ENVIRONMENT, SightlineError
 from sightline_core.files import read_text
 from sightline_core.installation import EXTRAS, require_extra
+from sightline_core.json_output import from_json
 from sightline_core.project import codes
 from sightline_project.results import PartResult
 
@@ -55,7 +55,7 @@ def check_platform(part: Part) -> PartResult:
 def _check_compliance(part: Part) -> PartResult:
     """Only the configuration is checked: `compliance run` writes evidence."""
     require_extra("compliance", *EXTRAS["compliance"], what="this part")
-    from sightline_compliance.project.loading import load_configuration
+    from sightline_compliance.project.loader import load_configuration
 
     reading = load_configuration(part.path, for_run=True, today=dt.datetime.now(dt.UTC).date())
     return PartResult(part, reading.findings, reading.sources, {"configuration": 1})

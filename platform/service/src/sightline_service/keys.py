@@ -11,7 +11,7 @@ import secrets
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_telemetry import get_logger
 
@@ -76,7 +76,7 @@ def _create_file(path: Path) -> None:
         # Without the lock, a worker could replace the key that another one already uses.
         fcntl.flock(folder, fcntl.LOCK_EX)
         if not path.exists():
-            atomic.write_bytes(path, secrets.token_hex(_KEY_BYTES).encode(), mode=0o600)
+            atomic_files.write_bytes(path, secrets.token_hex(_KEY_BYTES).encode(), mode=0o600)
             os.fsync(folder)
     finally:
         os.close(folder)

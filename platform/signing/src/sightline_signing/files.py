@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from typing import TYPE_CHECKING
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
@@ -19,7 +19,7 @@ def write_file(file: Path, content: bytes, *, mode: int | None = None) -> None:
         SightlineError: It cannot be written.
     """
     try:
-        atomic.write_bytes(file, content, mode=mode)
+        atomic_files.write_bytes(file, content, mode=mode)
     except OSError as error:
         raise SightlineError("cannot write a file", where=str(file), why=error.strerror or "") from error
 

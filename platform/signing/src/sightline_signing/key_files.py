@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
-from sightline_core.atomic import write_bytes
+from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
 from sightline_core.installation import require_extra

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from sightline_core.spec import ParseError
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 
 SIGNATURE = "https://sigstore.dev/cosign/sign/v1"
 """The statement by which cosign 3 signs an image. It is a signature, and never counts as an attestation."""

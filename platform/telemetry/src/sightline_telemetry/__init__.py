@@ -12,7 +12,6 @@ The code is the same in the modes `none`, `otel` and `ddtrace`; each imports onl
 
 from sightline_core.http_client import Response
 from sightline_telemetry import signals
-from sightline_telemetry.checks import UndeclaredSignalError
 from sightline_telemetry.http_client import HttpClient, HttpClientError
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.instruments import (
@@ -26,6 +25,7 @@ from sightline_telemetry.instruments import (
     declare_kpi,
 )
 from sightline_telemetry.logs import get_logger
+from sightline_telemetry.metric_checks import UndeclaredSignalError
 from sightline_telemetry.registry import DeclarationError
 from sightline_telemetry.settings import Mode, Settings
 from sightline_telemetry.telemetry import (

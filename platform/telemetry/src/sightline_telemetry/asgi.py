@@ -7,7 +7,7 @@ from typing import Any
 import structlog
 
 from sightline_telemetry import scope as scopes
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from sightline_telemetry.middleware import ENVIRON_KEY, FindRoute
 from sightline_telemetry.request import Reporter, Request
 
@@ -15,7 +15,7 @@ CLIENT_CLOSED = 499
 """nginx' status for a request whose client has left before the response."""
 TIMEOUT_S = 4.0
 """A client that leaves after waiting so long has timed out. Otherwise, a hanging view would count as good."""
-_TRAFFIC = traffic.HEADER.encode()
+_TRAFFIC = traffic_tokens.HEADER.encode()
 _BODIES = frozenset({"http.response.body", "http.response.pathsend", "http.response.zerocopysend"})
 
 

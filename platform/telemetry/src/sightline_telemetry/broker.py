@@ -13,13 +13,13 @@ from typing import Any, Literal
 
 import redis
 
-from sightline_telemetry import scope, telemetry, traffic
+from sightline_telemetry import scope, telemetry, traffic_tokens
 from sightline_telemetry.logs import get_logger
 from sightline_telemetry.propagation import CONTEXT_KEYS
 from sightline_telemetry.tracing import RemoteContext
 
 Relation = Literal["parent", "link"]
-CARRIER_KEYS = frozenset((*CONTEXT_KEYS, traffic.HEADER))
+CARRIER_KEYS = frozenset((*CONTEXT_KEYS, traffic_tokens.HEADER))
 
 _log = get_logger(__name__)
 

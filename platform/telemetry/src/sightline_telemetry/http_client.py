@@ -13,9 +13,9 @@ import urllib3  # noqa: F401 - imported before gunicorn forks, so that the worke
 from sightline_core import http_client
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError, Response, RetryPolicy
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from sightline_telemetry.tracing import Tracing
-from sightline_telemetry.traffic import TrafficKind
+from sightline_telemetry.traffic_tokens import TrafficKind
 
 
 class HttpClientError(Exception):
@@ -57,9 +57,9 @@ class HttpClient:
             sent.setdefault("content-type", "application/json")
         token = self._token()
         if token:
-            sent[traffic.HEADER] = token
+            sent[traffic_tokens.HEADER] = token
         else:
-            sent.pop(traffic.HEADER, None)
+            sent.pop(traffic_tokens.HEADER, None)
         self._tracing.add_propagation_headers(sent)
         retry = RetryPolicy(attempts=retries + 1, first_s=0, longest_s=0, statuses=frozenset()) if retries else None
         try:
@@ -99,6 +99,6 @@ class TokenSource:
         now = self._clock()
         renew, token = self._cached.get(kind, (0.0, ""))
         if now >= renew:
-            token = traffic.create_token(kind, self._key, int(now) + self._life_s)
+            token = traffic_tokens.create_token(kind, self._key, int(now) + self._life_s)
             self._cached[kind] = (now + self._life_s / 2, token)
         return token

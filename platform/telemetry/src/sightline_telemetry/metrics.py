@@ -6,7 +6,7 @@ They are kept in memory; KPIs, which must survive a crash, use the outbox instea
 from collections.abc import Callable, Mapping
 from typing import Protocol
 
-from sightline_telemetry.checks import Checker
+from sightline_telemetry.metric_checks import Checker
 from sightline_telemetry.signals import Instrument, InstrumentKind
 
 

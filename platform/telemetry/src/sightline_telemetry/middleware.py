@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import structlog
 
 from sightline_telemetry import scope as scopes
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 from sightline_telemetry.request import Reporter, Request, current_request
 
 if TYPE_CHECKING:
@@ -38,10 +38,10 @@ class RequestMiddleware:
             outer.offer_route(self._route, environ)
             return self.app(environ, start_response)  # wrapped twice, or mounted in another app
         structlog.contextvars.clear_contextvars()  # left by the last request of this thread
-        token, baggage = environ.get(traffic.WSGI_KEY), environ.get("HTTP_BAGGAGE", "")
+        token, baggage = environ.get(traffic_tokens.WSGI_KEY), environ.get("HTTP_BAGGAGE", "")
         request = Request(self._reporter, environ["REQUEST_METHOD"], environ.get("PATH_INFO", ""), token, baggage)
         if request.traffic == "customer":
-            environ.pop(traffic.WSGI_KEY, None)
+            environ.pop(traffic_tokens.WSGI_KEY, None)
         request.offer_route(self._route, environ)
         scopes.push(request)
         environ[ENVIRON_KEY] = request

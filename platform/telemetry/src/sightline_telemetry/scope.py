@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_telemetry.ids import SpanIds
-from sightline_telemetry.traffic import TrafficKind
+from sightline_telemetry.traffic_tokens import TrafficKind
 
 if TYPE_CHECKING:
     from sightline_telemetry.tracing import SpanHandle

@@ -8,12 +8,12 @@ from contextlib import AbstractContextManager, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from sightline_telemetry import exits, logs, scope, traffic
-from sightline_telemetry.checks import Checker
+from sightline_telemetry import logs, scope, shutdown, traffic_tokens
+from sightline_telemetry.child_settings import Heirloom, hand_down
 from sightline_telemetry.frameworks import hooks, web
-from sightline_telemetry.heirs import Heirloom, hand_down
 from sightline_telemetry.http_client import HttpClient, TokenSource
 from sightline_telemetry.ids import SpanIds
+from sightline_telemetry.metric_checks import Checker
 from sightline_telemetry.metrics import Meter, Metrics
 from sightline_telemetry.middleware import FindRoute
 from sightline_telemetry.modes import create_kpi_transport, create_tracing_and_meter
@@ -66,12 +66,12 @@ class Telemetry:
         carrier: dict[str, str] = {}
         self.tracing.inject(carrier)
         if token := self.carrier_token():
-            carrier[traffic.HEADER] = token
+            carrier[traffic_tokens.HEADER] = token
         return carrier
 
-    def traffic_of(self, carrier: Mapping[str, str]) -> traffic.TrafficKind:
+    def traffic_of(self, carrier: Mapping[str, str]) -> traffic_tokens.TrafficKind:
         """Return the kind of traffic of a carrier."""
-        return traffic.verify(carrier.get(traffic.HEADER), self.settings.traffic_key, time.time())
+        return traffic_tokens.verify(carrier.get(traffic_tokens.HEADER), self.settings.traffic_key, time.time())
 
     def instrument_engine(self, engine: "Engine") -> None:
         """Trace every statement of `engine`."""
@@ -162,9 +162,9 @@ def start(settings: Settings) -> Telemetry:
         _active = Telemetry(settings, tracing, meter)
         logs.configure(settings, current_ids)
         hand_down(Heirloom(_inherit, settings))
-        exits.at_exit(_active.shutdown)
+        shutdown.at_exit(_active.shutdown)
         if settings.mode != "none":
-            exits.handle_sigterm()
+            shutdown.handle_sigterm()
         hooks.install(active)
         return _active
 
@@ -240,7 +240,7 @@ def current_ids() -> SpanIds | None:
     return held.ids if held else None
 
 
-def current_traffic() -> traffic.TrafficKind:
+def current_traffic() -> traffic_tokens.TrafficKind:
     """Return the current kind of traffic."""
     return scope.traffic()
 
@@ -255,6 +255,6 @@ def extract(carrier: Mapping[str, str]) -> RemoteContext:
     return active().tracing.extract({key.lower(): value for key, value in carrier.items()})
 
 
-def traffic_of(carrier: Mapping[str, str]) -> traffic.TrafficKind:
+def traffic_of(carrier: Mapping[str, str]) -> traffic_tokens.TrafficKind:
     """Return the kind of traffic of a carrier."""
     return active().traffic_of(carrier)

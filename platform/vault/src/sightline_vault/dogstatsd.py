@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
-from sightline_vault.model.naming import STATSD_PORT
+from sightline_vault.model.derived_names import STATSD_PORT
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

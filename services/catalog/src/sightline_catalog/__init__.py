@@ -1,1 +1,3 @@
 """The catalog service: the shop's products."""
+
+import sightline_core  # noqa: F401 - keeps the old names of moved modules importable

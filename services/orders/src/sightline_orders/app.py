@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_orders import queue_age, settle
+from sightline_orders import queue_age, settlement
 from sightline_orders.checkout import Checkout
 from sightline_orders.fingerprints import prepare_fingerprints
 from sightline_orders.payment import Payments
@@ -45,7 +45,7 @@ def create(settings: ServiceSettings) -> Flask:
     background = Background(app)
     upkeep.start(background, telemetry, store.kpis)
     background.run("outbox", OutboxRelay(database, SHARED_TABLES, queue).run)
-    background.every("settle", settle.EVERY_S, settle.Settler(store, payments).sweep)
+    background.every("settle", settlement.EVERY_S, settlement.Settler(store, payments).sweep)
     # A thread for each queue, so that a hanging Redis does not silence the gauge of the outbox.
     queues = {"outbox": lambda: queue_age.peek_outbox(database), "stream": lambda: queue.peek(STREAM, queue_age.GROUP)}
     for name, peek in queues.items():

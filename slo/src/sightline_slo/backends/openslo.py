@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.yaml_text import dump
+from sightline_core.yaml_writer import dump
 from sightline_slo.backends.output import Loss, Output, plain
 from sightline_slo.model import Backend, Events, Guard, Monitors, Ratio, Severity, TimeSlice
-from sightline_slo.windows.spell import prometheus as spell
+from sightline_slo.windows.notation import prometheus as spell
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

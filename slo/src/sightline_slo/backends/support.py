@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
 from sightline_slo.backends.prometheus import maintenance
-from sightline_slo.backends.prometheus.own_labels import PREFIX, find_overwritten
+from sightline_slo.backends.prometheus.label_conflicts import PREFIX, find_overwritten
 from sightline_slo.backends.prometheus.rules import labels
 from sightline_slo.checks.alerts import TEMPLATE_HELP, find_bad_templates
 from sightline_slo.model import Backend, Events, Monitors, Ratio, TimeSlice, Window
 from sightline_slo.windows import DATADOG, catalogues
-from sightline_slo.windows.spell import prometheus as spelled
+from sightline_slo.windows.notation import prometheus as spelled
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

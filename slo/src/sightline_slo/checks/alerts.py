@@ -11,7 +11,7 @@ from sightline_slo.checks.objectives import is_percentage
 from sightline_slo.model import Backend
 from sightline_slo.promql.templates import find_template_error
 from sightline_slo.windows import fastest
-from sightline_slo.windows.spell import prometheus
+from sightline_slo.windows.notation import prometheus
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_datadog.naming import normalize_tag
+from sightline_datadog.names import normalize_tag
 from sightline_slo.model import Backend, Events
 
 if TYPE_CHECKING:

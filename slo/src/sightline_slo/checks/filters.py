@@ -66,7 +66,7 @@ def _find_conflict(part: list[_Condition], total: list[_Condition]) -> str:
 
 
 def _excludes(left: _Condition, right: _Condition) -> bool:
-    from sightline_datadog.evaluate.matching import fits
+    from sightline_datadog.evaluate.tag_filters import fits
 
     if left.key != right.key or (left.negated and right.negated):
         return False

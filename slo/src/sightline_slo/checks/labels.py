@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_datadog.naming import normalize_tag
+from sightline_datadog.names import normalize_tag
 from sightline_slo.model import Backend
 from sightline_slo.telemetry.metrics import PROCESS_TAGS, label
 

@@ -13,13 +13,13 @@ from sightline_datadog.sync.plan import Change, Plan
 from sightline_slo.backends.output import plain
 from sightline_slo.backends.prometheus.rules import traffic_alert
 from sightline_slo.model import Backend, Events, Monitors, Ratio
-from sightline_slo.windows.spell import prometheus as spell
+from sightline_slo.windows.notation import prometheus as spell
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_datadog.documents import Document
-    from sightline_slo.compile import Compiled
+    from sightline_slo.compiler import Compiled
     from sightline_slo.model import Sli, Slo
 
 PROJECT = "pull-request"

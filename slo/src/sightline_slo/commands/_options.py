@@ -1,27 +1,35 @@
-"""Options and steps shared by the subcommands: choose specs, read and compile them, report errors."""
+"""Options and steps shared by the subcommands: choose specs, read and compile them, report errors.
+
+@@The options --slo and --backend: select SLOs by key and backend.
+"""
 
 from __future__ import annotations
 
 import gc
 from dataclasses import replace
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.durations import parse_seconds
-from sightline_core.envelope import dumps, envelope
+from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.project.discovery import find_part
+from sightline_core.quantities import count_of
+from sightline_core.suggestions import suggestion
+from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_core.project.model import Environment
-    from sightline_slo.compile import Compiled
+    from sightline_slo.compiler import Compiled
+    from sightline_slo.model import Slo
 
 _SPECS = click.argument("specs", nargs=-1, required=True)
 _VARIABLES = click.option("--var", "variables", multiple=True, metavar="NAME=VALUE", help="Set a variable. Repeatable.")
@@ -30,6 +38,12 @@ _INCLUDE = click.option(
 )
 _EXCLUDE = click.option(
     "--exclude", multiple=True, metavar="REGEX", help="Skip files whose path matches (in directories)."
+)
+
+backend_option = click.option(
+    "--backend",
+    type=click.Choice([str(each) for each in Backend]),
+    help="Limit to the alerts of this backend.",
 )
 
 
@@ -80,7 +94,7 @@ def read_and_compile(
     **options: Any,
 ) -> Compiled:
     """Read and compile specs; `options` are further fields of `compile.Options`."""
-    from sightline_slo.compile import Options, compile_specs
+    from sightline_slo.compiler import Options, compile_specs
     from sightline_slo.files.specs import read
 
     # Garbage collection takes a tenth of the time and frees nothing: there are no reference cycles.
@@ -123,7 +137,7 @@ def compile_revision(
     revision: str,
 ) -> Compiled:
     """Compile the specs at a Git revision; findings are ignored."""
-    from sightline_slo.compile import Options, compile_specs
+    from sightline_slo.compiler import Options, compile_specs
     from sightline_slo.files.revisions import at_revision
 
     values = dict(variable.split("=", 1) for variable in variables)
@@ -176,3 +190,21 @@ def summarize(result: Compiled) -> str:
     """Return how many SLOs and files were read: `3 SLOs in 1 file`."""
     slos, files = len(result.slos), len(result.sources)
     return f"{count_of(slos, 'SLO')} in {count_of(files, 'file')}"
+
+
+def select_slos(slos: Sequence[Slo], key: str, backend: str | None) -> list[tuple[Slo, list[Backend]]]:
+    """Return the SLOs whose keys match a pattern such as `shop-*`, each with the backends that measure it.
+
+    Raises:
+        SightlineError: no key matches, or the backend measures none of the matching SLOs.
+    """
+    matching = [slo for slo in slos if fnmatchcase(slo.key, key)]
+    if not matching:
+        keys = [slo.key for slo in slos]
+        known = ", ".join(keys[:8]) + (", …" if len(keys) > 8 else "")
+        raise SightlineError(f"unknown SLO `{key}`", why=f"available: {known}", help=suggestion(key, keys, ""))
+    chosen = [Backend(backend)] if backend else list(Backend)
+    selected = [(slo, backends) for slo in matching if (backends := [each for each in chosen if each in slo.sli])]
+    if not selected:
+        raise SightlineError(f"`{key}` is not measured by {' or '.join(chosen)}", help="remove --backend")
+    return selected

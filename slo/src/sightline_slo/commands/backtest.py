@@ -12,26 +12,27 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.times import format_time
 from sightline_slo.commands._options import (
+    backend_option,
     compile_revision,
     exit_code,
     read_and_compile,
     report_errors,
+    select_slos,
     specs_options,
 )
-from sightline_slo.commands._selection import backend_option, select_slos
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_slo.backtesting.incidents import Incident
-    from sightline_slo.backtesting.replay import Replay
-    from sightline_slo.backtesting.sources import Source
-    from sightline_slo.compile import Compiled
+    from sightline_slo.backtest.incidents import Incident
+    from sightline_slo.backtest.replay import Replay
+    from sightline_slo.backtest.sources import Source
+    from sightline_slo.compiler import Compiled
     from sightline_slo.model import Backend, Slo
 
 
@@ -75,9 +76,9 @@ def command(
         return exit_code(result)
 
     # These load numpy, for which an error in the specs need not wait.
-    from sightline_slo.backtesting import report
-    from sightline_slo.backtesting.incidents import read
-    from sightline_slo.backtesting.sources import open_source
+    from sightline_slo.backtest import report
+    from sightline_slo.backtest.incidents import read
+    from sightline_slo.backtest.sources import open_source
 
     known_incidents = None if incidents is None else read(Path(incidents))
     end = _parse_end(until)
@@ -108,7 +109,7 @@ def command(
 
 def _parse_end(given: str | None) -> int:
     """Return the end of the history in Unix seconds, rounded down to a minute."""
-    from sightline_slo.backtesting.tables import parse_time
+    from sightline_slo.backtest.csv_reader import parse_time
 
     try:
         second = time.time() if given is None else parse_time(given)
@@ -125,9 +126,9 @@ def _replay_all(
     missing: str,
 ) -> list[Replay]:
     """Replay the history of each SLO, and warn about those without one; `missing` is the reason."""
-    from sightline_slo.backtesting.replay import replay
-    from sightline_slo.backtesting.resolution import list_warnings
-    from sightline_slo.backtesting.sources import BatchSource
+    from sightline_slo.backtest.replay import replay
+    from sightline_slo.backtest.resolution import list_warnings
+    from sightline_slo.backtest.sources import BatchSource
 
     replays = []
     warnings: list[str] = []

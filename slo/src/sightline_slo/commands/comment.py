@@ -41,8 +41,7 @@ def command(
 ) -> int:
     """Compile both revisions, compare them and print Markdown."""
     from sightline_slo.commands._changes import find_changes
-    from sightline_slo.commands._comment import comment
-    from sightline_slo.commands._effects import list_effects
+    from sightline_slo.commands._comment import comment, list_effects
 
     result = read_and_compile(specs, variables, include, exclude)
     plan, effects = None, []
@@ -56,7 +55,7 @@ def command(
 
 
 def _read_backtest(file: Path, against: str) -> list[str]:
-    from sightline_slo.backtesting.report import difference_lines
+    from sightline_slo.backtest.report import difference_lines
 
     try:
         changes: Any = json.loads(read_text(file))["data"]["changes"]

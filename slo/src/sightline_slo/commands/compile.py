@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
+from sightline_core.json_output import dumps, envelope
 from sightline_slo.backends.output import FORMATS
 from sightline_slo.commands._options import exit_code, read_and_compile, specs_options, summarize
 from sightline_slo.model import Backend
 
 if TYPE_CHECKING:
     from sightline_slo.backends.output import Output
-    from sightline_slo.compile import Compiled
+    from sightline_slo.compiler import Compiled
 
 
 @click.command("compile", help=__doc__)
@@ -79,7 +79,7 @@ def command(
 
 def _report_default(result: Compiled, console: Console) -> str:
     """Return the output format without `--backend`, and say why it was chosen."""
-    from sightline_slo.compile import default_output
+    from sightline_slo.compiler import default_output
 
     backend = default_output(result.slos)
     others = [other for other in Backend if other != backend]

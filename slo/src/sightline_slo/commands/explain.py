@@ -14,8 +14,14 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_slo.commands._options import exit_code, read_and_compile, report_errors, specs_options
-from sightline_slo.commands._selection import backend_option, select_slos
+from sightline_slo.commands._options import (
+    backend_option,
+    exit_code,
+    read_and_compile,
+    report_errors,
+    select_slos,
+    specs_options,
+)
 
 
 @click.command("explain", help=__doc__)
@@ -38,11 +44,11 @@ def command(
     as_json: bool,
 ) -> int:
     """Explain the SLOs whose keys match KEY, which may be a pattern such as `shop-*`."""
-    from sightline_core.atomic import write_text
-    from sightline_core.envelope import dumps, envelope
-    from sightline_slo.explaining import svg as drawing
-    from sightline_slo.explaining import text
-    from sightline_slo.explaining.explanation import as_data, explain
+    from sightline_core.atomic_files import write_text
+    from sightline_core.json_output import dumps, envelope
+    from sightline_slo.explanation import svg as drawing
+    from sightline_slo.explanation import text
+    from sightline_slo.explanation.model import as_data, explain
 
     console = Console.detect()
     result = read_and_compile(specs, variables, include, exclude)

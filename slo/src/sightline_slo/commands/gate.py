@@ -11,10 +11,10 @@ import datetime as dt
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import has_errors
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
 from sightline_slo.commands._status import read_statuses, source_options
 
 

@@ -15,8 +15,8 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.durations import parse_seconds
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_slo.commands._options import read_and_compile, report_errors, specs_options
 from sightline_slo.model import Severity
 
@@ -134,7 +134,7 @@ def command(
 
 
 def _documents(slos: Sequence[Slo], gating: Gating, _console: Console) -> tuple[list[Any], list[tuple[str, str]]]:
-    from sightline_datadog.directory import file_name, to_json
+    from sightline_datadog.document_files import file_name, to_json
     from sightline_slo.backends.datadog.gates import gates
 
     documents = list(gates(slos, gating))

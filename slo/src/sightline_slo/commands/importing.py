@@ -13,15 +13,15 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from sightline_datadog.sync.remote import RemoteObject
-    from sightline_slo.importing.native import Imported
+    from sightline_slo.importer.spec_writer import Imported
 
 
 @click.group("import", help=__doc__)
@@ -45,10 +45,10 @@ def _options(function: Callable[..., Any]) -> Callable[..., Any]:
 @_options
 def pyrra(files: tuple[str, ...], service: str, out: str | None) -> int:
     """Import Pyrra's ServiceLevelObjective objects from files."""
-    from sightline_core.located import load_all
+    from sightline_core.yaml_document import load_all
     from sightline_slo.files.kubernetes import objects_of
     from sightline_slo.files.specs import read
-    from sightline_slo.importing import pyrra as source
+    from sightline_slo.importer import pyrra as source
 
     console = Console.detect()
     sources = read(files)
@@ -81,7 +81,7 @@ def datadog(project: str | None, service: str, out: str | None) -> int:
     from sightline_datadog.documents import Kind
     from sightline_datadog.sync.remote import read_remote
     from sightline_datadog.transport import ClientTransport
-    from sightline_slo.importing import datadog as source
+    from sightline_slo.importer import datadog as source
 
     console = Console.detect()
     target = settings.resolve(os.environ)
@@ -99,10 +99,10 @@ def datadog(project: str | None, service: str, out: str | None) -> int:
 def _write(
     imported: Sequence[Imported], out: str | None, console: Console, origins: Sequence[RemoteObject] = ()
 ) -> int:
-    from sightline_core.atomic import write_text
-    from sightline_slo.compile import compile_specs
-    from sightline_slo.importing.datadog_losses import find_losses
-    from sightline_slo.importing.native import documents
+    from sightline_core.atomic_files import write_text
+    from sightline_slo.compiler import compile_specs
+    from sightline_slo.importer.datadog_losses import find_losses
+    from sightline_slo.importer.spec_writer import documents
 
     texts = {f"{service}.yaml": text for service, text in documents(imported).items()}
     for note in dict.fromkeys(note for slo in imported for note in slo.notes):

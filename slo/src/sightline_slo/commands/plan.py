@@ -11,7 +11,7 @@ import click
 
 from sightline_datadog.options import hide_options, plan_options
 from sightline_slo.commands._options import specs_options
-from sightline_slo.commands._pushing import run_with_documents
+from sightline_slo.commands._push_steps import run_with_documents
 
 
 @click.command("plan", help=__doc__)

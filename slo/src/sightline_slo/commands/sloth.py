@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
     from sightline_slo.sloth.command.flags import Values
 
 
@@ -35,9 +35,9 @@ def report(values: Values, texts: Mapping[str, str]) -> None:
     import sys
 
     from sightline_core.console import Console
-    from sightline_slo.sloth.go import formatting
+    from sightline_slo.sloth.go import formats
 
-    period_ms = formatting.parse_duration(values.texts.get("default-slo-period", "30d"))
+    period_ms = formats.parse_duration(values.texts.get("default-slo-period", "30d"))
     detected = Console.detect()
     colour = detected.color_err and not values.flags.get("no-color")
     console = Console(sys.stdout, sys.stderr, color_err=colour, width=detected.width)
@@ -49,7 +49,7 @@ def findings(texts: Mapping[str, str], period_s: int) -> tuple[Diagnostic, ...]:
     from dataclasses import replace
 
     from sightline_core.diagnostics import Severity, ordered
-    from sightline_core.located import load_all
+    from sightline_core.yaml_document import load_all
     from sightline_slo import checks
     from sightline_slo.files.kubernetes import objects_of
     from sightline_slo.sloth.specs.loader import is_recognized, split

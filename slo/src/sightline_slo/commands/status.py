@@ -11,9 +11,9 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_slo.commands._status import read_statuses, source_options
 
 
@@ -65,7 +65,7 @@ def command(
 
 
 def _write(path: Path, text: str) -> None:
-    from sightline_core.atomic import write_text
+    from sightline_core.atomic_files import write_text
 
     try:
         write_text(path, text)

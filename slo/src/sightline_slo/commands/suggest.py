@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_core.atomic import write_new
+from sightline_core.atomic_files import write_new
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from sightline_slo.suggesting.services import Suggestion, Suggestions
+    from sightline_slo.suggestions.services import Suggestion, Suggestions
 
 
 @click.command("suggest", help=__doc__)
@@ -47,7 +47,7 @@ def command(
 ) -> int:
     """Print or write the specs, and say what was skipped."""
     from sightline_datadog.session import open_session
-    from sightline_slo.suggesting.services import suggest
+    from sightline_slo.suggestions.services import suggest
 
     console = Console.detect()
     session = open_session(console, project="", cache=False)

@@ -14,19 +14,25 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
-from sightline_core.renamed import RenamedOption
-from sightline_slo.commands._options import exit_code, read_and_compile, report_errors, specs_options
-from sightline_slo.commands._selection import backend_option, select_slos
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
+from sightline_core.renamed_options import RenamedOption
+from sightline_slo.commands._options import (
+    backend_option,
+    exit_code,
+    read_and_compile,
+    report_errors,
+    select_slos,
+    specs_options,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_slo.model import Backend, Slo
     from sightline_slo.testing.mutation import Score
-    from sightline_slo.testing.running import Outcome
+    from sightline_slo.testing.runner import Outcome
 
 
 @click.command("test", help=__doc__)
@@ -73,7 +79,7 @@ def command(
 
     # These load numpy, for which an error in the specs need not wait.
     from sightline_slo.testing.mutation import score
-    from sightline_slo.testing.running import run
+    from sightline_slo.testing.runner import run
 
     selected = select_slos(result.slos, key, backend)
     measured = [(slo, on) for slo, backends in selected for on in backends]

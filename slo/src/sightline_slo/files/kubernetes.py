@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sightline_core.spec import spec_class
 
 if TYPE_CHECKING:
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
 
 
 @spec_class

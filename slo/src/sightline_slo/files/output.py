@@ -11,9 +11,9 @@ import json
 import re
 from typing import TYPE_CHECKING, Any
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
-from sightline_slo.files.staging import Staging
+from sightline_slo.files.staged_files import Staging
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -68,7 +68,9 @@ def _has_text(path: Path, text: str) -> bool:
 
 
 def _write_manifest(directory: Path, names: Mapping[str, Iterable[str]]) -> None:
-    atomic.write_text(directory / MANIFEST, json.dumps({"version": 1, "files": names}, indent=1, sort_keys=True) + "\n")
+    atomic_files.write_text(
+        directory / MANIFEST, json.dumps({"version": 1, "files": names}, indent=1, sort_keys=True) + "\n"
+    )
 
 
 def _read_manifest(directory: Path) -> dict[str, list[str]]:

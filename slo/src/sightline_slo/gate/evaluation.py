@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.indexes import TermIndex
-from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.suggestions import KnownNames, suggestion
 from sightline_slo.gate.policy import EXPIRED, FREEZE, USELESS, Exemption, Match, Policy, Rule
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated, ClassVar, Literal
 from sightline_core.codes import Code
 from sightline_core.diagnostics import has_errors
 from sightline_core.spec import Codes, Parsed, ParseError, Pattern, Range, read_spec_text, spec_class
-from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.suggestions import KnownNames, suggestion
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:

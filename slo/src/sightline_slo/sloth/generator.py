@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_slo.sloth.go import formatting
+from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import Info, PluginUse, Request, Result, Rules, SlothError
 
 if TYPE_CHECKING:
@@ -79,7 +79,7 @@ class Generator:
     def _generate_slo(self, info: Info, spec: Spec, slo: Slo) -> Result:
         windows = self.windows.get(slo.period_ms)
         if windows is None:
-            raise SlothError(f"the {formatting.format_ms(slo.period_ms)} SLO period time window is not supported")
+            raise SlothError(f"the {formats.format_ms(slo.period_ms)} SLO period time window is not supported")
         request = Request(info, slo, windows, spec.kubernetes)
         rules = Rules()
         for process in self._chain(slo):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import lru_cache
 
 from sightline_slo.sloth import templates
-from sightline_slo.sloth.go import formatting
+from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import (
     ID,
     INFO_METRIC,
@@ -32,7 +32,7 @@ def identity(slo: Slo) -> dict[str, str]:
 
 @lru_cache(maxsize=64)
 def _matchers(key: str, name: str, service: str) -> str:
-    return f"{{{ID}={formatting.quote(key)}, {SERVICE}={formatting.quote(service)}, {NAME}={formatting.quote(name)}}}"
+    return f"{{{ID}={formats.quote(key)}, {SERVICE}={formats.quote(service)}, {NAME}={formats.quote(name)}}}"
 
 
 def selector(slo: Slo) -> str:
@@ -43,7 +43,7 @@ def selector(slo: Slo) -> str:
 @lru_cache(maxsize=256)
 def sli_metric(window_ms: int) -> str:
     """Return the name of the metric for the error ratio over a window."""
-    return SLI_METRIC + formatting.format_ms(window_ms)
+    return SLI_METRIC + formats.format_ms(window_ms)
 
 
 def sli_rules(slo: Slo, windows: Windows, *, optimized: bool = True) -> list[Rule]:
@@ -78,7 +78,7 @@ def _sli_rule(
     *,
     optimized: bool,
 ) -> Rule:
-    spelled = formatting.format_ms(window_ms)
+    spelled = formats.format_ms(window_ms)
     if optimized and window_ms == slo.period_ms:
         expr = averaged(slo, windows, spelled)
     else:
@@ -101,7 +101,7 @@ def averaged(slo: Slo, windows: Windows, spelled: str) -> str:
 def metadata_rules(info: Info, slo: Slo, windows: Windows) -> list[Rule]:
     """Return the recording rules for the objective, the error budget, the burn rates and the generator."""
     labels = {**identity(slo), **slo.labels}
-    ratio = formatting.format_float(slo.objective / 100)
+    ratio = formats.format_float(slo.objective / 100)
     matchers = selector(slo)
 
     def burn_rate(window_ms: int) -> str:
@@ -114,13 +114,13 @@ def metadata_rules(info: Info, slo: Slo, windows: Windows) -> list[Rule]:
         "sloth_version": info.version,
         "sloth_mode": info.mode,
         "sloth_spec": info.spec,
-        "sloth_objective": formatting.format_decimal(slo.objective),
+        "sloth_objective": formats.format_decimal(slo.objective),
     }
     # All rules but the last share one dictionary, as in Sloth: a plugin that removes a label removes it from all.
     return [
         Rule("slo:objective:ratio", "", f"vector({ratio})", 0, labels),
         Rule("slo:error_budget:ratio", "", f"vector(1-{ratio})", 0, labels),
-        Rule("slo:time_period:days", "", f"vector({formatting.format_float(slo.period_ms / _DAY_MS)})", 0, labels),
+        Rule("slo:time_period:days", "", f"vector({formats.format_float(slo.period_ms / _DAY_MS)})", 0, labels),
         Rule("slo:current_burn_rate:ratio", "", burn_rate(windows.page_quick.short_ms), 0, labels),
         Rule("slo:period_burn_rate:ratio", "", burn_rate(slo.period_ms), 0, labels),
         Rule("slo:period_error_budget_remaining:ratio", "", f"1 - slo:period_burn_rate:ratio{matchers}", 0, labels),
@@ -138,10 +138,10 @@ def alert_rules(slo: Slo, windows: Windows) -> list[Rule]:
 
 
 def _alert_rule(slo: Slo, severity: str, meta: AlertMeta, quick: Pair, slow: Pair) -> Rule:
-    matchers, budget = selector(slo), formatting.format_float((100 - slo.objective) / 100)
+    matchers, budget = selector(slo), formats.format_float((100 - slo.objective) / 100)
 
     def burns(window_ms: int, factor: float) -> str:
-        threshold = f"{formatting.format_float(factor)} * {budget}"
+        threshold = f"{formats.format_float(factor)} * {budget}"
         return f"    max({sli_metric(window_ms)}{matchers} > ({threshold})) without ({WINDOW})\n"
 
     def both(pair: Pair) -> str:

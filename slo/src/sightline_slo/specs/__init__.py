@@ -8,13 +8,13 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Protocol, cast
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import KnownNames, did_you_mean
+from sightline_core.suggestions import KnownNames, did_you_mean
 from sightline_slo.specs import codes
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
     from sightline_slo.model import Spec
     from sightline_slo.windows import Catalogue
 

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Annotated, Any
 from sightline_core.diagnostics import Diagnostic, Related, page
 from sightline_core.diagnostics import Severity as FindingSeverity
 from sightline_core.durations import format_duration
-from sightline_core.located import load_all
 from sightline_core.spec import Parsed, ParseError, read_spec, spec_class
+from sightline_core.yaml_document import load_all
 from sightline_slo.files.kubernetes import MetadataSpec, objects_of
 from sightline_slo.files.specs import read as read_files
 from sightline_slo.model import Severity, Spec
-from sightline_slo.sloth.go import formatting
+from sightline_slo.sloth.go import formats
 from sightline_slo.specs import codes
 from sightline_slo.specs.native.spec import CODES
 from sightline_slo.windows import Catalogue, Table, default, window
@@ -21,7 +21,7 @@ from sightline_slo.windows import Catalogue, Table, default, window
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
     from sightline_slo.specs import Context
 
 
@@ -30,8 +30,8 @@ VERSION = "sloth.slok.dev/v1/AlertWindows"
 
 def _parse_seconds(text: str) -> int:
     try:
-        seconds = formatting.parse_duration(text) // 1000
-    except formatting.DurationError:
+        seconds = formats.parse_duration(text) // 1000
+    except formats.DurationError:
         seconds = 0
     if not seconds:
         raise ParseError(f"`{text}` is not a duration")

@@ -25,7 +25,7 @@ def read_tests(spec: Spec[Any], written: tuple[TestSpec, ...]) -> tuple[TestCase
     if not written:
         return ()
     # Loading numpy, which tests need, takes longer than reading most specs.
-    from sightline_slo.testing.reading import TestError, make
+    from sightline_slo.testing.reader import TestError, make
 
     cases = []
     for test in written:

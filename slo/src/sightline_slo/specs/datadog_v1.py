@@ -17,8 +17,8 @@ from sightline_slo.windows import DATADOG, catalogues
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Located, Path
     from sightline_core.spec import Spec as Written
+    from sightline_core.yaml_document import Located, Path
     from sightline_slo.specs import Context
 
 VERSION = "datadog/v1"

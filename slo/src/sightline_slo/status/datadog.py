@@ -10,7 +10,7 @@ from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.slo import TIMEFRAMES
 from sightline_datadog.ownership import read_mark
 from sightline_datadog.query import parse_monitor_query, tree
-from sightline_datadog.sync.answers import extract
+from sightline_datadog.sync.responses import extract
 from sightline_slo.status.model import SloStatus, State, TriggeredAlert, tag_value
 
 if TYPE_CHECKING:

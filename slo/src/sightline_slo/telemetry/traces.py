@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from sightline_datadog.naming import normalize_operation, normalize_service, normalize_tag
+from sightline_datadog.names import normalize_operation, normalize_service, normalize_tag
 
 # Stands for `*` while a tag is normalised, which keeps all letters.
 _WILDCARD = "\N{LATIN LETTER BILABIAL CLICK}"

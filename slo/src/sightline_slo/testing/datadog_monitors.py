@@ -9,10 +9,10 @@ import numpy as np
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.machine import advance, worst_state
-from sightline_datadog.evaluate.machine_rules import Rules
+from sightline_datadog.evaluate.monitor_options import Rules
 from sightline_datadog.evaluate.slo import MetricSlo, Target, counts
 from sightline_datadog.evaluate.slo_alert import burn_of, judge_burns
+from sightline_datadog.evaluate.state_machine import advance, worst_state
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.evaluate.thresholds import Thresholds
 from sightline_datadog.query import parse_monitor_query, tree

@@ -14,7 +14,7 @@ from sightline_slo.evaluate.alert import BurnRateAlert, burn_rate_alerts, list_a
 from sightline_slo.evaluate.history import STEP_S
 from sightline_slo.model import Backend, Severity, TrafficAlert
 from sightline_slo.testing.model import lead_time
-from sightline_slo.testing.running import make_engine, observe, problems
+from sightline_slo.testing.runner import make_engine, observe, problems
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from sightline_core.atomic import write_text
+from sightline_core.atomic_files import write_text
 from sightline_core.programs import run_program
-from sightline_core.yaml_text import dump
+from sightline_core.yaml_writer import dump
 from sightline_slo.backends.prometheus import rules
 from sightline_slo.evaluate.history import STEP_S
 from sightline_slo.model import Backend, Severity

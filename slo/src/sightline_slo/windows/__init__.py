@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import parse_seconds
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
 from sightline_slo.model import Severity, Window
 
 if TYPE_CHECKING:

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import build_monitor
-from sightline_datadog.naming import normalize_tag
-from sightline_slo.windows import spell
+from sightline_datadog.names import normalize_tag
+from sightline_slo.windows import notation
 from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
-from sightline_synthetics.counting import BLIND_AFTER, FAILURES, OUT_OF, find_longest_silence
+from sightline_synthetics.run_counts import BLIND_AFTER, FAILURES, OUT_OF, find_longest_silence
 from sightline_telemetry import signals
 
 if TYPE_CHECKING:
@@ -81,7 +81,7 @@ def _watch_retries(check: Check, policy: Policy, locations: Sequence[str]) -> di
     needed = max(2, round(window_s / check.every_s * _FLAKY_RUNS / _FLAKY_OUT_OF))
     series = f"sum:{signals.JOURNEY_FLAKY.name}{{{_filter(check, policy, locations)}}} by {{location}}.as_count()"
     name = f"{check.name} often needs a second try in {policy.env}"
-    query = f"sum(last_{spell.datadog(window_s)}):{series} >= {needed}"
+    query = f"sum(last_{notation.datadog(window_s)}):{series} >= {needed}"
     message = _write_message(
         check,
         policy,
@@ -104,7 +104,7 @@ def _watch_silence(check: Check, policy: Policy, location: str) -> dict[str, Any
     )
     # Without `default_zero`, a runner that has never started would never be missed.
     total = " + ".join(f"default_zero(sum:{metric.name}{{{where}}}.as_count())" for metric, where in counts)
-    window = spell.datadog(math.ceil(max(find_longest_silence(check), _SHORTEST_SILENCE_S) / 60) * 60)
+    window = notation.datadog(math.ceil(max(find_longest_silence(check), _SHORTEST_SILENCE_S) / 60) * 60)
     place = f" from {location}" if location else ""
     name = f"Monitoring is blind: {check.name} has no results{place} in {policy.env}"
     query = f"sum(last_{window}):{total} < 1"

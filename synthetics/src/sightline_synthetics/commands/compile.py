@@ -11,14 +11,14 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_synthetics.commands import options
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_synthetics.compiling.model import Compiled
+    from sightline_synthetics.datadog_tests.model import Compiled
 
 _LOCATION = re.compile(r"(?:aws|azure|gcp|pl):[\w.-]+")
 _VARIABLE = re.compile(r"([A-Z][A-Z0-9_]{2,})=([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")
@@ -89,13 +89,13 @@ def compile_tests(
     if there is nothing to write.
     """
     catalog = options.read_catalog(directory)
-    from sightline_datadog.directory import write
+    from sightline_datadog.document_files import write
     from sightline_synthetics import reports
     from sightline_synthetics.catalog import select_checks
-    from sightline_synthetics.compiling import report
-    from sightline_synthetics.compiling.compiler import compile_check, make_document
-    from sightline_synthetics.compiling.model import Destination
-    from sightline_synthetics.running import Runner
+    from sightline_synthetics.datadog_tests import report
+    from sightline_synthetics.datadog_tests.compiler import compile_check, make_document
+    from sightline_synthetics.datadog_tests.model import Destination
+    from sightline_synthetics.runner import Runner
     from sightline_synthetics.settings import RunSettings
     from sightline_synthetics.telemetry import recording
 

@@ -110,7 +110,7 @@ def kubernetes(
     schedule.check_location(location)
     environment = _read_variables(variables)
     catalog = options.read_catalog(directory)
-    from sightline_core import yaml_text
+    from sightline_core import yaml_writer
     from sightline_synthetics.catalog import find_directory, select_checks
     from sightline_synthetics.schedule.kubernetes import Deployment, render_objects
     from sightline_synthetics.schedule.maintenance import load_maintenance
@@ -141,7 +141,7 @@ def kubernetes(
         database_secret=database_secret or "",
         storage=storage,
     )
-    console.out(yaml_text.dump(*render_objects(deployment)), end="")
+    console.out(yaml_writer.dump(*render_objects(deployment)), end="")
     return ExitCode.OK
 
 
@@ -174,7 +174,7 @@ def _check_target(target: str, checks: Sequence[Check], console: Console) -> Non
 
 
 def _read_files(directory: Path, include: Sequence[str], console: Console) -> Mapping[str, bytes]:
-    from sightline_synthetics.schedule.bundle import read_bundle
+    from sightline_synthetics.schedule.config_map import read_bundle
 
     bundle = read_bundle(directory, include)
     if bundle.private:

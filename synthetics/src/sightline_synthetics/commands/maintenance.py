@@ -10,8 +10,8 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.tables import format_table
 from sightline_core.outputs.times import format_timestamp
 from sightline_synthetics.commands import options

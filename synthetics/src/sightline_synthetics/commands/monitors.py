@@ -11,9 +11,9 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_synthetics.alerting.policy import HANDLE, Policy
 from sightline_synthetics.checks import NAME, NAME_HELP
 from sightline_synthetics.commands import options
@@ -21,7 +21,7 @@ from sightline_synthetics.commands import options
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_synthetics.alerting.compile import Alerts
+    from sightline_synthetics.alerting.compiler import Alerts
 
 _ENV = re.compile(r"[a-z0-9]([a-z0-9_./-]{0,98}[a-z0-9])?")
 
@@ -102,7 +102,7 @@ def monitors(out: Path | None, *, as_json: bool, **flags: Any) -> int:
 
 
 def _compile(flags: dict[str, Any], console: Console) -> Alerts:
-    from sightline_synthetics.alerting.compile import compile_alerts
+    from sightline_synthetics.alerting.compiler import compile_alerts
 
     policy = Policy(
         env=read_env(flags["env"]),
@@ -120,7 +120,7 @@ def _compile(flags: dict[str, Any], console: Console) -> Alerts:
 
 def read_env(given: str | None) -> str:
     """Return the value of the tag `env` as the intake stores it."""
-    from sightline_datadog.naming import normalize_tag
+    from sightline_datadog.names import normalize_tag
     from sightline_telemetry.settings import from_env
 
     name = from_env("journeys", os.environ).env if given is None else given

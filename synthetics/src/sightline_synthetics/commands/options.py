@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_core.duration_option import DurationOption
 from sightline_core.installation import require_extra
+from sightline_core.option_types import DurationOption
 
 if TYPE_CHECKING:
     from sightline_synthetics.checks import Catalog

@@ -43,19 +43,19 @@ def record(name: str, target: str, directory: Path | None, device: str, source: 
     if target and not is_http_url(target):
         raise SightlineError("invalid URL of the target", where=without_credentials(target), help="use https://HOST")
     text = read_text(source) if source else ""
-    from sightline_synthetics.recording import codegen, saving
+    from sightline_synthetics.recorder import codegen, journey_file
 
     executable = "" if source else codegen.find_browser(os.environ)
     if device:
         codegen.check_device(device)
     save = partial(
-        _save, path=saving.prepare_file(name, directory, os.environ), name=name, target=target, device=device
+        _save, path=journey_file.prepare_file(name, directory, os.environ), name=name, target=target, device=device
     )
     return save(text, source) if source else _record(target, executable, device, save)
 
 
 def _record(target: str, executable: str, device: str, save: Callable[[str, Path], int]) -> int:
-    from sightline_synthetics.recording.codegen import run_recorder
+    from sightline_synthetics.recorder.codegen import run_recorder
 
     console = Console.detect()
     # Only its owner can read this directory: the script has the passwords as they were typed.
@@ -79,8 +79,8 @@ def _record(target: str, executable: str, device: str, save: Callable[[str, Path
 
 
 def _save(text: str, source: Path, *, path: Path, name: str, target: str, device: str) -> int:
-    from sightline_synthetics.recording.conversion import convert_script, use_double_quotes
-    from sightline_synthetics.recording.saving import save_journey
+    from sightline_synthetics.recorder.conversion import convert_script, use_double_quotes
+    from sightline_synthetics.recorder.journey_file import save_journey
 
     console = Console.detect()
     conversion = convert_script(text, str(source), name=name, target=target, device=device)

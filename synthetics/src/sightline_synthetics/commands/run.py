@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats import github
 from sightline_core.formats.option import resolve_format
 from sightline_core.formats.report import Report
+from sightline_core.json_output import dumps, envelope
 from sightline_synthetics import reports
 from sightline_synthetics.commands import options
 from sightline_synthetics.results import Verdict
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
     from sightline_synthetics.checks import Check
     from sightline_synthetics.results import RunResult
-    from sightline_synthetics.running import Runner
+    from sightline_synthetics.runner import Runner
 
 
 @click.command()
@@ -72,7 +72,7 @@ def run(
         raise click.UsageError("name a journey, or use --all or --tag")
     catalog = options.read_catalog(directory, target)
     from sightline_synthetics.catalog import select_checks
-    from sightline_synthetics.running import Runner
+    from sightline_synthetics.runner import Runner
     from sightline_synthetics.telemetry import recording
 
     checks = select_checks(catalog, () if everything else names, tags)
@@ -98,7 +98,7 @@ def run(
     else:
         _print_summary(results, findings, console)
     if junit is not None:
-        atomic.write_text(junit, reports.render_junit(results, unloaded))
+        atomic_files.write_text(junit, reports.render_junit(results, unloaded))
     return _choose_exit_code(results, unloaded)
 
 

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.duration_option import DurationOption
 from sightline_core.installation import require_extra
+from sightline_core.option_types import DurationOption
 from sightline_synthetics.commands import options
 from sightline_synthetics.schedule import options as schedule
 
@@ -75,13 +75,13 @@ def serve(
     """
     require_extra("browser", "playwright", "apscheduler", "sqlalchemy", what="a schedule")
     from sightline_synthetics.catalog import find_directory
-    from sightline_synthetics.schedule import serving
+    from sightline_synthetics.schedule import process
     from sightline_synthetics.schedule.listener import parse_address
     from sightline_synthetics.schedule.selection import Selection
     from sightline_synthetics.settings import RunSettings
 
     schedule.check_location(location)
-    settings = serving.ServeSettings(
+    settings = process.ServeSettings(
         selection=Selection(find_directory(os.environ, directory), names, tags),
         run=RunSettings(target=target, location=location, keep_evidence_s=keep_evidence_s, browsers=browsers),
         state=state.absolute(),
@@ -92,4 +92,4 @@ def serve(
         keep_slots_s=keep_slots_s,
         as_json=as_json,
     )
-    return serving.serve(settings, Console.detect())
+    return process.serve(settings, Console.detect())

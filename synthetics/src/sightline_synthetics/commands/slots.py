@@ -10,15 +10,15 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.duration_option import DurationOption
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import require_extra
+from sightline_core.json_output import dumps, envelope
+from sightline_core.option_types import DurationOption
+from sightline_core.quantities import count_of
 from sightline_synthetics.commands import options
-from sightline_synthetics.schedule import lines
 from sightline_synthetics.schedule import options as schedule
+from sightline_synthetics.schedule import output
 from sightline_synthetics.schedule.slots import State
 
 
@@ -71,9 +71,9 @@ def slots(
             )
     console = Console.detect()
     if as_json:
-        console.out(dumps(envelope([lines.describe_slot(slot) for slot in found])), end="")
+        console.out(dumps(envelope([output.describe_slot(slot) for slot in found])), end="")
     elif found:
-        console.out_lines("\n".join(lines.tabulate_slots(found)))
+        console.out_lines("\n".join(output.tabulate_slots(found)))
         counts = ", ".join(f"{count} {word}" for word, count in Counter(slot.state for slot in found).most_common())
         hint = "; --limit 0 shows all" if len(found) == limit else ""
         console.note(f"{count_of(len(found), 'slot')}: {counts}{hint}")

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_synthetics.commands import options
 from sightline_synthetics.schedule.options import state_option
 
@@ -28,7 +28,7 @@ def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
 
     Exit code 1 if there are any.
     """
-    from sightline_synthetics.delivery import Outbox, contents
+    from sightline_synthetics.delivery import Outbox, backlog
     from sightline_synthetics.schedule.state import SPOOL
 
     path, console = state / SPOOL, Console.detect()
@@ -41,7 +41,7 @@ def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
                 report = outbox.flush(final=True)
         for problem in report.problems:
             console.warn(problem)
-    found = contents.read_contents(path, limit or None)
+    found = backlog.read_contents(path, limit or None)
     if as_json:
         console.out(dumps(envelope(found.as_json())), end="")
     elif found.tallies:

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
-from sightline_core.counts import format_size
+from sightline_core.quantities import format_size
 from sightline_datadog.intake import Answer, Connection, Outcome
 from sightline_synthetics.delivery.items import Kind
 

@@ -9,7 +9,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_datadog.settings import resolve
-from sightline_synthetics.counting import Health, find_longest_silence
 from sightline_synthetics.delivery import bodies
 from sightline_synthetics.delivery.intake import Intake
 from sightline_synthetics.delivery.items import Kind, Standing, State
@@ -17,6 +16,7 @@ from sightline_synthetics.delivery.report import FlushReport
 from sightline_synthetics.delivery.sender import Sender
 from sightline_synthetics.delivery.spool import MAX_BYTES
 from sightline_synthetics.delivery.storage import Storage
+from sightline_synthetics.run_counts import Health, find_longest_silence
 from sightline_telemetry.settings import from_env
 
 if TYPE_CHECKING:

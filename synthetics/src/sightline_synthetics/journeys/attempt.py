@@ -20,7 +20,7 @@ from sightline_synthetics.journeys.failures import OverBudgetError
 from sightline_synthetics.journeys.messages import NOT_RECORDED, STOPPED, Done
 from sightline_synthetics.journeys.network import Network
 from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
-from sightline_synthetics.journeys.tracing import Origins
+from sightline_synthetics.journeys.trace_headers import Origins
 from sightline_synthetics.journeys.verdicts import judge_try
 from sightline_synthetics.journeys.visit import BrowserVisit
 from sightline_synthetics.results import Cause

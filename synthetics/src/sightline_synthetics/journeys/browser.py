@@ -18,7 +18,7 @@ import psutil
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
 from sightline_core.programs import require_program
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence

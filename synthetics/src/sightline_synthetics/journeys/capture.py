@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
-from sightline_synthetics.journeys.traces import Trace
+from sightline_synthetics.journeys.playwright_traces import Trace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

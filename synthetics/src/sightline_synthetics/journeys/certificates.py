@@ -18,7 +18,7 @@ from sightline_core.http_client import Tls
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from sightline_synthetics.journeys.tracing import Origins
+    from sightline_synthetics.journeys.trace_headers import Origins
 
 _TIMEOUT_S = 5.0
 

@@ -10,7 +10,7 @@ from playwright.sync_api import Locator
 
 from sightline_synthetics.journeys import failures
 from sightline_synthetics.journeys.observations import Failure, Kind
-from sightline_synthetics.journeys.site_data import is_about_site
+from sightline_synthetics.journeys.site_data_errors import is_about_site
 from sightline_synthetics.journeys.verdicts import explain_by_runner
 
 if TYPE_CHECKING:

@@ -1,22 +1,31 @@
-"""Runs a function with `@journey`, in a warm browser and a fresh context."""
+"""Runs a function with `@journey`, in a warm browser and a fresh context.
+
+@@Keeps the cookies and the storage of a login between runs, in a file that only its user can read.
+"""
 
 from __future__ import annotations
 
-from contextlib import nullcontext
+import hashlib
+import json
+import time
+from contextlib import nullcontext, suppress
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from playwright._impl import _assertions
 from playwright.sync_api import sync_playwright
 
+from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys import browser as browsers
 from sightline_synthetics.journeys.attempt import FROZEN
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles
 from sightline_synthetics.journeys.failures import OverBudgetError
-from sightline_synthetics.journeys.logins import KeptLogin
 from sightline_synthetics.journeys.visit import SHORTEST_WAIT_S, WAIT_SHARE
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from playwright.sync_api import Browser
 
     from sightline_synthetics.journeys.attempt import Attempt
@@ -25,9 +34,44 @@ if TYPE_CHECKING:
     from sightline_synthetics.journeys.session import Session
     from sightline_synthetics.journeys.watchdog import Watchdog
 
+
 START_TIMEOUT_S = 30.0
 # pytest-playwright gathers the errors of `expect.soft` in the same way; there is no public one.
 _gather_soft_errors = getattr(_assertions, "_soft_scope", nullcontext)
+
+
+@dataclass(frozen=True, slots=True)
+class KeptLogin:
+    """The login of one journey at one target. It is a cache: if it cannot be read or written, the journey logs in."""
+
+    file: Path
+    kept_s: float
+
+    @classmethod
+    def of(cls, journey: Journey, order: Order) -> KeptLogin:
+        """Return where a journey's login is kept. Journeys do not share one, since sessions hold carts and the like."""
+        key = hashlib.sha256(json.dumps([str(order.file), order.target, order.location]).encode()).hexdigest()
+        return cls(order.logins / f"{journey.name}-{key[:16]}.json", journey.login_kept_s)
+
+    def read(self) -> Any:
+        """Return Playwright's storage state; None if there is none, or it is too old."""
+        with suppress(OSError, ValueError):
+            if 0 <= time.time() - self.file.stat().st_mtime < self.kept_s:
+                state = json.loads(self.file.read_bytes())
+                return state if isinstance(state, dict) else None
+        return None
+
+    def write(self, state: Any) -> None:
+        """Keep a storage state."""
+        self.forget()  # a file with the same content would keep its old time
+        with suppress(OSError, SightlineError):
+            self.file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            write_bytes(self.file, json.dumps(state).encode(), mode=0o600)
+
+    def forget(self) -> None:
+        """Delete the state."""
+        with suppress(OSError):
+            self.file.unlink()
 
 
 class Functions:

@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, NoAnswerError, Tls, without_credentials
 from sightline_synthetics.journeys import browser, verdicts
+from sightline_synthetics.journeys.attempt_tracker import JourneyError, Try
 from sightline_synthetics.journeys.evidence import EvidenceStore
 from sightline_synthetics.journeys.messages import NOT_RECORDED, Order
 from sightline_synthetics.journeys.observations import ErrorAnswer, Kind, Role
-from sightline_synthetics.journeys.tries import JourneyError, Try
-from sightline_synthetics.journeys.workers import Setup, WorkerLostError, WorkerPool
+from sightline_synthetics.journeys.worker_pool import Setup, WorkerLostError, WorkerPool
 from sightline_synthetics.results import Cause, RunResult
 
 if TYPE_CHECKING:

@@ -17,8 +17,8 @@ from sightline_synthetics.journeys import browser as browsers
 from sightline_synthetics.journeys.api_requests import ApiRequests
 from sightline_synthetics.journeys.certificates import pin_keys
 from sightline_synthetics.journeys.messages import Launched
-from sightline_synthetics.journeys.patching import wrap
-from sightline_synthetics.journeys.tracing import HeaderInjection
+from sightline_synthetics.journeys.patches import wrap
+from sightline_synthetics.journeys.trace_headers import HeaderInjection
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
     from sightline_synthetics.journeys.channel import Channel
     from sightline_synthetics.journeys.model import Journey
-    from sightline_synthetics.journeys.tracing import Origins
+    from sightline_synthetics.journeys.trace_headers import Origins
     from sightline_synthetics.journeys.visit import BrowserVisit
     from sightline_synthetics.journeys.watchdog import Watchdog
 

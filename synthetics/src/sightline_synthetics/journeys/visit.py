@@ -12,7 +12,7 @@ from playwright.sync_api import expect
 from sightline_synthetics.journeys.failures import OverBudgetError, summarise
 from sightline_synthetics.journeys.messages import StepBegan
 from sightline_synthetics.journeys.model import check_budget, list_fixtures
-from sightline_synthetics.journeys.traces import SHORTEST_PASSWORD
+from sightline_synthetics.journeys.playwright_traces import SHORTEST_PASSWORD
 from sightline_synthetics.results import StepResult
 from sightline_synthetics.secret_values import read_secret
 

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_synthetics.journeys.attempt import Attempt
 from sightline_synthetics.journeys.channel import Channel
 from sightline_synthetics.journeys.functions import Functions
-from sightline_synthetics.journeys.patching import wrap
+from sightline_synthetics.journeys.patches import wrap
 from sightline_synthetics.journeys.session import Session
 from sightline_synthetics.journeys.watchdog import Watchdog
 

@@ -15,8 +15,8 @@ from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit, Outco
 from sightline_synthetics.load.timings import Timings
 
 if TYPE_CHECKING:
+    from sightline_synthetics.load.measurements import Tally
     from sightline_synthetics.load.settings import LoadSettings
-    from sightline_synthetics.load.tally import Tally
 
 _FALSE_ALARMS = 0.01
 """The chance that sampling alone fails a run; its comparisons share it (Bonferroni)."""

@@ -10,16 +10,15 @@ import click
 from click.core import ParameterSource
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.duration_option import DurationOption
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import EXTRAS, require_extra
-from sightline_core.number_option import FiniteRange
+from sightline_core.json_output import dumps, envelope
+from sightline_core.option_types import DurationOption, FiniteRange
 from sightline_core.project.discovery import find_project
-from sightline_synthetics.load import launch
-from sightline_synthetics.load.launch import LOCUSTFILE, Launch
+from sightline_core.quantities import count_of
+from sightline_synthetics.load import launcher
+from sightline_synthetics.load.launcher import LOCUSTFILE, Launch
 from sightline_synthetics.load.ledger import read_totals
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.shapes import SHAPES
@@ -209,26 +208,26 @@ def run(
     if locustfile is None:
         values["ledger"] = str(Path(values["ledger"]).absolute())
     settings, given = _collect_settings(values, always={"ledger"} if locustfile is None else set())
-    launch.require_traffic_key(settings, os.environ)
+    launcher.require_traffic_key(settings, os.environ)
     if locustfile is None:
-        launch.require_reachable(target or "")
-        launch.require_writable(settings.ledger_path)
+        launcher.require_reachable(target or "")
+        launcher.require_writable(settings.ledger_path)
     elif target and not workers:
-        launch.require_listening(target)
+        launcher.require_listening(target)
     address = listen
     if workers or processes > 1:
-        address = launch.reserve_address(*(listen if workers else ("127.0.0.1", 0)))
+        address = launcher.reserve_address(*(listen if workers else ("127.0.0.1", 0)))
     plan = Launch(
         locustfile or LOCUSTFILE, target or "", users, tags, excluded_tags, processes, workers, address, options
     )
     console = Console.detect()
     if workers:
         console.note(
-            f"waiting up to {launch.WORKERS_WITHIN_S} s for {count_of(workers, 'worker')} at {listen[0]}:{listen[1]}"
+            f"waiting up to {launcher.WORKERS_WITHIN_S} s for {count_of(workers, 'worker')} at {listen[0]}:{listen[1]}"
         )
     code, report = supervise(
-        launch.build_command(plan, settings.stop_timeout),
-        launch.build_environment(os.environ, settings.as_env(given)),
+        launcher.build_command(plan, settings.stop_timeout),
+        launcher.build_environment(os.environ, settings.as_env(given)),
         # What a locustfile prints is not part of the result; the shop's ledger may be /dev/stdout.
         stdout=_STDERR if locustfile else None,
         worker=False,
@@ -262,8 +261,8 @@ def worker(*, locustfile: Path | None, master: tuple[str, int], processes: int, 
     """
     require_extra("load", *EXTRAS["load"], what="`sightline load worker`")
     plan = Launch(locustfile or LOCUSTFILE, processes=processes, address=master, options=options)
-    environment = launch.build_environment(os.environ, {})
-    return supervise(launch.build_worker_command(plan), environment, stdout=None, worker=True)[0]
+    environment = launcher.build_environment(os.environ, {})
+    return supervise(launcher.build_worker_command(plan), environment, stdout=None, worker=True)[0]
 
 
 @load.command()

@@ -12,7 +12,7 @@ from dataclasses import asdict, dataclass, field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.files import stream_lines
 
 if TYPE_CHECKING:
@@ -54,7 +54,7 @@ class Ledger:
 
     def __init__(self, path: Path, clock: Callable[[], float]) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
-        descriptor = atomic.open_through(path)
+        descriptor = atomic_files.open_through(path)
         if descriptor is None:
             descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_APPEND, 0o644)
         self._descriptor = descriptor

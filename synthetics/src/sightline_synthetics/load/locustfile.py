@@ -14,7 +14,7 @@ from locust.runners import Runner, WorkerRunner
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.load.in_locust.session import SESSION
-from sightline_synthetics.load.launch import open_ledger
+from sightline_synthetics.load.launcher import open_ledger
 from sightline_synthetics.load.ledger import Fact
 from sightline_synthetics.load.plugin import configure
 from sightline_synthetics.load.shop import JsonShop, Response

@@ -6,10 +6,10 @@ from dataclasses import asdict
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 from sightline_core.outputs.tables import format_table
+from sightline_core.quantities import count_of
 from sightline_synthetics.load.thresholds import Outcome, format_ms
 from sightline_telemetry import load_runs
 

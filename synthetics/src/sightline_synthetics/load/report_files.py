@@ -1,22 +1,27 @@
-"""Writes the reports of a run to a directory: HTML, JSON and CSV."""
+"""Writes the reports of a run to a directory: HTML, JSON and CSV.
+
+@@The report of a load test as one page, without scripts or other files.
+"""
 
 from __future__ import annotations
 
 import csv
 import io
 import os
+from html import escape
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from sightline_core import atomic
-from sightline_core.envelope import dumps, envelope
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
 from sightline_synthetics.load import report
-from sightline_synthetics.load.report_html import as_html
+from sightline_synthetics.load.report import describe_load, list_checks, name_result
+from sightline_telemetry import load_runs
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from sightline_synthetics.load.settings import LoadSettings
     from sightline_synthetics.load.verdict import Run, Verdict
@@ -27,6 +32,22 @@ _ENDPOINT = (
     "slowest_trace_id",
 )  # fmt: skip
 _INTERVAL = ("second", "asked_rate", "visit_rate", "requests", "failures", "mean_ms", "max_ms", "late_visits")
+
+_STYLE = """
+:root { color-scheme: light dark; --line: #8884; --good: #1a7f37; --bad: #cf222e; --first: #0969da; --second: #6e7781 }
+@media (prefers-color-scheme: dark) { :root { --good: #56d364; --bad: #ff7b72; --first: #58a6ff; --second: #9198a1 } }
+body { font: 15px/1.5 system-ui, sans-serif; max-width: 68rem; margin: 2rem auto; padding: 0 1rem }
+h1, p, li, td { overflow-wrap: anywhere } h2 { font-size: 1.1rem; margin: 2rem 0 .5rem }
+.good { color: var(--good) } .bad { color: var(--bad) }
+table { border-collapse: collapse; width: 100% } div { overflow-x: auto } td:not(.number) { min-width: 3.5rem }
+th, td { text-align: left; padding: .3rem .6rem; border-bottom: 1px solid var(--line) }
+.number { text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums }
+svg { width: 100% } svg text { fill: currentColor; font-size: 12px } svg line { stroke: var(--line) }
+polyline { fill: none; stroke-width: 2 } .first { color: var(--first); stroke: var(--first) }
+.second { color: var(--second); stroke: var(--second); stroke-dasharray: 5 4 }
+"""
+_LEFT, _WIDTH, _TOP, _HEIGHT = 60, 920, 10, 150
+_TIMES = {"p50_ms": "p50, ms", "p95_ms": "p95, ms", "p99_ms": "p99, ms", "max_ms": "Max, ms"}
 
 
 def require_folder(settings: LoadSettings) -> None:
@@ -62,7 +83,7 @@ def write_reports(run: Run, verdict: Verdict) -> None:
     )
     try:
         for name, text in zip(FILES, texts, strict=True):
-            atomic.write_bytes(Path(run.settings.report, name), text.encode(errors="replace"))
+            atomic_files.write_bytes(Path(run.settings.report, name), text.encode(errors="replace"))
     except OSError as error:
         raise _refuse(run.settings, str(error)) from error
 
@@ -85,3 +106,75 @@ def _as_cell(value: object) -> object:
 
 def _refuse(settings: LoadSettings, why: str) -> SightlineError:
     return SightlineError("cannot write the reports", where=settings.report, why=why, help="use another directory")
+
+
+def as_html(run: Run, verdict: Verdict, data: dict[str, Any]) -> str:
+    """Return the page; `data` is the JSON report with its timeline."""
+    run_id, timeline = _show(run.settings.run_id), data["timeline"]
+    checks = list_checks(run, verdict)
+    endpoints = [*data["endpoints"], {"method": "", "name": "all requests", **data["requests"]}]
+    counts = {"method": "Method", "name": "Name", "requests": "Requests", "failures": "Failed"}
+    parts = [
+        '<!doctype html>\n<html lang="en"><head><meta charset="utf-8">',
+        '<meta name="viewport" content="width=device-width, initial-scale=1">',
+        "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">",
+        f"<title>Load test {run_id}</title><style>{_STYLE}</style></head><body><main>",
+        f'<h1>Load test {run_id}: <span class="{"bad" if verdict.code else "good"}">{name_result(verdict)}</span></h1>',
+        f"<p>{_show(run.target)}, {data['started_at']}<br>{_show(describe_load(run))}</p>",
+        f"<ul>{''.join(f'<li>{_show(reason)}</li>' for reason in verdict.reasons)}</ul>" if verdict.reasons else "",
+        _draw_table(
+            "Thresholds", checks, {name: name.title() for name in ("threshold", "endpoint", "measured", "result")}
+        ),
+        _draw_table("Notes", [{"note": note} for note in verdict.notes], {"note": "Delays, and what was left out"}),
+        _draw_table("Endpoints", endpoints, {**counts, **_TIMES, "slowest_trace_id": "Slowest trace"}),
+        _draw_chart("Visits per second", timeline, {"visit_rate": "started", "asked_rate": "asked for"}),
+        _draw_chart("Late visits", timeline, {"late_visits": "per interval"}) if run.tally.visits.late else "",
+        _draw_chart("Response time, ms", timeline, {"mean_ms": "mean", "max_ms": "maximum"}),
+        _draw_chart("Failed requests", timeline, {"failures": "per interval"}) if verdict.outcome.failures else "",
+        _draw_table(
+            "Errors", data["errors"], {"endpoint": "Endpoint", "error": "Error", "count": "Count", "trace_id": "Trace"}
+        ),
+        _draw_table("Exceptions", data["exceptions"], {"place": "Place", "error": "Error", "count": "Count"}),
+        _draw_table("Workers", data["workers"], {"name": "Worker", "visits": "Visits", "cpu": "CPUs", "lost": "Lost"}),
+        f"<p>The spans of this run have the attribute <code>{load_runs.KEY}</code>: <code>{run_id}</code></p>",
+        "</main></body></html>\n",
+    ]
+    return "\n".join(filter(None, parts))
+
+
+def _show(value: object) -> str:
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    return f"{value:,.2f}" if isinstance(value, float) else escape(log.visible(str(value)))
+
+
+def _draw_table(title: str, rows: Sequence[Mapping[str, object]], columns: Mapping[str, str]) -> str:
+    if not rows:
+        return ""
+    kinds = {key: "" if isinstance(rows[0][key], str | bool) else ' class="number"' for key in columns}
+    head = "".join(f"<th{kinds[key]}>{label}</th>" for key, label in columns.items())
+    body = "\n".join(
+        f"<tr>{''.join(f'<td{kinds[key]}>{_show(row[key])}</td>' for key in columns)}</tr>" for row in rows
+    )
+    return f"<h2>{title}</h2><div><table><thead><tr>{head}</tr></thead><tbody>\n{body}</tbody></table></div>"
+
+
+def _draw_chart(title: str, rows: Sequence[Mapping[str, Any]], series: Mapping[str, str]) -> str:
+    values = {key: [(row["second"], row[key]) for row in rows if row[key] is not None] for key in series}
+    top = max((value for points in values.values() for _, value in points), default=0) or 1
+    end = rows[-1]["second"] or 1
+    marks, legend = [], []
+    for share in (0, 0.5, 1):
+        y, x = _TOP + _HEIGHT * (1 - share), _LEFT + _WIDTH * share
+        marks.append(f'<line x1="{_LEFT}" x2="{_LEFT + _WIDTH}" y1="{y}" y2="{y}"/>')
+        marks.append(f'<text x="{_LEFT - 8}" y="{y + 4}" text-anchor="end">{round(top * share, 1):g}</text>')
+        marks.append(f'<text x="{x}" y="{_TOP + _HEIGHT + 18}" text-anchor="middle">{end * share:g} s</text>')
+    for (key, label), kind, dash in zip(series.items(), ("first", "second"), ("━", "┅"), strict=False):
+        if values[key]:
+            points = (
+                f"{_LEFT + _WIDTH * at / end:.1f},{_TOP + _HEIGHT * (1 - value / top):.1f}" for at, value in values[key]
+            )
+            marks.append(f'<polyline class="{kind}" points="{" ".join(points)}"/>')
+            legend.append(f'<span class="{kind}">{dash} {label}</span>')
+    image = f'<svg viewBox="0 0 1020 185" role="img" aria-label="{title}">{"".join(marks)}</svg>'
+    return f"<h2>{title}</h2><p>{' &nbsp; '.join(legend)}</p>{image}"

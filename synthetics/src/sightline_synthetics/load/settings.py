@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import Form, parse_duration
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_synthetics.load.shapes import SHAPES, Shape
 from sightline_synthetics.load.thresholds import Limit, Thresholds, parse_limit
 from sightline_synthetics.load.visits import Mix
@@ -17,7 +17,7 @@ from sightline_synthetics.load.visits import Mix
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from sightline_telemetry.traffic import TrafficKind
+    from sightline_telemetry.traffic_tokens import TrafficKind
 
 PREFIX = "SIGHTLINE_LOAD_"
 MAX_RUN_ID = 100

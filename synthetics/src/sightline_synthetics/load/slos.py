@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.project.discovery import find_part
-from sightline_synthetics.load.tally import OTHER
+from sightline_synthetics.load.measurements import OTHER
 from sightline_synthetics.load.thresholds import FAIL_RATIO, Check, Limit
 from sightline_synthetics.load.timings import Timings
 
 if TYPE_CHECKING:
     from sightline_slo.model import Requests, Slo
+    from sightline_synthetics.load.measurements import Tally
     from sightline_synthetics.load.settings import LoadSettings
-    from sightline_synthetics.load.tally import Tally
 
 _BY_ENDPOINT = frozenset({"http.route", "resource_name"})
 _PARAMETER = re.compile(r"(?<=/)(?:[:{<\[_][^/]*|[0-9]+(?=/|$))")
@@ -60,7 +60,7 @@ def read_objectives(settings: LoadSettings) -> Objectives:
         SightlineError: they are invalid, give no threshold, or are about several services.
     """
     # Loaded here, because workers and most runs do not need the compiler.
-    from sightline_slo.compile import Options, compile_specs
+    from sightline_slo.compiler import Options, compile_specs
     from sightline_slo.files.specs import read
 
     where, given = ", ".join(settings.slos), dict(text.split("=", 1) for text in settings.slo_vars)

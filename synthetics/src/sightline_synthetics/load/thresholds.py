@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.durations import Form, parse_duration
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.suggestions import KnownNames, suggestion
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_synthetics.load.tally import Tally
+    from sightline_synthetics.load.measurements import Tally
     from sightline_synthetics.load.timings import Timings
 
 EACH = "*"

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from sightline_core.http_client import find_origin
-from sightline_telemetry import load_runs, traffic
+from sightline_telemetry import load_runs, traffic_tokens
 
 if TYPE_CHECKING:
     from collections.abc import MutableMapping
@@ -45,7 +45,7 @@ class Marks:
         if not origin or all(origin != _find_origin(target) for target in self.targets):
             if ours in baggage:
                 baggage.remove(ours)
-                for name in ("traceparent", "baggage", traffic.HEADER):
+                for name in ("traceparent", "baggage", traffic_tokens.HEADER):
                     headers.pop(name, None)
                 if baggage:
                     headers["baggage"] = ",".join(baggage)
@@ -53,7 +53,7 @@ class Marks:
         if ours not in baggage:
             headers["baggage"] = ",".join([*baggage, ours])
         if self.token:
-            headers[traffic.HEADER] = self.token
+            headers[traffic_tokens.HEADER] = self.token
         if "traceparent" not in headers:
             headers["traceparent"] = traceparent()
         return str(headers["traceparent"])[3:35]

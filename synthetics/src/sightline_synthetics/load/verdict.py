@@ -6,16 +6,16 @@ import math
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
+from sightline_core.quantities import count_of
 from sightline_synthetics.load.slos import Objectives
 from sightline_synthetics.load.thresholds import Check, Outcome, check_limits, check_thresholds, is_beyond_chance
 
 if TYPE_CHECKING:
     from sightline_synthetics.load.baseline import Baseline
     from sightline_synthetics.load.ledger import Totals
+    from sightline_synthetics.load.measurements import Tally
     from sightline_synthetics.load.settings import LoadSettings
-    from sightline_synthetics.load.tally import Tally
 
 _BUSY_CPU = 0.85
 _SPARE_USERS = 1.25

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote, quote_plus, unquote, urljoin, urlsplit
 
 from sightline_core.http_client import find_origin, is_http_url
-from sightline_synthetics.probes.connecting import split_address
+from sightline_synthetics.probes.connections import split_address
 from sightline_synthetics.probes.failures import blame_probe, blame_target
 from sightline_synthetics.probes.model import SECRET, fill_secrets
 from sightline_synthetics.results import Reason

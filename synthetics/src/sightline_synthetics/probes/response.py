@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from http.client import HTTPException, HTTPMessage, HTTPResponse
 
-from sightline_core.counts import format_size
+from sightline_core.quantities import format_size
 
 LARGEST_HEAD = 300 * 1024
 _STATUS = re.compile(r"HTTP/1\.[01] +([1-9][0-9][0-9])(?!\S)")

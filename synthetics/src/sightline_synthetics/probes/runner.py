@@ -11,13 +11,13 @@ from sightline_core.durations import format_duration
 from sightline_core.http_client import without_credentials
 from sightline_synthetics.probes.attempt import Attempt
 from sightline_synthetics.probes.deadline import Deadline
+from sightline_synthetics.probes.dns_probe import check_dns
 from sightline_synthetics.probes.failures import ProbeError, blame_probe, blame_runner, blame_target
 from sightline_synthetics.probes.heartbeat import HeartbeatProbe
+from sightline_synthetics.probes.http_probe import check_http
 from sightline_synthetics.probes.model import DnsProbe, HttpProbe, TcpProbe, TlsProbe
-from sightline_synthetics.probes.records import check_dns
-from sightline_synthetics.probes.tcp import check_tcp
-from sightline_synthetics.probes.tls import check_tls
-from sightline_synthetics.probes.web import check_http
+from sightline_synthetics.probes.tcp_probe import check_tcp
+from sightline_synthetics.probes.tls_probe import check_tls
 from sightline_synthetics.results import Cause, Reason, RunResult
 
 if TYPE_CHECKING:

@@ -1,4 +1,7 @@
-"""Reads `maintenance.yaml`."""
+"""Reads `maintenance.yaml`.
+
+@@The codes of findings about maintenance windows.
+"""
 
 from __future__ import annotations
 
@@ -10,13 +13,13 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import TYPE_CHECKING, Annotated, ClassVar
 
+from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, has_errors, ordered, page
 from sightline_core.durations import Form, parse_seconds
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, Doc, Parsed, ParseError, Pattern, Range, Spec, read_spec_text, spec_class
-from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.suggestions import KnownNames, suggestion
 from sightline_synthetics import checks
-from sightline_synthetics.schedule.codes import INVALID_WINDOW, UNUSED_NAME
 from sightline_synthetics.schedule.windows import Recurrence, Window
 
 if TYPE_CHECKING:
@@ -30,6 +33,21 @@ _DURATION = Form("smhdw", "[0-9]{1,4}", several=True)
 _MOMENT_HELP = "write a date and a time, such as `2027-01-09 22:00`"
 _TIME_HELP = 'write hours and minutes, such as `"22:30"`'
 _DURATION_HELP = "write a duration such as `30m` or `1h30m`"
+
+INVALID_WINDOW = Code(
+    "SYN020",
+    "invalid maintenance window",
+    "A field of `maintenance.yaml` is missing, unknown or invalid. The checks keep running. A runner keeps the windows "
+    "that it has read before, and has none after a restart.",
+    fix="Fix the marked place. `sightline journeys maintenance` shows when each window opens.",
+)
+UNUSED_NAME = Code(
+    "SYN021",
+    "maintenance window names an unknown journey or tag",
+    "No journey or probe of the directory has this name or tag, so the one that was meant would run, and could page, "
+    "during the maintenance.",
+    fix="Correct the name, or remove it.",
+)
 
 
 def _parse_moment(text: str) -> dt.datetime:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from sightline_core.console import Console
     from sightline_synthetics.checks import Check
-    from sightline_synthetics.running import Runner
+    from sightline_synthetics.runner import Runner
     from sightline_synthetics.schedule.windows import Window
 
 

@@ -9,7 +9,7 @@ import uuid
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
@@ -59,5 +59,5 @@ def _write_token(file: Path) -> str:
     token = uuid.uuid4().hex[:8]
     # Without the file, the leases of a killed runner only take longer to end.
     with suppress(OSError, SightlineError):
-        atomic.write_text(file, token)
+        atomic_files.write_text(file, token)
     return token

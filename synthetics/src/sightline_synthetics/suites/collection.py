@@ -1,11 +1,16 @@
-"""Turns the tests that pytest has collected into journeys, and names each one that is left out."""
+"""Turns the tests that pytest has collected into journeys, and names each one that is left out.
+
+@@The names of tests as journeys. Slots, metrics and monitors go by them, so they must not change.
+"""
 
 from __future__ import annotations
 
+import hashlib
 import inspect
 import os
 import re
 import sys
+import unicodedata
 from collections import defaultdict
 from dataclasses import replace
 from pathlib import Path
@@ -14,14 +19,13 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from _pytest.skipping import evaluate_skip_marks, evaluate_xfail_marks
 
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_core.quantities import count_of
 from sightline_synthetics.codes import COLLECTED, LEFT_OUT
 from sightline_synthetics.journeys.discovery import report_unusable
 from sightline_synthetics.journeys.messages import Collected
 from sightline_synthetics.journeys.model import FIXTURES, Journey, SuiteTest, journey
 from sightline_synthetics.secret_values import Redactor, guess_secrets
-from sightline_synthetics.suites.names import make_unique, name_test
 from sightline_synthetics.suites.session import SuiteSession
 
 if TYPE_CHECKING:
@@ -30,6 +34,11 @@ if TYPE_CHECKING:
     from sightline_synthetics.journeys.messages import Collect
 
 _BY_FIXTURES = frozenset({"device", "context", "login", "login_kept"})
+
+_MAX_LENGTH = 40
+_WORD_START = re.compile(r"(?<=[a-z0-9])(?=[A-Z])")
+_ESCAPE = re.compile(r"\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|U000[0-9a-f]{5})")
+"""How pytest writes the characters of an ID that are not ASCII."""
 
 
 class Collection:
@@ -204,3 +213,31 @@ def _list_imported(config: pytest.Config) -> tuple[Path, ...]:
     files = {Path(file) for module in modules if (file := getattr(module, "__dict__", {}).get("__file__"))}
     own = [file for file in files if "site-packages" not in file.parts and Path(os.__file__).parent not in file.parents]
     return config.inipath or config.rootpath / "pytest.ini", *sorted(own)
+
+
+def name_test(function: str, classes: list[str], parameters: str, node_id: str) -> str:
+    """Return `log-in` for `test_log_in`, and `cart-add-mug` for `TestCart::test_add[mug]`."""
+    name = re.sub(r"[^a-z0-9]", "-", function.removeprefix("test_").lower())
+    if classes or parameters:
+        words = [
+            *(_WORD_START.sub("-", part.removeprefix("Test")) for part in classes),
+            name,
+            _ESCAPE.sub(_spell, parameters),
+        ]
+        name = "-".join(re.findall(r"[a-z0-9]+", " ".join(words).lower()))
+    if not name[:_MAX_LENGTH].lstrip("-")[:1].isalpha():
+        name = f"test-{name.lstrip('-')}"
+    if len(name) > _MAX_LENGTH and (classes or parameters):
+        return make_unique(name, node_id)
+    return name[:_MAX_LENGTH].strip("-")
+
+
+def make_unique(name: str, node_id: str) -> str:
+    """Return a name that ends in a hash of the test's ID."""
+    return f"{name[: _MAX_LENGTH - 7].rstrip('-')}-{hashlib.sha256(node_id.encode()).hexdigest()[:6]}"
+
+
+def _spell(escape: re.Match[str]) -> str:
+    """Return a letter without its accent; any other character stays escaped, which keeps names apart."""
+    letters = unicodedata.normalize("NFKD", escape[0].encode().decode("unicode_escape").casefold())
+    return letters.encode("ascii", "ignore").decode() or escape[0]

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from playwright.sync_api import APIResponse, Response, Route
 
-from sightline_synthetics.journeys.patching import wrap
+from sightline_synthetics.journeys.patches import wrap
 
 if TYPE_CHECKING:
     from collections.abc import Callable

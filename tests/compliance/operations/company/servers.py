@@ -12,7 +12,7 @@ from datetime import timedelta
 from functools import cache
 from pathlib import Path
 
-from sightline_datadog import directory
+from sightline_datadog import document_files
 from sightline_datadog.ownership import marked
 from tests.support.mock_server import ANY_PATH, MockServer, json_response
 
@@ -76,7 +76,7 @@ def make_incident(name, received, verdict_after=None, status="raised"):
 
 def make_answers(now, services):
     """Return the answers of a company in which all is well."""
-    (document,), _, _ = directory.read([HERE / "files/monitors"])
+    (document,), _, _ = document_files.read([HERE / "files/monitors"])
     gates = [{"id": name, "attributes": {"service": name, "env": "prod", "dry_run": False}} for name in services]
     rules = {
         f"{GATES}/{name}/rules": {"data": {"attributes": {"rules": [{"id": "1", "gate_id": name, "dry_run": False}]}}}

@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from sightline_vault.snapshots.faults import OBJECTIVE_MISSED, finding
+from sightline_vault.snapshots.errors import OBJECTIVE_MISSED, finding
 from tests.compliance.operations.company import servers, writing
 from tests.compliance.operations.company.servers import GATES, INCIDENTS, MONITORS, SLOS, change_answers
 from tests.compliance.operations.company.writing import FOLDER, PROD, append_text, change_json, replace_text

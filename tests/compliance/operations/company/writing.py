@@ -6,10 +6,10 @@ from datetime import timedelta
 from functools import cache
 from pathlib import Path
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_eks.render.files import TEMPLATE, render_kubernetes
 from sightline_signing.key_files import generate, load_signer
-from sightline_vault.snapshots import manifest, reporting
+from sightline_vault.snapshots import manifest, reports
 from sightline_vault.snapshots.drill import Outcome
 from tests.eks import fleets
 from tests.vault.snapshots.makes import manifest_of
@@ -68,7 +68,7 @@ def write_review(root, day, *, eks=False):
             {"cluster": env.name, "holder": each.role, "role": each.persona} for each in env.spec.access.grants
         ]
     review = {"version": "sightline/access-review/v1", "date": f"{day:%Y-%m-%d}", "reviewer": "Head of security"}
-    write(root, "access-review.yaml", yaml_text.dump({**review, "approved": approved}))
+    write(root, "access-review.yaml", yaml_writer.dump({**review, "approved": approved}))
 
 
 def find_signer(root):
@@ -84,4 +84,4 @@ def write_snapshot(root, taken_at, name="vault"):
 def write_drill(root, began_at, findings=(), file="vault/drills/newest.json"):
     taken = manifest_of(b"raft", at=began_at - timedelta(minutes=5))
     outcome = Outcome(taken, taken.name, began_at, 300, 41.5, None, tuple(findings))
-    write(root, file, reporting.sign(outcome, [find_signer(root)]).decode())
+    write(root, file, reports.sign(outcome, [find_signer(root)]).decode())

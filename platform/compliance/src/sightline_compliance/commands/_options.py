@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
-    from sightline_compliance.assessing.model import Assessment
-    from sightline_compliance.project.loading import Configuration
+    from sightline_compliance.assessment.model import Assessment
+    from sightline_compliance.project.loader import Configuration
     from sightline_core.console import Console
 
 
@@ -64,7 +64,7 @@ def require_configuration(file: Path, console: Console, *, as_json: bool, for_ru
     Raises:
         SightlineError: The file cannot be read.
     """
-    from sightline_compliance.project.loading import load_configuration
+    from sightline_compliance.project.loader import load_configuration
 
     reading = load_configuration(file, for_run=for_run, today=read_clock().date())
     if reading.configuration is None and as_json:
@@ -80,7 +80,7 @@ def assess_project(
     configuration: Configuration, console: Console, at: datetime | None, anchor: str | None, *, thorough: bool = False
 ) -> Assessment:
     """Verify the evidence, assess it for a time or for now, and print the warnings."""
-    from sightline_compliance.assessing.assessment import assess
+    from sightline_compliance.assessment.assessor import assess
     from sightline_compliance.evidence.history import read_history
     from sightline_core.outputs.log import visible
 

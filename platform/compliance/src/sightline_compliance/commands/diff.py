@@ -15,17 +15,17 @@ import click
 
 from sightline_compliance.commands import _options
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.times import format_timestamp
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from sightline_compliance.assessing.model import Assessment
+    from sightline_compliance.assessment.model import Assessment
     from sightline_compliance.evidence.history import Entry
-    from sightline_compliance.project.loading import Configuration
+    from sightline_compliance.project.loader import Configuration
 
 
 @click.command("diff", help=__doc__)
@@ -35,10 +35,10 @@ if TYPE_CHECKING:
 @_options.json_option
 def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> int:
     """Print the changes of checks and controls."""
-    from sightline_compliance.assessing.assessment import assess
-    from sightline_compliance.assessing.comparing import Direction, compare
+    from sightline_compliance.assessment.assessor import assess
+    from sightline_compliance.assessment.diff import Direction, compare
     from sightline_compliance.evidence.history import read_history
-    from sightline_compliance.reporting import plain, terminal
+    from sightline_compliance.reports import json_report, terminal
     from sightline_core.outputs.log import visible
 
     console, now = Console.detect(), _options.read_clock()
@@ -51,12 +51,14 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
     if old is None:
         console.note("nothing to compare: there is no earlier run")
         if as_json:
-            console.out(dumps(envelope({"old": None, "new": plain.describe_overview(after), "changes": []})), end="")
+            console.out(
+                dumps(envelope({"old": None, "new": json_report.describe_overview(after), "changes": []})), end=""
+            )
         return ExitCode.NOTHING
     before = _assess_point(configuration, history, old)
     changes = compare(before, after)
     if as_json:
-        sides = {"old": plain.describe_overview(before), "new": plain.describe_overview(after)}
+        sides = {"old": json_report.describe_overview(before), "new": json_report.describe_overview(after)}
         console.out(dumps(envelope(sides | {"changes": [asdict(each) for each in changes]})), end="")
     else:
         names = (
@@ -68,7 +70,7 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
 
 
 def _assess_point(configuration: Configuration, history: list[Entry], point: str) -> Assessment:
-    from sightline_compliance.assessing.assessment import assess
+    from sightline_compliance.assessment.assessor import assess
 
     # Eight digits are a date.
     if not (point.isascii() and point.isdigit() and len(point) < 8):

@@ -14,9 +14,9 @@ import click
 
 from sightline_compliance.commands import _options
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
 
 
 @click.command("github", help=__doc__)
@@ -29,7 +29,7 @@ def command(out: Path, file: Path, *, as_json: bool) -> int:
 
     from sightline_compliance.checking import NotConfiguredError
     from sightline_compliance.checks.development import access, alerts, branches
-    from sightline_compliance.collecting.development.github import RefusedError, Repository, connect
+    from sightline_compliance.collectors.development.github import RefusedError, Repository, connect
     from sightline_compliance.discovery import list_checks
     from sightline_compliance.project.model import Project, require
     from sightline_core.outputs.log import visible

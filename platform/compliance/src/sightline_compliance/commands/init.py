@@ -8,8 +8,8 @@ import click
 
 from sightline_compliance.commands import _options
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 @_options.json_option
 def command(system: str | None, file: Path, *, as_json: bool) -> int:
     """Write the files, unless one of them exists."""
-    from sightline_compliance.project.starter import write_starter
+    from sightline_compliance.project.scaffold import write_starter
 
     console = Console.detect()
     name = (system or "").strip() or file.resolve().parent.name.strip() or "system"

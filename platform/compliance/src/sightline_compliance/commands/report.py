@@ -12,8 +12,8 @@ import click
 
 from sightline_compliance.commands import _options
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -33,18 +33,18 @@ if TYPE_CHECKING:
 @_options.json_option
 def command(out: Path, at: datetime | None, anchor: str | None, file: Path, *, as_json: bool) -> int:
     """Write the files, and delete those of an earlier report that are no longer part of it."""
-    from sightline_compliance.reporting import bundle, plain, terminal
-    from sightline_core import rendered
+    from sightline_compliance.reports import bundle, json_report, terminal
+    from sightline_core import rendered_folder
 
     console = Console.detect()
     configuration = _options.require_configuration(file, console, as_json=as_json)
     assessment = _options.assess_project(configuration, console, at, anchor, thorough=True)
     files = bundle.render_bundle(assessment, configuration.keys) if assessment.run or assessment.warnings else {}
     if files:
-        rendered.write(out, files, ".sightline-report.json")
+        rendered_folder.write(out, files, ".sightline-report.json")
     if as_json:
         paths = [str(out / name) for name in files]
-        console.out(dumps(envelope(plain.describe_overview(assessment) | {"files": paths})), end="")
+        console.out(dumps(envelope(json_report.describe_overview(assessment) | {"files": paths})), end="")
     elif files:
         console.out_lines("\n".join([*terminal.describe_summary(assessment), "", str(out / "report.html")]))
     else:

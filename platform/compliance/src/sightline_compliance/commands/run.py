@@ -15,15 +15,15 @@ import click
 
 from sightline_compliance.commands import _options
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_compliance.checking import Check
     from sightline_compliance.evidence.model import Observation
-    from sightline_compliance.project.loading import Configuration
+    from sightline_compliance.project.loader import Configuration
 
 
 @click.command("run", help=__doc__)
@@ -32,12 +32,12 @@ if TYPE_CHECKING:
 @_options.json_option
 def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
     """Print each outcome as it arrives, then the totals and the digest of the run."""
-    from sightline_compliance.assessing.model import spell
+    from sightline_compliance.assessment.model import spell
+    from sightline_compliance.evidence.check_runner import observe
     from sightline_compliance.evidence.model import Outcome
-    from sightline_compliance.evidence.observing import observe
-    from sightline_compliance.evidence.recording import record_run
     from sightline_compliance.evidence.signers import open_signer
-    from sightline_compliance.reporting import plain, terminal
+    from sightline_compliance.evidence.writer import record_run
+    from sightline_compliance.reports import json_report, terminal
 
     console, clock = Console.detect(), _options.read_clock
     configuration = _options.require_configuration(file, console, as_json=as_json, for_run=True)
@@ -61,7 +61,7 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
     assessment = _options.assess_project(configuration, console, None, None)
     outcomes = {each.check: each.outcome for each in observations}
     if as_json:
-        whole = plain.describe_assessment(assessment, assessment.verdicts.values())
+        whole = json_report.describe_assessment(assessment, assessment.verdicts.values())
         console.out(dumps(envelope(whole | {"outcomes": outcomes})), end="")
     else:
         lines = [*terminal.describe_unconfigured(observations, console), "", *terminal.describe_summary(assessment)]
@@ -72,7 +72,7 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
 
 
 def _choose(configuration: Configuration, names: tuple[str, ...]) -> list[Check]:
-    from sightline_core.suggest import suggestion
+    from sightline_core.suggestions import suggestion
 
     checks = configuration.checks
     for name in names:

@@ -13,14 +13,14 @@ import click
 
 from sightline_compliance.commands import _options
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from sightline_compliance.assessing.model import Assessment, Verdict
+    from sightline_compliance.assessment.model import Assessment, Verdict
 
 
 @click.command("status", help=__doc__)
@@ -38,15 +38,15 @@ def command(
     patterns: tuple[str, ...], at: datetime | None, anchor: str | None, file: Path, *, strict: bool, as_json: bool
 ) -> int:
     """Print the findings and totals, or the chosen controls."""
-    from sightline_compliance.assessing.model import Status
-    from sightline_compliance.reporting import plain, terminal
+    from sightline_compliance.assessment.model import Status
+    from sightline_compliance.reports import json_report, terminal
 
     console = Console.detect()
     configuration = _options.require_configuration(file, console, as_json=as_json)
     assessment = _options.assess_project(configuration, console, at, anchor, thorough=strict)
     verdicts = _choose(assessment, patterns or ("*",))
     if as_json:
-        console.out(dumps(envelope(plain.describe_assessment(assessment, verdicts))), end="")
+        console.out(dumps(envelope(json_report.describe_assessment(assessment, verdicts))), end="")
     elif patterns:
         lines = (terminal.describe_verdict(each, console, details=each.control.id in patterns) for each in verdicts)
         console.out_lines("\n".join(map("\n".join, lines)))
@@ -61,7 +61,7 @@ def command(
 
 
 def _choose(assessment: Assessment, patterns: tuple[str, ...]) -> list[Verdict]:
-    from sightline_compliance.project.selection import select_controls, suggest_control
+    from sightline_compliance.project.control_selection import select_controls, suggest_control
 
     chosen: dict[str, Verdict] = {}
     for pattern in patterns:

@@ -11,10 +11,10 @@ import click
 
 from sightline_compliance.commands import _options
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.times import format_timestamp
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from pathlib import Path

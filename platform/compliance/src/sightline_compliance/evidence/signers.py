@@ -12,7 +12,7 @@ from sightline_signing.key_files import load_signer
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from sightline_compliance.project.loading import Configuration
+    from sightline_compliance.project.loader import Configuration
     from sightline_signing.signer import Signer
 
 _KMS = "awskms:///"

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from sightline_compliance.discovery import list_checks
 from sightline_compliance.frameworks import load_controls
 from sightline_compliance.project import codes
-from sightline_compliance.project.selection import suggest_control
+from sightline_compliance.project.control_selection import suggest_control
 from sightline_core.durations import parse_seconds
 from sightline_core.python_files import PythonFiles
 

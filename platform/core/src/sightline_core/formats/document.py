@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.envelope import dumps, envelope
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from sightline_core.formats.report import Report

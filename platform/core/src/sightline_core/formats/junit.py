@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from sightline_core.diagnostic_printer import render as frames
 from sightline_core.indexes import SpanIndex, group_by
 from sightline_core.outputs.junit import JunitCase, JunitProblem, dump_junit
-from sightline_core.render import render as frames
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -9,9 +9,9 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity, split_lines
-from sightline_core.envelope import dumps
 from sightline_core.formats.report import words
 from sightline_core.installation import version
+from sightline_core.json_output import dumps
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic, Span

@@ -11,8 +11,7 @@ from urllib.parse import urljoin, urlsplit
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.addresses import is_http_url
-from sightline_core.http_client.answers import NoAnswerError, Response, convert_error
-from sightline_core.http_client.body import Pieces
+from sightline_core.http_client.responses import NoAnswerError, Pieces, Response, convert_error
 from sightline_core.http_client.retry_policy import ONCE, RetryPolicy
 from sightline_core.http_client.tls import Tls
 from sightline_core.loopback import require_loopback

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from time import gmtime
 
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 
 _MINUTE, _HOUR, _DAY = 60, 3600, 86400
 

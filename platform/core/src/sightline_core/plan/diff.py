@@ -9,7 +9,7 @@ from difflib import SequenceMatcher
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.log import visible
-from sightline_core.plan.shorten import shorten_pair
+from sightline_core.plan.excerpts import shorten_pair
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

@@ -49,7 +49,7 @@ def find_project(start: Path = Path()) -> Project | None:
     if file is None:
         return None
     # Imported here, so that commands outside of a project do not wait for it.
-    from sightline_core.project.reading import read_project
+    from sightline_core.project.reader import read_project
 
     project, findings = read_project(read_text(file), file)
     if project is None:

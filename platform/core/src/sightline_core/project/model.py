@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -9,11 +9,11 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_core.spec.markers import Parsed, ParseError, Pattern, Range
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
-    from sightline_core.located import Path
-    from sightline_core.spec.reading import Reading
+    from sightline_core.spec.reader import Reading
+    from sightline_core.yaml_document import Path
 
 
 class Shape(Protocol):

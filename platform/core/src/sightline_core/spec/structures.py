@@ -10,9 +10,9 @@ from sightline_core.spec.markers import WRONG, Range
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from sightline_core.located import Path
-    from sightline_core.spec.reading import Reading
+    from sightline_core.spec.reader import Reading
     from sightline_core.spec.scalars import Shape
+    from sightline_core.yaml_document import Path
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.rules import rules_in
-from sightline_core.yaml_codes import BAD_VALUE
+from sightline_core.yaml_errors import BAD_VALUE
 from sightline_datadog.normalise import drop_server_fields
 from sightline_datadog.schema.findings import issues_of, to_finding
 from sightline_datadog.schema.issues import Wrong
@@ -19,10 +19,10 @@ from sightline_datadog.schema.issues import Wrong
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_core.located import Path
     from sightline_core.rules import Rule
+    from sightline_core.yaml_document import Path
+    from sightline_datadog.document_fields import Among
     from sightline_datadog.documents import Document
-    from sightline_datadog.inspection import Among
     from sightline_datadog.schema.issues import Issue
 
 

@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_datadog.checks import Fault
 from sightline_datadog.documents import Document, Kind
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_core.located import Path
-    from sightline_datadog.inspection import Among
+    from sightline_core.yaml_document import Path
+    from sightline_datadog.document_fields import Among
 
 PARAMETERS = {
     "assertCurrentUrl": ("check value", ""),

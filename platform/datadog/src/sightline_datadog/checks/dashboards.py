@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
-from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.suggestions import KnownNames, suggestion
 from sightline_datadog.checks import Fault
+from sightline_datadog.document_fields import options, texts, widgets
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import options, texts, widgets
 from sightline_datadog.query import parse_formula, parse_metric_query, tree
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_core.located import Path
-    from sightline_datadog.inspection import Among
+    from sightline_core.yaml_document import Path
+    from sightline_datadog.document_fields import Among
 
 
 @rule(

@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_datadog.checks import Fault
+from sightline_datadog.document_fields import groups, monitor_query, options
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import groups, monitor_query, options
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_datadog.inspection import Among
+    from sightline_datadog.document_fields import Among
 
 
 _HERE = ("options", "on_missing_data")

@@ -9,8 +9,8 @@ from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
 from sightline_datadog.checks.slos import METRIC_MONITORS, list_monitors
+from sightline_datadog.document_fields import monitor_query, options, read_query
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import monitor_query, options, read_query
 from sightline_datadog.query import tree
 from sightline_datadog.query.alerts import Composite, ServiceCheck, Verbatim
 from sightline_datadog.query.monitor import format_duration
@@ -18,9 +18,9 @@ from sightline_datadog.query.monitor import format_duration
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
+    from sightline_datadog.document_fields import Among
     from sightline_datadog.documents import Document
-    from sightline_datadog.inspection import Among
 
 
 @rule(

@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_datadog.checks import Fault
+from sightline_datadog.document_fields import texts
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import texts
 from sightline_datadog.references import references
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.located import Path
-    from sightline_datadog.inspection import Among
+    from sightline_core.yaml_document import Path
+    from sightline_datadog.document_fields import Among
 
 
 LONGEST = 200

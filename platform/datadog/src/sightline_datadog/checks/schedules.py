@@ -17,7 +17,7 @@ from sightline_datadog.evaluate.recurrence import check
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_datadog.inspection import Among
+    from sightline_datadog.document_fields import Among
 
 
 EVERY_S = (30, 604_800)

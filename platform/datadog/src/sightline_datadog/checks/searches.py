@@ -13,7 +13,7 @@ from sightline_datadog.documents import Document, Kind
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_datadog.inspection import Among
+    from sightline_datadog.document_fields import Among
 
 _QUERIES = frozenset({"query", "query_string", "q"})
 # Only as a comparison: the events themselves may contain such text.

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
     from typing import Any
 
-    from sightline_core.located import Path
-    from sightline_datadog.inspection import Among
+    from sightline_core.yaml_document import Path
+    from sightline_datadog.document_fields import Among
 
 
 _DECIMALS = 3

@@ -25,9 +25,9 @@ def with_documents(
     paths: tuple[Path, ...], project: str, flags: Mapping[str, Any], run: Callable[[PushRequest, Console], int]
 ) -> int:
     """Read documents and call `run` with them, unless they have errors."""
-    from sightline_datadog.directory import read
+    from sightline_datadog.document_files import read
     from sightline_datadog.push_request import PushRequest
-    from sightline_datadog.reporting.forms import reject_documents
+    from sightline_datadog.reports.formats import reject_documents
 
     console = Console.detect()
     documents, findings, sources = read(paths)

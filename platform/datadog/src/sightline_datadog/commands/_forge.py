@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_text
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from sightline_datadog.forge.sticky import Done, Forge
+    from sightline_datadog.forge.sticky_comments import Done, Forge
 
 _REPOSITORY = click.option("--repository", metavar="OWNER/NAME", help="Repository. Default: GITHUB_REPOSITORY.")
 _AUTHOR = click.option(

@@ -19,6 +19,6 @@ from sightline_datadog.options import json_option, yes_option
 @json_option
 def command(planfile: Path, *, yes: bool, as_json: bool) -> int:
     """Apply the plan."""
-    from sightline_datadog.applying import run_apply
+    from sightline_datadog.apply_commands import run_apply
 
     return run_apply(planfile, Console.detect(), yes=yes, as_json=as_json)

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats.option import format_option, resolve_format
-from sightline_core.garbage import pause_collection
+from sightline_core.garbage_collector import pause_collection
+from sightline_core.quantities import count_of
 from sightline_datadog.commands._documents import paths_argument
 
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ def command(paths: tuple[Path, ...], form: str, *, as_json: bool) -> int:
     from sightline_core.diagnostics import Span, has_errors
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
-    from sightline_datadog.checking import check_paths
+    from sightline_datadog.checker import check_paths
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     sources: dict[str, str] = {}

@@ -22,9 +22,9 @@ from sightline_datadog.options import json_option
 @json_option
 def command(report: Path, number: int, repository: str | None, author: str, *, as_json: bool) -> int:
     """Post or update the comment."""
-    from sightline_datadog.forge import sticky
+    from sightline_datadog.forge import sticky_comments
 
-    def send(forge: sticky.Forge, text: str) -> sticky.Done:
-        return sticky.comment(forge, number, text, str(report), author)
+    def send(forge: sticky_comments.Forge, text: str) -> sticky_comments.Done:
+        return sticky_comments.comment(forge, number, text, str(report), author)
 
     return send_report(report, repository, send, as_json=as_json)

@@ -13,8 +13,8 @@ from typing import Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.urls import remove_login
 from sightline_datadog.options import json_option
 

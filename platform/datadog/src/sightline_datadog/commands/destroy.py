@@ -26,7 +26,7 @@ from sightline_datadog.options import json_option, project_option
 @json_option
 def command(project: str, kinds: tuple[str, ...], *, yes: bool, as_json: bool) -> int:
     """Delete the objects."""
-    from sightline_datadog.applying import run_destroy
+    from sightline_datadog.apply_commands import run_destroy
 
     chosen = tuple(kind for kind in Kind if kind not in NATURAL and (not kinds or kind in kinds))
     return run_destroy(project, chosen, Console.detect(), yes=yes, as_json=as_json)

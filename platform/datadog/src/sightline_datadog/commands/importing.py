@@ -16,19 +16,19 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import list_below
-from sightline_datadog import tools
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
+from sightline_datadog import external_tools
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.options import json_option
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_datadog.importing.imported_object import ImportedObject
+    from sightline_datadog.importer.imported_object import ImportedObject
 
 _KINDS = [kind.value for kind in Kind if kind is not Kind.METRIC]
 
@@ -42,7 +42,7 @@ _KINDS = [kind.value for kind in Kind if kind is not Kind.METRIC]
 @json_option
 def command(what: tuple[str, ...], title: str | None, kinds: tuple[str, ...], out: Path, **flags: bool) -> int:
     """Write the documents."""
-    from sightline_datadog.importing.compose import compose
+    from sightline_datadog.importer.documents import compose
 
     console = Console.detect()
     if not what and not title and not flags["everything"]:
@@ -68,8 +68,8 @@ def _read_files(what: Sequence[str], console: Console) -> list[ImportedObject]:
     found: list[ImportedObject] = []
     for given in (Path(each) for each in what if Path(each).exists()):
         for file in _list_files(given) if given.is_dir() else [given]:
-            text = tools.read_source(file)
-            if unrendered := tools.explain_unrendered(file.name, text):
+            text = external_tools.read_source(file)
+            if unrendered := external_tools.explain_unrendered(file.name, text):
                 if file == given:
                     raise SightlineError(f"cannot import {unrendered[0]}", where=str(file), help=unrendered[1])
                 console.warn(f"{file} is {unrendered[0]}: {unrendered[1]}")
@@ -86,26 +86,28 @@ def _read_files(what: Sequence[str], console: Console) -> list[ImportedObject]:
 def _list_files(directory: Path) -> list[Path]:
     others = list_below(directory, (".yaml", ".yml", ".tfstate"), os.path.isfile)
     files = sorted(
-        [*directory.rglob("*.json"), *(one for one in others if tools.MARKER.search(tools.read_source(one)))]
+        [
+            *directory.rglob("*.json"),
+            *(one for one in others if external_tools.MARKER.search(external_tools.read_source(one))),
+        ]
     )
-    return files or list_below(directory, tools.CONFIGURATION)[:1]
+    return files or list_below(directory, external_tools.CONFIGURATION)[:1]
 
 
 def _read_objects(contents: list[Any], file: Path) -> tuple[list[ImportedObject], list[str]]:
-    from sightline_datadog.importing.exported import read_exported
-    from sightline_datadog.importing.kennel import is_kennel, read_kennel
-    from sightline_datadog.importing.manifests import read_manifest
-    from sightline_datadog.importing.resources import Resource, select_importable, with_distinct_keys
-    from sightline_datadog.importing.terraform import read_resources
+    from sightline_datadog.importer.json_exports import is_kennel, read_exported, read_kennel
+    from sightline_datadog.importer.operator_manifests import read_manifest
+    from sightline_datadog.importer.resources import Resource, select_importable, with_distinct_keys
+    from sightline_datadog.importer.terraform import read_resources
 
     objects, skipped, resources = [], list[str](), list[Resource]()
     for content in contents:
-        if tools.is_terraform(content):
+        if external_tools.is_terraform(content):
             try:
                 resources += read_resources(content, hide=False)
             except ValueError as error:
-                raise SightlineError(str(error), where=str(file), help=tools.SHOW_PLAN) from error
-        elif tools.is_manifest(content):
+                raise SightlineError(str(error), where=str(file), help=external_tools.SHOW_PLAN) from error
+        elif external_tools.is_manifest(content):
             resources += read_manifest(content)
         elif is_kennel(content):
             objects.append(read_kennel(content, file.resolve()))
@@ -118,7 +120,7 @@ def _read_objects(contents: list[Any], file: Path) -> tuple[list[ImportedObject]
 
 
 def _parse(text: str, file: Path) -> list[Any]:
-    from sightline_core.located import load_all
+    from sightline_core.yaml_document import load_all
 
     try:
         return [json.loads(text)] if text.strip() else []
@@ -134,7 +136,7 @@ def _parse(text: str, file: Path) -> list[Any]:
 def _read_live(
     words: Sequence[str], title: str | None, kinds: tuple[Kind, ...], console: Console
 ) -> list[ImportedObject]:
-    from sightline_datadog.importing.live import find_readable, read_matching, read_objects
+    from sightline_datadog.importer.api_reader import find_readable, read_matching, read_objects
     from sightline_datadog.session import open_session
 
     transport = open_session(console, project="", cache=False).transport
@@ -145,7 +147,7 @@ def _read_live(
 
 
 def _write(out: Path, documents: Sequence[Document]) -> list[Path]:
-    from sightline_datadog.directory import file_name, to_json, write
+    from sightline_datadog.document_files import file_name, to_json, write
 
     for document in documents:
         path = out / file_name(document)

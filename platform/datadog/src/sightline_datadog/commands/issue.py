@@ -23,11 +23,11 @@ from sightline_datadog.options import json_option
 @json_option
 def command(report: Path, title: str, repository: str | None, author: str, *, closing: bool, as_json: bool) -> int:
     """Open, update or close the issue."""
-    from sightline_datadog.forge import sticky
+    from sightline_datadog.forge import sticky_comments
 
-    def send(forge: sticky.Forge, text: str) -> sticky.Done:
+    def send(forge: sticky_comments.Forge, text: str) -> sticky_comments.Done:
         if closing:
-            return sticky.close(forge, text, str(report), author)
-        return sticky.issue(forge, title, text, str(report), author)
+            return sticky_comments.close(forge, text, str(report), author)
+        return sticky_comments.issue(forge, title, text, str(report), author)
 
     return send_report(report, repository, send, as_json=as_json)

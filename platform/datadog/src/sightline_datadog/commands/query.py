@@ -8,9 +8,9 @@ from typing import Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import STDIN, read_texts
+from sightline_core.json_output import dumps, envelope
 from sightline_datadog.query_check import FORMULA, METRIC, MONITOR_TYPES, check_query, read_arguments, read_lines
 
 

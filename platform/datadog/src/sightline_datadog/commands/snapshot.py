@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind
 from sightline_datadog.options import cache_option, json_option, project_option
 
@@ -32,10 +32,10 @@ if TYPE_CHECKING:
 @json_option
 def command(paths: tuple[Path, ...], project: str, out: Path, *, no_cache: bool, as_json: bool) -> int:
     """Write the snapshot."""
-    from sightline_core import atomic
+    from sightline_core import atomic_files
     from sightline_datadog.clock import utc_now
-    from sightline_datadog.declared import find_declared
-    from sightline_datadog.directory import read
+    from sightline_datadog.document_files import read
+    from sightline_datadog.project_documents import find_declared
     from sightline_datadog.references import references
     from sightline_datadog.session import open_session
     from sightline_datadog.sync import snapshot
@@ -56,7 +56,7 @@ def command(paths: tuple[Path, ...], project: str, out: Path, *, no_cache: bool,
         at=utc_now().isoformat(timespec="seconds"),
     )
     try:
-        atomic.write_text(out, snapshot.to_text(taken))
+        atomic_files.write_text(out, snapshot.to_text(taken))
     except OSError as error:
         way_out = "use a file in a writable directory"
         raise SightlineError(

@@ -31,7 +31,7 @@ def command(
     *, files: tuple[Path, ...], pattern: str, timeline: bool, require_fired: bool, junit: Path | None, as_json: bool
 ) -> int:
     """Run the tests and print the report."""
-    from sightline_core.envelope import dumps, envelope
+    from sightline_core.json_output import dumps, envelope
     from sightline_datadog.testing.report import run_files
 
     console = Console.detect()
@@ -51,11 +51,11 @@ def command(
 
 
 def _write(path: Path, report: Report) -> None:
-    from sightline_core import atomic
+    from sightline_core import atomic_files
     from sightline_core.errors import SightlineError
     from sightline_core.formats import formats
 
     try:
-        atomic.write_text(path, formats()["junit"].render(report.formatted()))
+        atomic_files.write_text(path, formats()["junit"].render(report.formatted()))
     except OSError as error:
         raise SightlineError("cannot write the report", where=str(path), why=str(error.strerror)) from error

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.lines import pair_nested
+from sightline_datadog.evaluate.series_arithmetic import pair_nested
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_datadog.query import alerts, read_monitor_query, tree
 

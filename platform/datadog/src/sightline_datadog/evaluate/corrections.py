@@ -8,8 +8,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.intervals import Interval, clip, merge
-from sightline_datadog.evaluate.matching import by_key, matches
 from sightline_datadog.evaluate.recurrence import occurrences
+from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.functions import FILLING, POINTWISE, refuse_unknown
-from sightline_datadog.evaluate.lines import operate
-from sightline_datadog.evaluate.pointwise import fills
+from sightline_datadog.evaluate.pointwise_formulas import fills
+from sightline_datadog.evaluate.series_arithmetic import operate
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:

@@ -8,10 +8,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate import counted, functions, pointwise, search_alert
+from sightline_datadog.evaluate import count_formulas, functions, pointwise_formulas, search_alert
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.lines import Lines, Value, aggregate_window, combine, resolve_shifts
 from sightline_datadog.evaluate.percentiles import compute_percentiles
+from sightline_datadog.evaluate.series_arithmetic import Lines, Value, aggregate_window, combine, resolve_shifts
 from sightline_datadog.evaluate.thresholds import Thresholds, read_thresholds
 from sightline_datadog.evaluate.windows import Window, bounds
 from sightline_datadog.query import alerts, parse_metric_query, tree
@@ -98,15 +98,15 @@ def _of_metric(
         raise NotEvaluatedError(f"invalid query: {problems[0].message}")
     functions.refuse_unknown(expression)
     ready = resolve_shifts(expression)
-    span = pointwise.Span(*edges, pointwise.default_interval(window.length_s), now)
+    span = pointwise_formulas.Span(*edges, pointwise_formulas.default_interval(window.length_s), now)
     if any(each.has("as_count") for each in tree.queries(ready)):
-        return counted.sums(ready, span, sources.metrics)
+        return count_formulas.sums(ready, span, sources.metrics)
     aggregator = str(variable.get("aggregator") or "avg")
     if aggregator == "percentile":
         return compute_percentiles(ready, span, sources.metrics)
     if aggregator not in {"avg", "sum", "min", "max"}:
         raise NotEvaluatedError(f"unsupported aggregator `{aggregator}` over a window")
-    lines = pointwise.lines(ready, span, sources.metrics)
+    lines = pointwise_formulas.lines(ready, span, sources.metrics)
     found = {group: aggregate_window(aggregator, line) for group, line in lines.items()}
     return {group: value for group, value in found.items() if value is not None}
 

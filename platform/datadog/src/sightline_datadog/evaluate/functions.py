@@ -11,7 +11,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.lines import BEFORE, Line, Lines, Value, aggregate_window, each_point
+from sightline_datadog.evaluate.series_arithmetic import BEFORE, Line, Lines, Value, aggregate_window, each_point
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:

@@ -10,15 +10,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import format_duration
-from sightline_datadog.evaluate import counted, pointwise, windows
+from sightline_datadog.evaluate import count_formulas, pointwise_formulas, windows
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import refuse_functions
 from sightline_datadog.evaluate.functions import refuse_unknown
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.lines import aggregate_window, resolve_shifts
-from sightline_datadog.evaluate.missing import missing, no_data_delay_s
+from sightline_datadog.evaluate.no_data import missing, no_data_delay_s
 from sightline_datadog.evaluate.percentiles import compute_percentiles
-from sightline_datadog.evaluate.pointwise import Span
+from sightline_datadog.evaluate.pointwise_formulas import Span
+from sightline_datadog.evaluate.series_arithmetic import aggregate_window, resolve_shifts
 from sightline_datadog.evaluate.states import Evaluation
 from sightline_datadog.evaluate.thresholds import Thresholds, judge, read_thresholds
 from sightline_datadog.query import tree
@@ -71,7 +71,7 @@ def read_metric_alert(query: tree.MetricAlert, options: Mapping[str, Any]) -> Me
             raise NotEvaluatedError(f"unsupported aggregator `{window.aggregator}` over counts; use `sum`")
         refuse_functions(expression)
     thresholds = read_thresholds(query.comparator, query.threshold, options)
-    return MetricWatch(expression, window, thresholds, options, counts, pointwise.grouped(expression))
+    return MetricWatch(expression, window, thresholds, options, counts, pointwise_formulas.grouped(expression))
 
 
 def evaluate_metric(watch: MetricWatch, now: int, source: MetricSource) -> MonitorResult:
@@ -81,7 +81,7 @@ def evaluate_metric(watch: MetricWatch, now: int, source: MetricSource) -> Monit
         NotEvaluatedError: something in it is not supported.
     """
     start, end = windows.bounds(watch.window, watch.options, now)
-    interval = pointwise.default_interval(watch.window.length_s)
+    interval = pointwise_formulas.default_interval(watch.window.length_s)
     span = Span(start, end, interval, now)
     values = _values(watch, span, source)
     found = {group: judge(watch.thresholds, value) for group, value in values.items()}
@@ -104,17 +104,17 @@ def evaluate_metric(watch: MetricWatch, now: int, source: MetricSource) -> Monit
 
 def _values(watch: MetricWatch, span: Span, source: MetricSource) -> dict[Group, float]:
     if watch.counts:
-        return counted.sums(watch.expression, span, source)
+        return count_formulas.sums(watch.expression, span, source)
     if watch.window.aggregator == "percentile":
         return compute_percentiles(watch.expression, span, source)
-    lines = pointwise.lines(watch.expression, span, source)
+    lines = pointwise_formulas.lines(watch.expression, span, source)
     values = {group: aggregate_window(watch.window.aggregator, line) for group, line in lines.items()}
     return {group: value for group, value in values.items() if value is not None}
 
 
 def _zero(watch: MetricWatch) -> Any:
     # With `default_zero()`, a missing value means a missing group, which keeps its state.
-    if not watch.counts or pointwise.fills(watch.expression):
+    if not watch.counts or pointwise_formulas.fills(watch.expression):
         return None
     return lambda: judge(watch.thresholds, 0.0)
 
@@ -122,7 +122,7 @@ def _zero(watch: MetricWatch) -> Any:
 def _where_full(
     watch: MetricWatch, span: Span, source: MetricSource, found: Mapping[Group, Evaluation]
 ) -> dict[Group, Evaluation]:
-    lines = pointwise.lines(watch.expression, Span(span.start, span.end, INTERVAL_S, span.known), source)
+    lines = pointwise_formulas.lines(watch.expression, Span(span.start, span.end, INTERVAL_S, span.known), source)
     width = watch.window.bucket_s
     buckets = -(-(span.end - span.start) // width)
     result = {}

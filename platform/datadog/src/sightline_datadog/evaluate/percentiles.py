@@ -8,11 +8,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sightline_datadog.evaluate import pointwise
-from sightline_datadog.evaluate.aggregate import percentile_of
+from sightline_datadog.evaluate import pointwise_formulas
+from sightline_datadog.evaluate.aggregation import percentile_of
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import refuse_functions
-from sightline_datadog.evaluate.lines import Lines, split_shift
+from sightline_datadog.evaluate.series_arithmetic import Lines, split_shift
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
@@ -23,7 +23,9 @@ if TYPE_CHECKING:
 _ALL_TIME_S = 2**40
 
 
-def compute_percentiles(expression: tree.Expression, span: pointwise.Span, source: MetricSource) -> dict[Group, float]:
+def compute_percentiles(
+    expression: tree.Expression, span: pointwise_formulas.Span, source: MetricSource
+) -> dict[Group, float]:
     """Compute an expression returned by `resolve_shifts`, for each group that has a value.
 
     Raises:
@@ -31,13 +33,13 @@ def compute_percentiles(expression: tree.Expression, span: pointwise.Span, sourc
     """
     refuse_functions(expression, "percentile")
     values = {query: _read_window(query, span, source) for query in tree.queries(expression)}
-    result = pointwise.compute(expression, values, (0,), 0)
+    result = pointwise_formulas.compute(expression, values, (0,), 0)
     if not isinstance(result, dict):
         raise NotEvaluatedError("the formula has no query")
     return {group: line[0] for group, line in result.items() if line}
 
 
-def _read_window(leaf: tree.MetricQuery, span: pointwise.Span, source: MetricSource) -> Lines:
+def _read_window(leaf: tree.MetricQuery, span: pointwise_formulas.Span, source: MetricSource) -> Lines:
     query, shift = split_shift(leaf)
     if percentile_of(query.aggregator) is None:
         raise NotEvaluatedError(

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
 
-from sightline_datadog.evaluate import filling, functions, pointwise
-from sightline_datadog.evaluate.lines import split_shift
-from sightline_datadog.evaluate.memory import MemorySource, plain, scale_of
+from sightline_datadog.evaluate import functions, interpolation, pointwise_formulas
+from sightline_datadog.evaluate.memory_source import MemorySource, plain, scale_of
+from sightline_datadog.evaluate.series_arithmetic import split_shift
 from sightline_datadog.query import tree
 
 if TYPE_CHECKING:
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.memory import Column
+    from sightline_datadog.evaluate.memory_source import Column
     from sightline_datadog.evaluate.source import MetricSource, Series
 
     Floats = NDArray[np.float64]
@@ -90,7 +90,7 @@ class Reader:
         for group in self._groups:
             if counts:
                 sums = {leaf: self._sum(lines.get(group)) for leaf, lines in self._lines.items()}
-                if pointwise.grouped(self._expression):
+                if pointwise_formulas.grouped(self._expression):
                     # If one query has a value for a group, the others count as zero.
                     known = [~np.isnan(each) for each in sums.values()]
                     yield np.where(np.any(known, axis=0), compute_on_sums(self._expression, sums), np.nan)
@@ -141,7 +141,7 @@ class Reader:
 def _refuse(expression: tree.Expression) -> None:
     match expression:
         case tree.MetricQuery():
-            if pointwise.rollup_s(expression) or filling.fill_of(expression) is not None:
+            if pointwise_formulas.rollup_s(expression) or interpolation.fill_of(expression) is not None:
                 raise NotAtOnceError
         case tree.Arithmetic(left=left, right=right):
             _refuse(left)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.missing import missing
+from sightline_datadog.evaluate.no_data import missing
 from sightline_datadog.evaluate.thresholds import Thresholds, judge, read_thresholds
 from sightline_datadog.evaluate.windows import Window, bounds, cumulative_window
 from sightline_datadog.query.monitor import parse_duration

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.missing import missing, no_data_delay_s
+from sightline_datadog.evaluate.no_data import missing, no_data_delay_s
 from sightline_datadog.evaluate.states import Evaluation, State
 
 if TYPE_CHECKING:

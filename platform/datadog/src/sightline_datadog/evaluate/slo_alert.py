@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.compare import passes, words
+from sightline_datadog.evaluate.comparators import passes, words
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.interface import MonitorResult
 from sightline_datadog.evaluate.slo import TIMEFRAMES, Count, Target, status

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate import corrections, counted, monitor_slo, pointwise, time_slice
+from sightline_datadog.evaluate import corrections, count_formulas, monitor_slo, pointwise_formulas, time_slice
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.intervals import Interval, merge, subtract
 from sightline_datadog.evaluate.monitor_slo import MonitorSli
@@ -148,12 +148,12 @@ def _event_groups(
     sli: MetricSlo, window: Interval, pieces: Sequence[Interval], sources: Sources, now: int
 ) -> dict[Group, Count]:
     part = sli.bad if sli.bad is not None else sli.good
-    if part is None or not pointwise.grouped(sli.total):
+    if part is None or not pointwise_formulas.grouped(sli.total):
         return {}
     counts: dict[Group, list[Count]] = {}
     for start, end in pieces:
-        span = pointwise.Span(start, end, pointwise.default_interval(end - start), now)
-        totals, parts = (counted.sums(each, span, sources.metrics) for each in (sli.total, part))
+        span = pointwise_formulas.Span(start, end, pointwise_formulas.default_interval(end - start), now)
+        totals, parts = (count_formulas.sums(each, span, sources.metrics) for each in (sli.total, part))
         for group, total in totals.items():
             value = parts.get(group, 0.0)
             bad = value if sli.bad is not None else max(total - value, 0.0)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.compare import passes, words
+from sightline_datadog.evaluate.comparators import passes, words
 from sightline_datadog.evaluate.errors import number_of
 from sightline_datadog.evaluate.states import Evaluation, State
 

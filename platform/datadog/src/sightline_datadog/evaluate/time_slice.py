@@ -9,12 +9,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate import pointwise
-from sightline_datadog.evaluate.compare import passes
+from sightline_datadog.evaluate import pointwise_formulas
+from sightline_datadog.evaluate.comparators import passes
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.functions import refuse_unknown
 from sightline_datadog.evaluate.intervals import Interval, clip, merge, subtract, total_length
-from sightline_datadog.evaluate.lines import resolve_shifts
+from sightline_datadog.evaluate.series_arithmetic import resolve_shifts
 from sightline_datadog.evaluate.slo import Count, inlined_formula
 
 if TYPE_CHECKING:
@@ -64,14 +64,14 @@ def read_time_slice(body: Mapping[str, Any]) -> TimeSliceSli:
 def downtime(sli: TimeSliceSli, window: Interval, now: int, source: MetricSource) -> dict[Group, list[Interval]]:
     """Return the downtime of each group."""
     start, width = window[0] - window[0] % sli.slice_s, sli.slice_s
-    span = pointwise.Span(start, window[1], width, now)
+    span = pointwise_formulas.Span(start, window[1], width, now)
     return {
         group: merge(
             (moment, moment + width)
             for moment, value in line.items()
             if not passes(value, sli.comparator, sli.threshold)
         )
-        for group, line in pointwise.lines(sli.expression, span, source).items()
+        for group, line in pointwise_formulas.lines(sli.expression, span, source).items()
     }
 
 

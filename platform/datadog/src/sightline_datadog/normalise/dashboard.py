@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.normalise.plain import sort_texts, without, without_empty
+from sightline_datadog.normalise.common import sort_texts, without, without_empty
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

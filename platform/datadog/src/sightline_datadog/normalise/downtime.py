@@ -6,7 +6,14 @@ import datetime as dt
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import parse_seconds
-from sightline_datadog.normalise.plain import sort_rule, sort_texts, with_defaults, without, without_empty, without_null
+from sightline_datadog.normalise.common import (
+    sort_rule,
+    sort_texts,
+    with_defaults,
+    without,
+    without_empty,
+    without_null,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.normalise.plain import with_defaults, without, without_null
+from sightline_datadog.normalise.common import with_defaults, without, without_null
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from sightline_datadog.normalise.common import without, without_empty
 from sightline_datadog.normalise.dashboard import widget
-from sightline_datadog.normalise.plain import without, without_empty
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

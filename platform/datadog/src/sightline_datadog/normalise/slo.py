@@ -1,11 +1,14 @@
-"""Normalises SLOs."""
+"""Normalises SLOs.
+
+@@Derives the older `query` of an SLO from its `sli_specification.count`, as Datadog does.
+"""
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.normalise.plain import sort_texts, without, without_empty
-from sightline_datadog.normalise.slo_query import derive_query
+from sightline_datadog.normalise.common import sort_texts, without, without_empty
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -76,3 +79,16 @@ def _threshold(value: Mapping[str, Any]) -> dict[str, Any]:
     kept = {key: float(value[key]) for key in ("target", "warning") if value.get(key) is not None}
     others = without(value, ("target", "warning", "target_display", "warning_display"))
     return {"timeframe": None, **others, **kept}
+
+
+def derive_query(count: Mapping[str, Any]) -> dict[str, str]:
+    """Return the numerator and the denominator: the formulas with the queries in place of their names."""
+    texts = {each["name"]: each["query"] for each in count["queries"]}
+
+    def insert(key: str) -> str:
+        formula = (count.get(f"{key}_events_formula") or {}).get("formula", "")
+        return re.sub(r"[A-Za-z_]\w*", lambda name: str(texts.get(name[0], name[0])), str(formula))
+
+    good, bad, total = insert("good"), insert("bad"), insert("total")
+    total = total or f"({good}) + ({bad})"
+    return {"numerator": good or f"({total}) - ({bad})", "denominator": total}

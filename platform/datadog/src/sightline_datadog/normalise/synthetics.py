@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.normalise.plain import sort_texts, without, without_empty
+from sightline_datadog.normalise.common import sort_texts, without, without_empty
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

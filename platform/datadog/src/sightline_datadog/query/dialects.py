@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_core.suggest import did_you_mean
+from sightline_core.suggestions import did_you_mean
 from sightline_datadog.query import alerts, tree
 from sightline_datadog.query.boolean import Dialect, add_brackets, negate, parse_or
 from sightline_datadog.query.metric import parse_calls, parse_expression

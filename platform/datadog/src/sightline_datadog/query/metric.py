@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import cast
 
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_datadog.query import tree
 from sightline_datadog.query.filters import parse_filter
 from sightline_datadog.query.problems import UNKNOWN_AGGREGATOR, Problem, QuerySyntaxError

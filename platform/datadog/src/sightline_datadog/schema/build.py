@@ -15,10 +15,10 @@ from typing import Any
 
 import yaml
 
-from sightline_core import atomic
-from sightline_datadog.schema.load import FILE
-from sightline_datadog.schema.roots import ROOTS
-from sightline_datadog.schema.wild import CORRECTIONS
+from sightline_core import atomic_files
+from sightline_datadog.schema.loader import FILE
+from sightline_datadog.schema.overrides import CORRECTIONS
+from sightline_datadog.schema.root_schemas import ROOTS
 
 _SCALARS = {"string": "text", "number": "number", "integer": "integer", "boolean": "flag"}
 _BOUNDS = {
@@ -140,7 +140,7 @@ def main(release: str, *files: str) -> None:
     """Write the file; `files` are the specifications v1 and v2, in this order."""
     texts = {f"v{number}": Path(file).read_text(encoding="utf-8") for number, file in enumerate(files, 1)}
     loaded = {version: yaml.load(text, Loader=yaml.CSafeLoader) for version, text in texts.items()}
-    atomic.write_text(FILE, build(release, loaded))
+    atomic_files.write_text(FILE, build(release, loaded))
 
 
 if __name__ == "__main__":

@@ -7,12 +7,12 @@ from difflib import SequenceMatcher
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.suggest import did_you_mean, suggestion
+from sightline_core.suggestions import did_you_mean, suggestion
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
 
 
 class Wrong(StrEnum):

@@ -17,7 +17,7 @@ from collections import Counter
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_datadog.documents import Kind
 
 if TYPE_CHECKING:
@@ -102,7 +102,7 @@ class Cache:
                 text = json.dumps(
                     {"version": VERSION, "looks": self._looks, "objects": self._known}, separators=(",", ":")
                 )
-                atomic.write_text(self._path, text)
+                atomic_files.write_text(self._path, text)
                 self._dirty = False
 
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.plan.changes import Action
+from sightline_core.quantities import count_of
 from sightline_datadog.references import references
 from sightline_datadog.sync.endpoints import ENDPOINTS
 

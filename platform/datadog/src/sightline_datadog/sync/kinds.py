@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.plan.diff import ABSENT, FieldChange, canonical
 from sightline_datadog.documents import Kind
 from sightline_datadog.normalise import normalise
-from sightline_datadog.normalise.compare import compared, diff
+from sightline_datadog.normalise.common import without
+from sightline_datadog.normalise.comparison import compared, diff
 from sightline_datadog.normalise.monitor import PUBLISHED
-from sightline_datadog.normalise.plain import without
 from sightline_datadog.sync.endpoints import ENDPOINTS
 from sightline_datadog.sync.metrics import extend_configuration
 from sightline_datadog.sync.widgets import diff_dashboards, keep_widget_ids

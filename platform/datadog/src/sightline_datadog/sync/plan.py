@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.plan import changes as core
 from sightline_core.plan.changes import Action
 from sightline_datadog.documents import Kind
-from sightline_datadog.normalise.compare import diff
+from sightline_datadog.normalise.comparison import diff
 from sightline_datadog.ownership import marked
 from sightline_datadog.references import check_references, resolve
 from sightline_datadog.sync.adoption import Adoption, check_gate

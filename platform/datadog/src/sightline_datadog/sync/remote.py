@@ -11,15 +11,15 @@ from sightline_core.progress import Progress
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import TEXT, Mark, read_mark
 from sightline_datadog.references import references
-from sightline_datadog.sync.answers import RESTRICTED, extract
 from sightline_datadog.sync.cache import Cache, no_cache
 from sightline_datadog.sync.endpoints import ENDPOINTS, metric_path
+from sightline_datadog.sync.responses import RESTRICTED, extract
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from sightline_datadog.documents import Document
-    from sightline_datadog.wire import Transport
+    from sightline_datadog.transport_protocol import Transport
 
 WORKERS = 8
 """The most requests at the same time."""

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.plan.diff import hide_sensitive
-from sightline_core.plan.saved import parse
+from sightline_core.plan.plan_file import parse
 from sightline_datadog.documents import NATURAL, Kind
 from sightline_datadog.normalise import normalise
 from sightline_datadog.ownership import read_mark

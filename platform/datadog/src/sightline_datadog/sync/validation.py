@@ -6,12 +6,12 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.http_client.answers import NoAnswerError
+from sightline_core.http_client.responses import NoAnswerError
 from sightline_core.parallel import ordered
 from sightline_core.plan.changes import Action
 from sightline_core.progress import Progress
+from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind
 from sightline_datadog.references import references, resolve
 from sightline_datadog.sync.remote import WORKERS

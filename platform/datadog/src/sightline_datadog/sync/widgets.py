@@ -10,9 +10,9 @@ from collections import defaultdict, deque
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.counts import count_of
 from sightline_core.plan.diff import ABSENT, FieldChange, canonical, field_change
-from sightline_datadog.normalise.compare import diff
+from sightline_core.quantities import count_of
+from sightline_datadog.normalise.comparison import diff
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence

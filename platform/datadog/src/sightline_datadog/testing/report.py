@@ -6,18 +6,18 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, ordered, page
 from sightline_core.formats.report import Case as Judged
 from sightline_core.formats.report import Report as Formatted
 from sightline_core.indexes import group_by
-from sightline_core.suggest import did_you_mean
+from sightline_core.quantities import count_of
+from sightline_core.suggestions import did_you_mean
 from sightline_datadog.documents import Kind
 from sightline_datadog.testing import codes, timeline
-from sightline_datadog.testing.judging import Problem, problems
+from sightline_datadog.testing.expectations import Problem, problems
 from sightline_datadog.testing.model import CheckSeries, EventSeries
-from sightline_datadog.testing.reading import read
-from sightline_datadog.testing.simulate import Outcome, run_cases
+from sightline_datadog.testing.reader import read
+from sightline_datadog.testing.simulation import Outcome, run_cases
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from sightline_datadog.documents import Document
     from sightline_datadog.testing.model import Fixture, TestFile
-    from sightline_datadog.testing.simulate import MonitorRun
+    from sightline_datadog.testing.simulation import MonitorRun
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,11 +6,11 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.aggregate import aggregate
+from sightline_datadog.evaluate.aggregation import aggregate
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.matching import by_key, matches
-from sightline_datadog.evaluate.memory import Column, MemorySource
-from sightline_datadog.evaluate.searching import attribute_of, groups_of, matches_event
+from sightline_datadog.evaluate.memory_source import Column, MemorySource
+from sightline_datadog.evaluate.search_matcher import attribute_of, groups_of, matches_event
+from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_datadog.query import tree
 from sightline_datadog.testing.model import CheckSeries, EventSeries, MetricSeries
 

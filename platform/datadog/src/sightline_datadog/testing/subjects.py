@@ -5,15 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.indexes import TermIndex
+from sightline_datadog.document_fields import monitor_query
 from sightline_datadog.documents import Document, Kind
-from sightline_datadog.inspection import monitor_query
 from sightline_datadog.query import tree
 from sightline_datadog.testing.model import Case, MetricSeries
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_datadog.evaluate.memory import MemorySource
+    from sightline_datadog.evaluate.memory_source import MemorySource
 
 
 class Subjects:

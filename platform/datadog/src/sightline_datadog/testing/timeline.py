@@ -11,8 +11,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.testing.judging import Problem
-    from sightline_datadog.testing.simulate import MonitorRun, Outcome, SentNotification
+    from sightline_datadog.testing.expectations import Problem
+    from sightline_datadog.testing.simulation import MonitorRun, Outcome, SentNotification
 
 _SHOWN_TEXT = 100
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_demo import stack
-from sightline_demo.outcome import Check, Outcome
+from sightline_demo.step_result import Check, Outcome
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext

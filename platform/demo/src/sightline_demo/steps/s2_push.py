@@ -6,12 +6,12 @@ import json
 import math
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.outputs import shell
+from sightline_core.quantities import count_of
 from sightline_core.shop import shop_path
-from sightline_demo.outcome import Check, Outcome
+from sightline_demo.step_result import Check, Outcome
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_demo import chain, shopping
-from sightline_demo.outcome import Check, Outcome
-from sightline_demo.watch import list_alerting_monitors
+from sightline_demo import root_cause, traffic
+from sightline_demo.alerts import list_alerting_monitors
+from sightline_demo.step_result import Check, Outcome
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
@@ -24,7 +24,7 @@ def run(context: RunContext) -> Outcome:
 
     A latency alert with slow traces is correct, and depends on the machine: it is reported and does not fail the step.
     """
-    shopping.start(context)
+    traffic.start(context)
     context.note(f"seed {context.options.seed}, {context.options.rate:g} visits per second")
     traffic_s = context.options.warm_up_s + ENOUGH_VISITS / context.options.rate + TIMEOUT_S
     context.deadline = context.clock() + traffic_s + TIMEOUT_S
@@ -32,7 +32,7 @@ def run(context: RunContext) -> Outcome:
     before = _evaluations(context)
     context.interrupt.wait_until(lambda: _evaluations(context) >= before + EVALUATIONS, timeout=TIMEOUT_S, every=1.0)
 
-    bought = shopping.totals(context)
+    bought = traffic.totals(context)
     declined = sum(bought["declined"].values())
     failed = sum(bought["system_failures"].values())
     alerting = list_alerting_monitors(context)
@@ -40,7 +40,7 @@ def run(context: RunContext) -> Outcome:
         f"{bought['visits']} visits, {bought['orders']} orders, {declined} cards declined (not an error),"
         f" {failed} system failures, alerting monitors: {len(alerting)}"
     )
-    slow = [monitor["name"] for monitor in alerting if chain.has_slow_traces(context, str(monitor["id"]))]
+    slow = [monitor["name"] for monitor in alerting if root_cause.has_slow_traces(context, str(monitor["id"]))]
     unexpected = [monitor["name"] for monitor in alerting if monitor["name"] not in slow]
     if slow:
         context.note("requests on this machine are slower than the SLOs allow (a lower --rate may help):")
@@ -74,7 +74,7 @@ def _wait_for_traffic(context: RunContext, timeout: float) -> None:
         context.supervisor.require_alive()
         if context.clock() - context.load_started < context.options.warm_up_s:
             return False
-        bought = shopping.totals(context)
+        bought = traffic.totals(context)
         seen = {
             "order": bought["orders"],
             "declined card": bought["declined"],

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.shop import shop_path
 from sightline_demo import stack
-from sightline_demo.outcome import Check, Outcome
+from sightline_demo.step_result import Check, Outcome
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext

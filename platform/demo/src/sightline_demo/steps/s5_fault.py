@@ -7,10 +7,10 @@ import time
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_demo import answer, chain, faults, shopping
-from sightline_demo.outcome import Check, Outcome
+from sightline_demo import faults, root_cause, traffic
+from sightline_demo.alerts import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors
+from sightline_demo.step_result import Check, Outcome
 from sightline_demo.steps import s3_shop, s4_journey
-from sightline_demo.watch import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors
 
 if TYPE_CHECKING:
     from sightline_demo.context import RunContext
@@ -24,7 +24,7 @@ RECOVER_WITHIN_S = 600.0
 RESOLVE_AFTER_S = 360.0
 """The alert's short window of five minutes, and one for late data and the next evaluation."""
 CHAIN_WITHIN_S = 30.0
-LIMIT_S = PAGE_WITHIN_S + OUTAGE_S + CHAIN_WITHIN_S + answer.TIMEOUT_S + RECOVER_WITHIN_S
+LIMIT_S = PAGE_WITHIN_S + OUTAGE_S + CHAIN_WITHIN_S + root_cause.TIMEOUT_S + RECOVER_WITHIN_S
 
 
 def get_title(context: RunContext) -> str:
@@ -47,7 +47,7 @@ def run(context: RunContext) -> Outcome:
         of_journeys = s4_journey.check_outage(context) if paged else []
         if paged and not context.options.quick:
             _wait_for_minimum_outage(context, paged, began)
-        answered = answer.investigate(context, paged.monitor_id) if paged else None
+        answered = root_cause.investigate(context, paged.monitor_id) if paged else None
     except BaseException:
         # The payments service may be the cause; an error here must not hide the original one.
         with contextlib.suppress(SightlineError):
@@ -109,11 +109,11 @@ def _check_requests_succeed(context: RunContext, paged: BurnRateMonitor) -> tupl
     context.note("the fault is removed; waiting for the next order")
     fixed = context.clock()
     resolves_at = time.strftime("%H:%M", time.localtime(context.wall() + RESOLVE_AFTER_S))
-    orders_before = shopping.totals(context)["orders"]
+    orders_before = traffic.totals(context)["orders"]
 
     def has_new_order() -> bool:
         context.supervisor.require_alive()
-        return bool(shopping.totals(context)["orders"] > orders_before)
+        return bool(traffic.totals(context)["orders"] > orders_before)
 
     timeout = max(s3_shop.TIMEOUT_S, s3_shop.ENOUGH_VISITS / context.options.rate)
     ordered = context.interrupt.wait_until(has_new_order, timeout=timeout, every=2.0)
@@ -134,7 +134,7 @@ def _wait_for_page(context: RunContext, began: float) -> BurnRateMonitor | None:
     of_errors = {
         monitor.monitor_id
         for monitor in list_burn_rate_monitors(context)
-        if monitor.is_fast and not chain.measures_latency(context, monitor.monitor_id)
+        if monitor.is_fast and not root_cause.measures_latency(context, monitor.monitor_id)
     }
 
     def look() -> bool:
@@ -172,12 +172,12 @@ def _print_burn_rate(context: RunContext, paged: BurnRateMonitor, since: float) 
             context.note(f"+{context.clock() - since:>4.0f} s  {burn.describe()}")
 
 
-def _follow(context: RunContext, paged: BurnRateMonitor) -> chain.Chain | None:
+def _follow(context: RunContext, paged: BurnRateMonitor) -> root_cause.Chain | None:
     """Print the chain from the alert to its logs; traces may arrive later than the metrics."""
-    found: list[chain.Chain] = []
+    found: list[root_cause.Chain] = []
 
     def look() -> bool:
-        followed = chain.follow(context, paged.monitor_id)
+        followed = root_cause.follow(context, paged.monitor_id)
         if followed is not None:
             found.append(followed)
         return followed is not None and not followed.services_without_logs
@@ -220,7 +220,7 @@ def _describe_highest(context: RunContext) -> str:
     return f"highest: {now[0].describe()}" if now else "no burn-rate monitor in the backend"
 
 
-def _links(context: RunContext, found: chain.Chain | None) -> dict[str, str]:
+def _links(context: RunContext, found: root_cause.Chain | None) -> dict[str, str]:
     if found is None:
         return {}
     return {

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import asdict, field
 from typing import TYPE_CHECKING
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_core.spec import spec_class
 from sightline_eks.model.spec import Grant, Label, Persona, Waiver
 
@@ -45,4 +45,4 @@ def declare(env: Environment, parts: Iterable[Component]) -> Declaration:
 def dump_declaration(declared: Declaration) -> str:
     """Return the text of the file."""
     fields = asdict(declared, dict_factory=lambda pairs: {key: value for key, value in pairs if value})
-    return yaml_text.dump({"version": VERSION, **json.loads(json.dumps(fields, default=str))})
+    return yaml_writer.dump({"version": VERSION, **json.loads(json.dumps(fields, default=str))})

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
     from sightline_core.diagnostics import Span
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
     from sightline_eks.access.declaration import Declaration
     from sightline_eks.access.personas import Personas, Right
     from sightline_eks.model.spec import Access, Waiver

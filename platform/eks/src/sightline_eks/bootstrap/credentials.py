@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
 from sightline_eks.bootstrap.programs import OWN_MANAGER
 from sightline_eks.model import argocd
 from sightline_eks.model.argocd import CERT_MANAGER, NAMESPACE
 from sightline_eks.model.component import CA_ISSUER
-from sightline_eks.model.reading import CA
+from sightline_eks.model.reader import CA
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

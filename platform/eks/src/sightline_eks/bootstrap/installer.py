@@ -6,10 +6,10 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeVar
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_core.errors import SightlineError
-from sightline_core.located import load_all
 from sightline_core.programs import check_output
+from sightline_core.yaml_document import load_all
 from sightline_eks.bootstrap.programs import ARGOCD_MANAGER
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ def render_chart(env: Environment, part: Component, release: Release, charts: Pa
     options = ("--include-crds", "--no-hooks", "--skip-tests", f"--kube-version={env.spec.cluster.version}.0")
     fix = "" if charts else "without access to the chart's repository, use --charts"
     command = ("helm", "template", part.name, *source, *_name_namespace(part), *options, "--values=-")
-    return check_output(*command, stdin=yaml_text.dump(release.values), fix=fix)
+    return check_output(*command, stdin=yaml_writer.dump(release.values), fix=fix)
 
 
 def _find_chart(folder: Path, name: str, chart: Chart) -> Path:
@@ -84,7 +84,7 @@ class Installer:
         applied = self._apply(chart, *_name_namespace(part)) if chart else []
         self._wait(part, applied, "customresourcedefinition.", "wait", "--for=condition=Established")
         if objects := [each for objects in part.manifests.values() for each in objects]:
-            applied += self._apply(yaml_text.dump(*objects))
+            applied += self._apply(yaml_writer.dump(*objects))
         if wait:
             self._wait(part, applied, ("certificate.", "clusterissuer."), "wait", "--for=condition=Ready")
             self._wait(part, applied, ("deployment.", "statefulset."), "rollout", "status")

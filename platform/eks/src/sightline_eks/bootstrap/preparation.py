@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from sightline_core.errors import SightlineError
 from sightline_core.programs import require_program
 from sightline_eks.bootstrap.credentials import read_issued, read_repository_credentials
-from sightline_eks.bootstrap.guards import is_managed, verify_cluster
 from sightline_eks.bootstrap.installer import Installer, render_chart
+from sightline_eks.bootstrap.preconditions import is_managed, verify_cluster
 from sightline_eks.bootstrap.programs import Cluster
 from sightline_eks.bootstrap.steps import Hub, Inputs, plan_steps
 

@@ -6,15 +6,15 @@ import json
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.plan.changes import Action, Change, Plan
 from sightline_eks.assembly import components_of
 from sightline_eks.bootstrap import credentials
-from sightline_eks.bootstrap.guards import build_mark
+from sightline_eks.bootstrap.preconditions import build_mark
 from sightline_eks.bootstrap.programs import OWN_MANAGER
 from sightline_eks.model import argocd
-from sightline_eks.model.reading import CA
+from sightline_eks.model.reader import CA
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -131,6 +131,6 @@ def _copy_certificates(spoke: Environment, inputs: Inputs) -> None:
 def _save_authority(inputs: Inputs) -> None:
     file, text = inputs.folder / CA, credentials.read_authority(inputs.cluster)
     try:
-        atomic.write_text(file, text)
+        atomic_files.write_text(file, text)
     except OSError as error:
         raise SightlineError("cannot write the file", where=str(file), why=str(error.strerror)) from error

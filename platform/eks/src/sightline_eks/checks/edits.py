@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_eks.checks.codes import EDITED, NO_DIGESTS, report
-from sightline_eks.checks.reading.parsing import find_start
+from sightline_eks.checks.readers.files import find_start
 from sightline_eks.render.digests import hash_file, hash_summary
 from sightline_eks.render.files import SUMMARY
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
 
 
 def check_edits(env: Rendered) -> Iterator[Diagnostic]:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.programs import ProgramResult, find_program, name_variable, run_program
 
@@ -59,7 +59,7 @@ def make_workspace(files: Mapping[str, str]) -> Iterator[Path]:
     """Write files into a temporary folder."""
     with tempfile.TemporaryDirectory(prefix="sightline-eks-check-") as folder:
         for name, text in files.items():
-            atomic.write_text(Path(folder, name), text)
+            atomic_files.write_text(Path(folder, name), text)
         yield Path(folder)
 
 

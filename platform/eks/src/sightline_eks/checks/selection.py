@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Span
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_eks.checks.codes import STALE, report
-from sightline_eks.checks.reading.files import find_environments, is_environment, name_environment, read_files
-from sightline_eks.loading import load
+from sightline_eks.checks.readers.files import find_environments, is_environment, name_environment, read_files
+from sightline_eks.loader import load
 from sightline_eks.render.digests import normalise_newlines, strip_digests
 from sightline_eks.render.files import SUMMARY, render_kubernetes
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_eks.checks.reading.files import Files
+    from sightline_eks.checks.readers.files import Files
     from sightline_eks.model.fleet import Environment
 
 

@@ -1,4 +1,7 @@
-"""The arguments that the commands share."""
+"""The arguments that the commands share.
+
+@@The option of the commands that work on exactly one cluster.
+"""
 
 from __future__ import annotations
 
@@ -7,8 +10,8 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from sightline_core.console import Console
@@ -35,7 +38,7 @@ def load_fleet(folder: Path, console: Console, *, as_json: bool) -> Fleet:
     Raises:
         SightlineError: A file cannot be read.
     """
-    from sightline_eks.loading import load
+    from sightline_eks.loader import load
 
     reading = load(folder)
     if reading.fleet is None and as_json:
@@ -45,3 +48,18 @@ def load_fleet(folder: Path, console: Console, *, as_json: bool) -> Fleet:
     if reading.fleet is None:
         raise click.exceptions.Exit(ExitCode.NO)
     return reading.fleet
+
+
+def _take_one(_context: click.Context, _option: click.Parameter, names: tuple[str, ...]) -> str:
+    # click would silently take the last of several.
+    if len(names) != 1:
+        raise click.BadParameter("name exactly one environment")
+    return names[0]
+
+
+one_env_option = click.option(
+    "--env", "name", metavar="NAME", multiple=True, required=True, callback=_take_one, help="The environment."
+)
+context_option = click.option(
+    "--context", default="", metavar="NAME", help="Its kubectl context; default: the environment's name."
+)

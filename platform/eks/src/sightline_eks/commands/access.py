@@ -20,10 +20,10 @@ def command(folder: Path, names: tuple[str, ...], *, as_json: bool) -> int:
     import datetime as dt
     from dataclasses import asdict
 
-    from sightline_core.envelope import dumps, envelope
     from sightline_core.files import read_text
-    from sightline_eks.access.printing import format_text
-    from sightline_eks.access.stage import evaluate
+    from sightline_core.json_output import dumps, envelope
+    from sightline_eks.access.component import evaluate
+    from sightline_eks.access.printer import format_text
     from sightline_eks.access.validation import locate
     from sightline_eks.access.waivers import check_expired
     from sightline_eks.assembly import components_of

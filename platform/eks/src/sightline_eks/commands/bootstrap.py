@@ -13,12 +13,18 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.duration_option import DurationOption
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._environment import context_option, one_env_option
-from sightline_eks.commands._options import RENDERED, folder_argument, json_option, load_fleet
+from sightline_core.json_output import dumps, envelope
+from sightline_core.option_types import DurationOption
+from sightline_eks.commands._options import (
+    RENDERED,
+    context_option,
+    folder_argument,
+    json_option,
+    load_fleet,
+    one_env_option,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -55,7 +61,7 @@ def command(
     name: str, rendered: Path | None, *, dry_run: bool, yes: bool, as_json: bool, adopt: bool = False, **options: Any
 ) -> int:
     """Check the guards, ask, and perform the steps."""
-    from sightline_eks.bootstrap.guards import doubt_revision, find_obstacles
+    from sightline_eks.bootstrap.preconditions import doubt_revision, find_obstacles
     from sightline_eks.bootstrap.preparation import Settings, prepare
     from sightline_eks.bootstrap.programs import Cluster
     from sightline_eks.bootstrap.steps import plan_steps
@@ -95,7 +101,7 @@ def _review(
     env: Environment, steps: Plan[Step], inputs: Inputs, console: Console, *, adopt: bool, yes: bool
 ) -> Plan[ObjectChange]:
     """Print what the steps will change, and return it if they may."""
-    from sightline_core.plan.confirm import confirm
+    from sightline_core.plan.confirmation import confirm
     from sightline_core.plan.printer import PlanPrinter
     from sightline_eks.bootstrap.preview import LABELS, preview
 

@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats.option import format_option, resolve_format
+from sightline_core.quantities import count_of
 from sightline_eks.commands._options import RENDERED, env_option, folder_argument
 
 if TYPE_CHECKING:
-    from sightline_eks.checks.judging import Judgement
+    from sightline_eks.checks.runner import Judgement
 
 
 @click.command("check", help=__doc__)
@@ -59,9 +59,9 @@ def command(
     from sightline_core.diagnostics import Severity, has_errors, ordered
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
-    from sightline_eks.checks.judging import Options, judge
+    from sightline_eks.checks.runner import Options, judge
     from sightline_eks.checks.selection import select
-    from sightline_eks.checks.stock.schemas import read_crds
+    from sightline_eks.checks.tools.schemas import read_crds
     from sightline_eks.operations.cost.prices import PRICES
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)

@@ -12,8 +12,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_eks.commands._environment import context_option, one_env_option
-from sightline_eks.commands._options import folder_argument, json_option, load_fleet
+from sightline_eks.commands._options import context_option, folder_argument, json_option, load_fleet, one_env_option
 
 _STDERR = 2
 
@@ -34,8 +33,8 @@ def command(
     """Write the context, and run the session."""
     import subprocess
 
-    from sightline_core.envelope import dumps, envelope
     from sightline_core.errors import SightlineError
+    from sightline_core.json_output import dumps, envelope
     from sightline_core.outputs import shell
     from sightline_core.programs import require_program
     from sightline_eks.bootstrap.tunnel import plan_tunnel, write_context

@@ -57,7 +57,7 @@ def command(
     as_json: bool,
 ) -> int:
     """Print the estimates."""
-    from sightline_core.envelope import dumps, envelope
+    from sightline_core.json_output import dumps, envelope
     from sightline_eks.operations.cost import NOT_INCLUDED, estimate, read_prices
     from sightline_eks.operations.cost.prices import PRICES
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.plan.changes import Plan
-    from sightline_eks.operations.changes.templates import ObjectChange
+    from sightline_eks.operations.changes.template_diff import ObjectChange
 
 
 @click.command("diff", help=__doc__)
@@ -41,10 +41,10 @@ def command(
     folder: Path, names: tuple[str, ...], rendered: Path | None, between: tuple[str, str] | None, *, as_json: bool
 ) -> int:
     """Print the differences."""
-    from sightline_core.envelope import dumps, envelope
+    from sightline_core.json_output import dumps, envelope
     from sightline_core.plan.changes import Action
-    from sightline_eks.operations.changes.between import compare_environments
-    from sightline_eks.operations.changes.printing import CHANGES, print_changes, summarise
+    from sightline_eks.operations.changes.environment_diff import compare_environments
+    from sightline_eks.operations.changes.printer import CHANGES, print_changes, summarise
     from sightline_eks.render.files import render_environment
 
     if between and (names or rendered or between[0] == between[1]):
@@ -72,8 +72,8 @@ def command(
 def _compare_folder(rendered: Path, files: Mapping[str, str], only: tuple[str, ...]) -> dict[str, Plan[ObjectChange]]:
     """Return a plan for each subfolder that differs, which includes those of removed environments."""
     from sightline_core.files import read_text
-    from sightline_core.rendered import compare
-    from sightline_eks.operations.changes.files import compare_files
+    from sightline_core.rendered_folder import compare
+    from sightline_eks.operations.changes.file_diff import compare_files
     from sightline_eks.render.files import MANIFEST
 
     differs = compare(rendered, files, MANIFEST, only=only)

@@ -39,16 +39,16 @@ def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
     """Write the files, unless one of them exists."""
     from string import Template
 
-    from sightline_core import atomic, yaml_text
-    from sightline_core.envelope import dumps, envelope
+    from sightline_core import atomic_files, yaml_writer
     from sightline_core.errors import SightlineError
+    from sightline_core.json_output import dumps, envelope
     from sightline_eks.model.versions import DATA
 
     values = {
-        "company": yaml_text.format_string(company),
+        "company": yaml_writer.format_string(company),
         "name": company,
         "region": region,
-        "path": yaml_text.format_string(_find_path(folder)),
+        "path": yaml_writer.format_string(_find_path(folder)),
     }
     files = {folder / each.name: Template(each.read_text("utf-8")) for each in sorted(DATA.glob("starter/*.yaml"))}
     for file in files:
@@ -58,7 +58,7 @@ def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
             )
     for file, template in files.items():
         try:
-            atomic.write_text(file, template.substitute(values))
+            atomic_files.write_text(file, template.substitute(values))
         except OSError as error:
             raise SightlineError("cannot write the file", where=str(file), why=str(error.strerror)) from error
     console = Console.detect()

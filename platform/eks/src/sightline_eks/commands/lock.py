@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_core.errors import SightlineError
-    from sightline_eks.images.locking import Entry
+    from sightline_eks.images.lock_file import Entry
 
 
 @click.command("lock", help=__doc__)
@@ -29,9 +29,9 @@ if TYPE_CHECKING:
 @json_option
 def command(folder: Path, names: tuple[str, ...], *, update: bool, offline: bool, as_json: bool) -> int:
     """Write the images of all environments. `--env` only limits the look-ups."""
-    from sightline_core.envelope import dumps, envelope
-    from sightline_eks.images.locking import list_images, look_up, merge, write_lock
-    from sightline_eks.model.reading import LOCK
+    from sightline_core.json_output import dumps, envelope
+    from sightline_eks.images.lock_file import list_images, look_up, merge, write_lock
+    from sightline_eks.model.reader import LOCK
 
     if update and offline:
         raise click.UsageError("--update asks the registries, so it cannot be used with --offline")

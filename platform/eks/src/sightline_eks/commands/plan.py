@@ -30,9 +30,9 @@ if TYPE_CHECKING:
 @json_option
 def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offline: bool, as_json: bool) -> int:
     """Print the plans."""
-    from sightline_core.envelope import dumps, envelope
+    from sightline_core.json_output import dumps, envelope
     from sightline_eks.infrastructure.synthesis import render_template
-    from sightline_eks.operations.changes.account import Stack, read_stack
+    from sightline_eks.operations.changes.deployed_stack import Stack, read_stack
     from sightline_eks.operations.changes.deployment import Places, plan_deployment
 
     console = Console.detect()
@@ -59,7 +59,7 @@ def command(folder: Path, names: tuple[str, ...], profile: str | None, *, offlin
 
 
 def _summarise(deployment: Deployment) -> dict[str, Any]:
-    from sightline_eks.operations.changes.printing import summarise
+    from sightline_eks.operations.changes.printer import summarise
 
     return {
         "name": deployment.env.name,
@@ -75,7 +75,7 @@ def _summarise(deployment: Deployment) -> dict[str, Any]:
 
 def _print(deployment: Deployment, console: Console, *, offline: bool) -> None:
     from sightline_core.plan.changes import Action
-    from sightline_eks.operations.changes.printing import CHANGES, print_changes
+    from sightline_eks.operations.changes.printer import CHANGES, print_changes
 
     env = deployment.env
     state = "offline, as if the account were empty" if offline else deployment.status or "not deployed"

@@ -41,7 +41,7 @@ def command(
     folder: Path, names: tuple[str, ...], target: str | None, today: dt.datetime | None, *, as_json: bool
 ) -> int:
     """Print the verdicts."""
-    from sightline_core.envelope import dumps, envelope
+    from sightline_core.json_output import dumps, envelope
     from sightline_eks.operations.readiness.applications import read_applications
     from sightline_eks.operations.readiness.verdict import judge
     from sightline_eks.operations.renderings import read_renderings

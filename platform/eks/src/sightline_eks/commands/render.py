@@ -23,8 +23,8 @@ _SHOWN = 30
 @json_option
 def command(folder: Path, names: tuple[str, ...], out: Path | None, *, check: bool, as_json: bool) -> int:
     """Write changed files, and delete those of an earlier run that are no longer rendered."""
-    from sightline_core.envelope import dumps, envelope
-    from sightline_core.rendered import compare, write
+    from sightline_core.json_output import dumps, envelope
+    from sightline_core.rendered_folder import compare, write
     from sightline_eks.render.files import MANIFEST, render_environment
 
     console, out = Console.detect(), out or folder / RENDERED

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_eks.model.component import Component, Namespace, Pods, Secret, VaultRole
-from sightline_eks.model.injection import SECRETS_FOLDER, build_annotations, build_token_volume, secret_path
+from sightline_eks.model.secret_injection import SECRETS_FOLDER, build_annotations, build_token_volume, secret_path
 from sightline_kube.builders import CONTAINER_SECURITY, build_object, build_pod_security, build_service_account
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from zoneinfo import available_timezones
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_eks.gitops.sources import PLATFORM
 
 if TYPE_CHECKING:

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_eks.assembly import components_of
-from sightline_eks.infrastructure import collisions
+from sightline_eks.infrastructure import name_collisions
 from sightline_eks.infrastructure.endpoints import list_endpoints
-from sightline_eks.infrastructure.instances import find_ami_type, find_architecture, find_obstacle
+from sightline_eks.infrastructure.instance_types import find_ami_type, find_architecture, find_obstacle
 from sightline_eks.infrastructure.names import format_arn, name_resource
 from sightline_eks.infrastructure.ports import list_rules
 from sightline_eks.infrastructure.regions import ODD_ZONES, WITHOUT_BUDGETS, read_offers
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
     from sightline_eks.model.fleet import Environment, Fleet
     from sightline_eks.model.spec import NodeGroup
     from sightline_eks.model.validation import Problem
@@ -68,7 +68,7 @@ def check_node_groups(env: Environment) -> Iterator[Problem]:
 )
 def check_needs(env: Environment) -> Iterator[Problem]:
     """Report the needs of the components and of the spec."""
-    return iter(list(collisions.check_needs(env)) or _check_namespaces(env))
+    return iter(list(name_collisions.check_needs(env)) or _check_namespaces(env))
 
 
 def _check_namespaces(env: Environment) -> Iterator[Problem]:
@@ -174,7 +174,7 @@ def _check_domains(env: Environment) -> Iterator[Problem]:
             at = ("network", "dns_zone") if name == zone else ("hub", "internal_domain")
             fix = "set `hub.internal_domain` to a domain that nothing else uses"
             yield at, f"the private zone {shared.internal_domain} hides {name}", fix
-    for other in collisions.list_earlier(env):
+    for other in name_collisions.list_earlier(env):
         if zone and zone == other.spec.network.dns_zone:
             fix = "a zone is delegated to one account: use a subdomain for each"
             yield ("network", "dns_zone"), f"`{other.name}` has the zone {zone}, too", fix

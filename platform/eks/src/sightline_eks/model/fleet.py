@@ -7,16 +7,16 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
-from sightline_eks.model.addresses import plan_addresses
+from sightline_core.suggestions import suggestion
+from sightline_eks.model.subnets import plan_addresses
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_aws.needs import AwsNeeds
-    from sightline_core.located import Located
-    from sightline_eks.model.addresses import AddressPlan, HubService
+    from sightline_core.yaml_document import Located
     from sightline_eks.model.spec import EnvironmentSpec, Hub
+    from sightline_eks.model.subnets import AddressPlan, HubService
     from sightline_eks.model.versions import Versions
     from sightline_signing.policy.model import Policy
 

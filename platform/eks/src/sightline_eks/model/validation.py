@@ -9,13 +9,13 @@ from itertools import combinations
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_eks.model.addresses import SERVICE_CIDR
+from sightline_eks.model.subnets import SERVICE_CIDR
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from sightline_core.located import Path
     from sightline_core.spec import Spec
+    from sightline_core.yaml_document import Path
     from sightline_eks.model.spec import EnvironmentSpec
     from sightline_eks.model.versions import Versions
 

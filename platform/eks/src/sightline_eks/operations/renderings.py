@@ -11,18 +11,18 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML_AND_JSON, read_text
-from sightline_core.located import load_all
+from sightline_core.yaml_document import load_all
 from sightline_eks.render.files import SUMMARY, TEMPLATE
-from sightline_kube.reading import read_bundle
-from sightline_kube.shapes import items, mapping
+from sightline_kube.reader import read_bundle
+from sightline_kube.typed_values import items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
     from sightline_eks.model.component import Json
     from sightline_kube.manifests import Bundle
-    from sightline_kube.shapes import Path as Place
+    from sightline_kube.typed_values import Path as Place
 
 RENDER_AGAIN = "run `sightline eks render`"
 

@@ -10,7 +10,7 @@ import json
 import re
 from typing import TYPE_CHECKING
 
-from sightline_core.envelope import dumps
+from sightline_core.json_output import dumps
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

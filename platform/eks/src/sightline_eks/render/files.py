@@ -11,8 +11,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core import yaml_text
-from sightline_core.envelope import dumps
+from sightline_core import yaml_writer
+from sightline_core.json_output import dumps
 from sightline_eks.assembly import components_of
 from sightline_eks.infrastructure.replicas import render_replicas
 from sightline_eks.model.component import HEADER
@@ -50,7 +50,7 @@ def render_kubernetes(env: Environment) -> dict[str, str]:
 def _render_component(env: Environment, part: Component) -> Iterator[tuple[str, str]]:
     folder = f"{env.name}/kubernetes/{part.name}"
     if part.release:
-        yield f"{folder}/values.yaml", HEADER + yaml_text.dump(part.release.values)
+        yield f"{folder}/values.yaml", HEADER + yaml_writer.dump(part.release.values)
     for name, objects in part.manifests.items():
-        yield f"{folder}/manifests/{name}", HEADER + yaml_text.dump(*objects)
+        yield f"{folder}/manifests/{name}", HEADER + yaml_writer.dump(*objects)
     yield from part.files.items()

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 from sightline_core.indexes import group_by
 from sightline_core.outputs import markdown, shell
-from sightline_eks.model.injection import KV_MOUNT, auth_path
-from sightline_eks.vault.derived import list_roles
-from sightline_eks.vault.pending import is_deployed
+from sightline_eks.model.secret_injection import KV_MOUNT, auth_path
+from sightline_eks.vault.derived_spec import list_roles
+from sightline_eks.vault.pending_spec import is_deployed
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -15,7 +15,7 @@ from sightline_investigation.metrics.volume import Volumes
 from sightline_investigation.model import Event, Gap, Report, Window
 from sightline_investigation.onset import find_onset
 from sightline_investigation.ranking import MIN_SCORE, find_paths, rank
-from sightline_investigation.usage import Usage, compare_usage
+from sightline_investigation.resource_usage import Usage, compare_usage
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence

@@ -6,10 +6,10 @@ import math
 from typing import TYPE_CHECKING, Any
 
 from sightline_investigation.model import Chart
+from sightline_investigation.resource_usage import GAUGES
 from sightline_investigation.spans.database import MS
 from sightline_investigation.spans.periods import MINUTE
 from sightline_investigation.spans.sample import select_period
-from sightline_investigation.usage import GAUGES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

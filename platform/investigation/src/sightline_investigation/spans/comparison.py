@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_investigation.model import Change, Gap, Window
 from sightline_investigation.onset import find_split
 from sightline_investigation.ranking import MIN_SCORE
+from sightline_investigation.resource_usage import compare_usage
 from sightline_investigation.spans import services
 from sightline_investigation.spans.charts import chart_finding
 from sightline_investigation.spans.database import MS, Database, open_scratch
@@ -20,7 +21,6 @@ from sightline_investigation.spans.periods import Periods, choose_env, propose_p
 from sightline_investigation.spans.precedence import weigh
 from sightline_investigation.spans.sample import list_calls, load_sample
 from sightline_investigation.spans.steps import compare_steps
-from sightline_investigation.usage import compare_usage
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence

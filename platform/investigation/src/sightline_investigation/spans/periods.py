@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import did_you_mean
+from sightline_core.suggestions import did_you_mean
 from sightline_investigation.model import Gap, Window
 from sightline_investigation.onset import find_split
 from sightline_investigation.spans.database import IN_ENV, MS

@@ -6,11 +6,11 @@ import math
 from typing import TYPE_CHECKING, NamedTuple
 
 from sightline_investigation.model import Change, Event
+from sightline_investigation.resource_usage import Usage
 from sightline_investigation.spans.database import MS
 from sightline_investigation.spans.findings import Finding, score_rates
 from sightline_investigation.spans.periods import EXPORT_DELAY, MINUTE
 from sightline_investigation.spans.sample import select_period, select_window
-from sightline_investigation.usage import Usage
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

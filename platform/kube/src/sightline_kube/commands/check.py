@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats.option import format_option, resolve_format
+from sightline_core.quantities import count_of
 from sightline_kube.podsecurity.profiles import Profile
 
 if TYPE_CHECKING:
-    from sightline_kube.judging import Judged
+    from sightline_kube.checker import Judged
 
 
 @click.command("check", help=__doc__)
@@ -39,7 +39,7 @@ def command(paths: tuple[str, ...], profile: str, form: str, *, strict: bool, as
     from sightline_core.files import read_texts
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Case, Report
-    from sightline_kube.judging import judge
+    from sightline_kube.checker import judge
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):

@@ -30,7 +30,7 @@ def command(paths: tuple[str, ...], declaration: str, form: str, *, mutate: bool
     from sightline_core.files import read_texts, same
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Report
-    from sightline_kube.flows.prove import prove
+    from sightline_kube.flows.checker import prove
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):

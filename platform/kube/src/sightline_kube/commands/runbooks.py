@@ -8,9 +8,9 @@ from __future__ import annotations
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
 from sightline_core.formats.option import format_option, resolve_format
+from sightline_core.quantities import count_of
 
 
 @click.command("runbooks", help=__doc__)

@@ -9,8 +9,8 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_kube.flows.networks import inside, network
 from sightline_kube.flows.ports import HIGHEST, PROTOCOLS
-from sightline_kube.selecting import OPERATORS
-from sightline_kube.shapes import Path, dig, items, mapping
+from sightline_kube.label_selectors import OPERATORS
+from sightline_kube.typed_values import Path, dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

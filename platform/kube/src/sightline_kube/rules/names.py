@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.pods import CONTAINER_LISTS, templates
-from sightline_kube.shapes import Path, items, mapping
+from sightline_kube.typed_values import Path, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

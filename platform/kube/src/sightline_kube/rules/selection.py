@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Related
 from sightline_core.indexes import group_by
 from sightline_core.rules import Finding, rule
-from sightline_core.suggest import KnownNames, did_you_mean, suggestion
+from sightline_core.suggestions import KnownNames, did_you_mean, suggestion
+from sightline_kube.label_selectors import PodIndex, equals, matches
 from sightline_kube.pods import templates
-from sightline_kube.selecting import PodIndex, equals, matches
-from sightline_kube.shapes import Path, dig, mapping
+from sightline_kube.typed_values import Path, dig, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

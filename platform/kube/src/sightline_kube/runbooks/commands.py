@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import did_you_mean, suggestion
-from sightline_kube.runbooks.programs import PROGRAMS
+from sightline_core.suggestions import did_you_mean, suggestion
+from sightline_kube.runbooks.allowed_programs import PROGRAMS
 from sightline_kube.runbooks.shell import HIDDEN, Command, Unreadable, read_script
-from sightline_kube.runbooks.sightline import OWN, wrong_call
+from sightline_kube.runbooks.sightline_commands import OWN, wrong_call
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -28,7 +28,7 @@ NO_PROGRAM = Code(
     "unknown program",
     "The command calls a program that is not in the list of known programs. It may be misspelt, or "
     "missing on the machine of the person on call.",
-    fix="Use a known program, or add it to `sightline_kube.runbooks.programs`.",
+    fix="Use a known program, or add it to `sightline_kube.runbooks.allowed_programs`.",
 )
 NO_VERB = Code(
     "RUN004",
@@ -60,7 +60,9 @@ def _check(call: Command) -> Iterator[Diagnostic]:
         return
     program = PROGRAMS.get(name)
     if program is None:
-        hint = suggestion(name, (*PROGRAMS, OWN), "use a program of sightline_kube.runbooks.programs, or add it there")
+        hint = suggestion(
+            name, (*PROGRAMS, OWN), "use a program of sightline_kube.runbooks.allowed_programs, or add it there"
+        )
         yield _finding(NO_PROGRAM, f"unknown program {name}", call.span, hint)
         return
     if program.verbs:

@@ -11,7 +11,7 @@ from urllib.parse import unquote
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.files import read_bytes
-from sightline_core.suggest import KnownNames, did_you_mean
+from sightline_core.suggestions import KnownNames, did_you_mean
 from sightline_kube.runbooks.markdown import read_page
 
 if TYPE_CHECKING:

@@ -1,4 +1,4 @@
-// The status page, from the same data as its export (`sightline_local.web.status_html`).
+// The status page, from the same data as its export (`sightline_local.web.status`).
 import type { JSX } from "preact";
 import { LOCAL, withQuery } from "../data/api.ts";
 import { full } from "../data/format.ts";

@@ -9,9 +9,9 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 from starlette.routing import Route
 
-from sightline_local.api import fields, people
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
-from sightline_local.api.envelope import attributes, offset_page
+from sightline_local.api import fields, users
+from sightline_local.api.json_api import attributes, offset_page
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
 from sightline_local.corrections import CORRECTIONS_BY_SLO
 
 if TYPE_CHECKING:
@@ -62,7 +62,7 @@ class Corrections:
                 **checked,
                 "created_at": now,
                 "modified_at": now,
-                "creator": people.DETAILED,
+                "creator": users.DETAILED,
                 "modifier": None,
             },
         }
@@ -102,7 +102,7 @@ class Corrections:
             kept.pop("end", None)
         checked = _checked({**kept, **given, "slo_id": old["attributes"]["slo_id"]})
         now = self._backend.now_s()
-        changed = {**old["attributes"], **checked, "modified_at": now, "modifier": people.DETAILED}
+        changed = {**old["attributes"], **checked, "modified_at": now, "modifier": users.DETAILED}
         made = {**old, "attributes": changed}
         await run_in_threadpool(self._objects.put, KIND, old["id"], made)
         return answer({"data": made})

@@ -13,8 +13,8 @@ from starlette.routing import Route
 
 from sightline_datadog.documents import Kind
 from sightline_local.api import fields
-from sightline_local.api.agreement import refuse_invalid
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
+from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

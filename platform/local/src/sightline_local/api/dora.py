@@ -14,7 +14,7 @@ from starlette.routing import Route
 
 from sightline_core.outputs.times import format_timestamp
 from sightline_local.api import fields
-from sightline_local.api.answers import Refusal, answer, json_body, load_object
+from sightline_local.api.responses import Refusal, answer, json_body, load_object
 from sightline_local.config.group_states import Event
 
 if TYPE_CHECKING:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.api.downtime_times import present, stretch
+from sightline_local.api.downtime_schedules import present, stretch
 from sightline_local.tag_index import SelectorIndex
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from sightline_local.api.downtime_times import Stretch
+    from sightline_local.api.downtime_schedules import Stretch
     from sightline_local.backend import Backend
 
 KIND = "downtime"

@@ -9,10 +9,10 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 from starlette.routing import Route
 
-from sightline_local.api import fields, people
-from sightline_local.api.answers import Refusal, answer, json_body, load_object
+from sightline_local.api import fields, users
 from sightline_local.api.downtime_match import KIND
-from sightline_local.api.downtime_times import active, stretch
+from sightline_local.api.downtime_schedules import active, stretch
+from sightline_local.api.responses import Refusal, answer, json_body, load_object
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -75,7 +75,7 @@ class Downtimes:
         current = request.query_params.get("current_only") == "true"
         kept = [shown(each, now) for each in everything if not current or active(each, now)]
         if request.query_params.get("with_creator") == "true":
-            kept = [{**each, "creator": people.CREATOR} for each in kept]
+            kept = [{**each, "creator": users.CREATOR} for each in kept]
         return answer(kept)
 
     async def of_monitor(self, request: Request) -> Response:
@@ -90,7 +90,7 @@ class Downtimes:
         old = await self._load(request, "Downtime not found")
         now = self._backend.now_s()
         checked = _checked({**old, **given}, now)
-        made = {**old, **checked, "modified": now, "updater_id": people.NUMBER}
+        made = {**old, **checked, "modified": now, "updater_id": users.NUMBER}
         made.pop("schedule", None)  # the newer form's words for what was changed here
         await run_in_threadpool(self._objects.put, KIND, str(old["id"]), made)
         # A change is a new version at the vendor, whose own id the answer does not know.
@@ -117,7 +117,7 @@ class Downtimes:
     def _cancel(self, found: Mapping[str, Any]) -> None:
         if found["canceled"] is None:
             now = self._backend.now_s()
-            self._objects.put(KIND, str(found["id"]), {**found, "canceled": now, "updater_id": people.NUMBER})
+            self._objects.put(KIND, str(found["id"]), {**found, "canceled": now, "updater_id": users.NUMBER})
 
     async def _load(self, request: Request, otherwise: str) -> dict[str, Any]:
         return await load_object(self._objects, KIND, request.path_params["id"], Refusal(404, otherwise))
@@ -134,7 +134,7 @@ def new(number: int, checked: Mapping[str, Any], now: int) -> dict[str, Any]:
         "disabled": False,
         "parent_id": None,
         "child_id": None,
-        "creator_id": people.NUMBER,
+        "creator_id": users.NUMBER,
         "updater_id": None,
         "uuid": str(uuid.uuid4()),
         **checked,

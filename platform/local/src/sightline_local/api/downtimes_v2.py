@@ -15,13 +15,13 @@ from sightline_core.durations import parse_seconds
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.recurrence import check
-from sightline_local.api import fields, people
-from sightline_local.api.agreement import refuse_invalid
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
+from sightline_local.api import fields, users
+from sightline_local.api.document_checks import refuse_invalid
 from sightline_local.api.downtime_match import KIND, muting
-from sightline_local.api.downtime_times import DURATION, active, begin, rules_of, stretch
+from sightline_local.api.downtime_schedules import DURATION, active, begin, rules_of, stretch
 from sightline_local.api.downtimes import END_STATES, END_TYPES, FIRST_ID, new, status
-from sightline_local.api.envelope import attributes, iso
+from sightline_local.api.json_api import attributes, iso
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -164,8 +164,8 @@ class DowntimesV2:
     def _envelope(self, body: Mapping[str, Any]) -> dict[str, Any]:
         monitor = body["monitor_id"]
         relation = None if monitor is None else {"type": "monitors", "id": str(monitor)}
-        relations = {"monitor": {"data": relation}, "created_by": people.REFERENCE}
-        return {"data": {**self._shown(body), "relationships": relations}, "included": people.included()}
+        relations = {"monitor": {"data": relation}, "created_by": users.REFERENCE}
+        return {"data": {**self._shown(body), "relationships": relations}, "included": users.included()}
 
 
 def _filter(downtimes: list[dict[str, Any]], active_at: int | None) -> list[dict[str, Any]]:

@@ -8,8 +8,8 @@ import orjson
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
-from sightline_local.api.answers import Refusal, answer, integer, names
 from sightline_local.api.fields import LAST_EPOCH
+from sightline_local.api.responses import Refusal, answer, integer, names
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -39,8 +39,8 @@ from typing import TYPE_CHECKING, Any
 from starlette.routing import Route
 
 from sightline_local.api import fields
-from sightline_local.api.answers import Refusal, answer, json_body
 from sightline_local.api.latency import recorded_s
+from sightline_local.api.responses import Refusal, answer, json_body
 
 if TYPE_CHECKING:
     from starlette.requests import Request

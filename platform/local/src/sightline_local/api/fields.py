@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.api.answers import Refusal
+from sightline_local.api.responses import Refusal
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping

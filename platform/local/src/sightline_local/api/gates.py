@@ -10,9 +10,9 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 from starlette.routing import Route
 
-from sightline_local.api import fields, people
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
-from sightline_local.api.envelope import attributes, iso
+from sightline_local.api import fields, users
+from sightline_local.api.json_api import attributes, iso
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ _MISSING = {KIND: "Gate does not exist", RULE: "Rule does not exist"}
 _FIXED = ("service", "env", "identifier", "type", "gate_id", "created_at", "created_by")
 """What an update keeps of a gate or a rule."""
 RULE_TYPES = ("monitor", "faulty_deployment_detection")
-_USER = {"id": people.USER_ID, "handle": people.HANDLE, "name": people.AUTHOR["name"]}
+_USER = {"id": users.USER_ID, "handle": users.HANDLE, "name": users.AUTHOR["name"]}
 identify = itemgetter("service", "env", "identifier")
 BY_IDENTITY = Index(KIND, lambda gate: [identify(gate["attributes"])])
 RULES_BY_GATE = Index(RULE, lambda rule: [rule["attributes"]["gate_id"]])

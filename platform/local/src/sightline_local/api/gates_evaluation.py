@@ -15,8 +15,8 @@ from starlette.routing import Route
 
 from sightline_datadog.evaluate.states import State
 from sightline_local.api import fields, gates
-from sightline_local.api.answers import Refusal, answer, json_body, load_object
-from sightline_local.api.envelope import attributes
+from sightline_local.api.json_api import attributes
+from sightline_local.api.responses import Refusal, answer, json_body, load_object
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -6,7 +6,7 @@ import copy
 from typing import TYPE_CHECKING, Any
 
 from sightline_local.api import fields
-from sightline_local.api.answers import Refusal
+from sightline_local.api.responses import Refusal
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -8,9 +8,9 @@ from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
 from sightline_datadog.query import parse_metric_query, tree
-from sightline_local import metadata, reads
+from sightline_local import metric_metadata, reads
 from sightline_local.api import fields
-from sightline_local.api.answers import Refusal, answer, integer, json_body
+from sightline_local.api.responses import Refusal, answer, integer, json_body
 from sightline_local.store.metrics import floor_to_slice
 
 if TYPE_CHECKING:
@@ -72,11 +72,11 @@ class MetricNames:
 
     def _update(self, name: str, changes: dict[str, Any]) -> dict[str, Any]:
         described, objects = self._describe(name), self._backend.objects
-        objects.put(metadata.KIND, name, (objects.get(metadata.KIND, name) or {}) | changes)
+        objects.put(metric_metadata.KIND, name, (objects.get(metric_metadata.KIND, name) or {}) | changes)
         return described | changes
 
     def _describe(self, name: str) -> dict[str, Any]:
-        described = metadata.Metadata(self._backend).describe(name)
+        described = metric_metadata.Metadata(self._backend).describe(name)
         if described["type"] is None:
             raise Refusal(404, f"Metric not found: {name[:200]}")
         return {key: value for key, value in described.items() if value is not None}

@@ -10,8 +10,8 @@ from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_local.api import fields
-from sightline_local.api.answers import Refusal, answer, json_body, load_object
-from sightline_local.api.envelope import iso
+from sightline_local.api.json_api import iso
+from sightline_local.api.responses import Refusal, answer, json_body, load_object
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.documents import Kind
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.api import fields
-from sightline_local.api.agreement import refuse_invalid
-from sightline_local.api.answers import Refusal
+from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.responses import Refusal
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.machine import worst_group, worst_state
+from sightline_datadog.evaluate.state_machine import worst_group, worst_state
 from sightline_datadog.evaluate.states import State
-from sightline_local.api.envelope import iso
+from sightline_local.api.json_api import iso
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

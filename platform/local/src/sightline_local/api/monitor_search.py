@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 
 from starlette.concurrency import run_in_threadpool
 
-from sightline_local.api import people
-from sightline_local.api.answers import Refusal, answer, integer
+from sightline_local.api import users
 from sightline_local.api.monitor_groups import add_overall_state, shown_groups
+from sightline_local.api.responses import Refusal, answer, integer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -101,7 +101,7 @@ def _format_monitor(monitor: Mapping[str, Any]) -> dict[str, Any]:
         "tags": monitor["tags"],
         "status": monitor["overall_state"],
         "classification": _classification(monitor),
-        "creator": {key: people.CREATOR[key] for key in ("handle", "id", "name")},
+        "creator": {key: users.CREATOR[key] for key in ("handle", "id", "name")},
         "scopes": [],
         "metrics": [],
         "notifications": [{"handle": each, "name": each} for each in _HANDLE.findall(monitor["message"])],

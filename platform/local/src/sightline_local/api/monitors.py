@@ -9,12 +9,12 @@ from starlette.routing import Route
 
 from sightline_datadog.checks.slos import METRIC_MONITORS
 from sightline_datadog.query import parse_monitor_query, tree
-from sightline_local.api import downtime_match, monitor_search, people
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object, names
-from sightline_local.api.envelope import iso
+from sightline_local.api import downtime_match, monitor_search, users
+from sightline_local.api.json_api import iso
 from sightline_local.api.monitor_body import check_slo_alert, checked, grouped
 from sightline_local.api.monitor_groups import add_overall_state, shown_groups
 from sightline_local.api.monitor_references import find_unsupported, has_unknown_parts, references
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object, names
 from sightline_local.config.objects import Index
 
 if TYPE_CHECKING:
@@ -79,7 +79,7 @@ class Monitors:
             **body,
             "id": number,
             "org_id": 1,
-            "creator": people.CREATOR,
+            "creator": users.CREATOR,
             "created": iso(now),
             "created_at": now * 1000,
             "modified": iso(now),

@@ -10,10 +10,10 @@ from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.documents import Kind
-from sightline_local.api import fields, people
-from sightline_local.api.agreement import refuse_invalid
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
-from sightline_local.api.envelope import attributes, iso
+from sightline_local.api import fields, users
+from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.json_api import attributes, iso
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -90,7 +90,7 @@ class NotificationRules:
 
 
 def _envelope(made: Mapping[str, Any]) -> dict[str, Any]:
-    return {"data": {**made, "relationships": {"created_by": people.REFERENCE}}, "included": people.included()}
+    return {"data": {**made, "relationships": {"created_by": users.REFERENCE}}, "included": users.included()}
 
 
 def _validated(given: Mapping[str, Any]) -> dict[str, Any]:

@@ -11,10 +11,10 @@ from starlette.responses import Response
 from starlette.routing import Route
 
 from sightline_datadog.documents import Kind
-from sightline_local.api import fields, people
-from sightline_local.api.agreement import refuse_invalid
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
-from sightline_local.api.envelope import attributes, offset_page
+from sightline_local.api import fields, users
+from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.json_api import attributes, offset_page
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -27,8 +27,8 @@ KIND = "powerpack"
 _INCLUDED = [
     {
         "type": "users",
-        "id": people.USER_ID,
-        "attributes": {"name": people.AUTHOR["name"], "email": people.HANDLE},
+        "id": users.USER_ID,
+        "attributes": {"name": users.AUTHOR["name"], "email": users.HANDLE},
     }
 ]
 
@@ -58,7 +58,7 @@ class Powerpacks:
             "type": "powerpack",
             "id": str(uuid.uuid4()),
             "attributes": checked,
-            "relationships": {"author": people.REFERENCE},
+            "relationships": {"author": users.REFERENCE},
         }
         await run_in_threadpool(self._objects.put, KIND, str(made["id"]), made)
         return answer({"data": made, "included": _INCLUDED})

@@ -10,8 +10,7 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.query import canonical, tree
 from sightline_local.api import fields
-from sightline_local.api.answers import Refusal, answer, integer, json_body
-from sightline_local.api.query_lines import (
+from sightline_local.api.query_series import (
     SCALAR_GRID,
     QueryWindow,
     computed,
@@ -20,6 +19,7 @@ from sightline_local.api.query_lines import (
     query_lines,
     query_values,
 )
+from sightline_local.api.responses import Refusal, answer, integer, json_body
 from sightline_local.api.slo_measures import PERCENTAGES
 from sightline_local.sources import open_sources
 
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from starlette.responses import Response
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.lines import Lines
+    from sightline_datadog.evaluate.series_arithmetic import Lines
     from sightline_local.backend import Backend
 
 RETENTION_S = 450 * 86_400

@@ -9,7 +9,7 @@ from typing import Annotated, Any, Literal, TypeVar
 import msgspec
 
 from sightline_core.durations import Form, parse_seconds
-from sightline_local.api.answers import Refusal
+from sightline_local.api.responses import Refusal
 from sightline_local.intake.ids import LATEST_NS
 
 Body = TypeVar("Body")

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
-from sightline_datadog.evaluate.searching import matches_event
-from sightline_local.api.answers import Refusal, answer, json_body
-from sightline_local.api.envelope import attributes
+from sightline_datadog.evaluate.search_matcher import matches_event
 from sightline_local.api.events import MAX_EVENTS, list_events
+from sightline_local.api.json_api import attributes
+from sightline_local.api.responses import Refusal, answer, json_body
 from sightline_local.api.search_bodies import Aggregation, Filter, Search, convert, invalid
 from sightline_local.api.search_buckets import compute_buckets
 from sightline_local.api.search_records import KEYS, Record, format_event, format_log, format_span, read_event

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 
 from starlette.routing import Route
 
-from sightline_datadog.naming import normalize_tag_value
-from sightline_local.api.answers import Refusal, answer, integer
+from sightline_datadog.names import normalize_tag_value
 from sightline_local.api.fields import LAST_EPOCH
+from sightline_local.api.responses import Refusal, answer, integer
 
 if TYPE_CHECKING:
     from starlette.requests import Request

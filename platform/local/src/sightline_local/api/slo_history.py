@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.evaluate.slo import Count, MetricSlo
 from sightline_datadog.evaluate.slos import Slo, down_of, measure, measure_groups, read_slo
 from sightline_datadog.query import parse_metric_query, tree
-from sightline_local.api.overall import EMPTY
+from sightline_local.api.slo_overall_status import EMPTY
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
-from sightline_local.api import people
+from sightline_local.api import users
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -37,7 +37,7 @@ def result_attributes(slo: Mapping[str, Any], stands: Sequence[Mapping[str, Any]
             "sli": (primary or {}).get("status"),
             "calculation_error": (primary or {}).get("error"),
         },
-        "creator": {"name": people.AUTHOR["name"], "id": people.NUMBER, "email": people.HANDLE},
+        "creator": {"name": users.AUTHOR["name"], "id": users.NUMBER, "email": users.HANDLE},
         "created_at": slo["created_at"],
         "modified_at": slo["modified_at"],
         "description": slo["description"] or None,

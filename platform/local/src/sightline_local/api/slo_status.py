@@ -10,8 +10,8 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.slo import Count, Target, status
 from sightline_datadog.evaluate.slos import measure, read_slo
-from sightline_local.api.answers import Refusal, answer, integer, load_object
 from sightline_local.api.fields import LAST_EPOCH
+from sightline_local.api.responses import Refusal, answer, integer, load_object
 from sightline_local.sources import open_sources
 
 if TYPE_CHECKING:

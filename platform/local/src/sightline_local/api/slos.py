@@ -14,15 +14,15 @@ from sightline_datadog.checks.slos import UPTIME_MONITORS
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.slo import TIMEFRAMES, parse_slo
-from sightline_datadog.normalise.slo_query import derive_query
+from sightline_datadog.normalise.slo import derive_query
 from sightline_datadog.query import parse_metric_query
-from sightline_local.api import fields, people
-from sightline_local.api.agreement import refuse_invalid
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object, names
+from sightline_local.api import fields, users
+from sightline_local.api.document_checks import refuse_invalid
 from sightline_local.api.monitor_references import find_unsupported
-from sightline_local.api.overall import overall
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object, names
 from sightline_local.api.slo_count import shown
 from sightline_local.api.slo_history import history
+from sightline_local.api.slo_overall_status import overall
 from sightline_local.api.slo_search import result_attributes, result_page
 from sightline_local.config.objects import Index
 from sightline_local.corrections import CORRECTIONS_BY_SLO
@@ -72,7 +72,7 @@ class Slos:
         body = await self._checked(await json_body(request))
         now = self._backend.now_s()
         slo_id = uuid.uuid4().hex
-        added = {"id": slo_id, "type_id": TYPES[body["type"]], "monitor_tags": [], "creator": people.AUTHOR}
+        added = {"id": slo_id, "type_id": TYPES[body["type"]], "monitor_tags": [], "creator": users.AUTHOR}
         made = {**body, **added, "created_at": now, "modified_at": now}
         await run_in_threadpool(self._objects.put, KIND, slo_id, made)
         return answer({"data": [shown(made)], "error": None})

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
-from sightline_local.api import fields, people, synthetics_results
-from sightline_local.api.answers import Refusal, answer, integer, json_body, load_object
-from sightline_local.api.envelope import attributes, iso
+from sightline_local.api import fields, synthetics_results, users
+from sightline_local.api.json_api import attributes, iso
 from sightline_local.api.json_patch import patched
+from sightline_local.api.responses import Refusal, answer, integer, json_body, load_object
 from sightline_local.api.synthetics_body import checked, monitor_of, short_id, uploaded
-from sightline_local.api.synthetics_places import place
+from sightline_local.api.synthetics_locations import place
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -84,8 +84,8 @@ class Synthetics:
             "deleted_at": None,
             "monitor_id": number,
             "org_id": 1,
-            "created_by": people.AUTHOR,
-            "modified_by": people.AUTHOR,
+            "created_by": users.AUTHOR,
+            "modified_by": users.AUTHOR,
         }
         self._objects.put(KIND, str(made["public_id"]), made)
         self._objects.put("monitor", str(number), monitor_of(made, self._backend.now_s()))
@@ -138,7 +138,7 @@ class Synthetics:
         now = iso(self._backend.now_s())
         body = uploaded(checked(given, old["type"], new=False), f"api-upload-file/{old['public_id']}/{now}")
         emptied: dict[str, Any] = {"steps": []} if "steps" in old and given.get("steps") == [] else {}
-        made = {**old, **emptied, **body, "modified_at": now, "modified_by": people.AUTHOR}
+        made = {**old, **emptied, **body, "modified_at": now, "modified_by": users.AUTHOR}
         await run_in_threadpool(self._keep, made)
         return made
 

@@ -8,10 +8,10 @@ import uuid
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
-from sightline_local.api import fields, people
-from sightline_local.api.agreement import refuse_invalid
-from sightline_local.api.answers import Refusal
-from sightline_local.api.envelope import iso
+from sightline_local.api import fields, users
+from sightline_local.api.document_checks import refuse_invalid
+from sightline_local.api.json_api import iso
+from sightline_local.api.responses import Refusal
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -185,5 +185,5 @@ def monitor_of(test: Mapping[str, Any], now: int) -> dict[str, Any]:
         "draft_status": "published",
         "assets": [],
         "priority": options.get("monitor_priority"),
-        "creator": people.CREATOR,
+        "creator": users.CREATOR,
     }

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from starlette.routing import Route
 
 from sightline_local.api import fields
-from sightline_local.api.answers import Refusal, answer, json_body, load_object
+from sightline_local.api.responses import Refusal, answer, json_body, load_object
 
 if TYPE_CHECKING:
     from starlette.requests import Request

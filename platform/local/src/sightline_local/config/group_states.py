@@ -7,7 +7,7 @@ from dataclasses import dataclass, fields
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.interface import History
-from sightline_datadog.evaluate.machine import worst_group
+from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_datadog.evaluate.states import GroupState, State
 
 if TYPE_CHECKING:
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.machine import Moved
+    from sightline_datadog.evaluate.state_machine import Moved
     from sightline_datadog.evaluate.states import Transition
     from sightline_local.config.database import Database
 

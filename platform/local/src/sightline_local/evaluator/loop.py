@@ -10,30 +10,30 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.machine import advance, worst_group
-from sightline_datadog.evaluate.machine_rules import rules_of
 from sightline_datadog.evaluate.monitor import evaluate
+from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.state_machine import advance, worst_group
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_local.config.group_states import Event
-from sightline_local.evaluator.message import render_notification
-from sightline_local.evaluator.muting import ActiveDowntimes
+from sightline_local.evaluator.downtimes import ActiveDowntimes
 from sightline_local.evaluator.sources import Snapshot, read_part_values, sort_by_dependency
-from sightline_local.store.batching import batch_queries
-from sightline_local.store.source import StoreSource
+from sightline_local.evaluator.webhook_payload import render_notification
+from sightline_local.store.metric_source import StoreSource
+from sightline_local.store.query_batches import batch_queries
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from sightline_datadog.evaluate.interface import Group, Sources
-    from sightline_datadog.evaluate.machine import Moved
-    from sightline_datadog.evaluate.machine_rules import Rules
+    from sightline_datadog.evaluate.monitor_options import Rules
     from sightline_datadog.evaluate.source import MetricSource
+    from sightline_datadog.evaluate.state_machine import Moved
     from sightline_datadog.evaluate.states import GroupState, Transition
     from sightline_local.config.group_states import GroupStates
     from sightline_local.config.objects import Objects
-    from sightline_local.evaluator.message import Notification
-    from sightline_local.store.checks import StoreChecks
+    from sightline_local.evaluator.webhook_payload import Notification
     from sightline_local.store.events import StoreEvents
+    from sightline_local.store.service_checks import StoreChecks
 
 DATADOG_INTERVAL_S = 60
 

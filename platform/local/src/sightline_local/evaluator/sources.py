@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.composite import list_part_ids
 from sightline_datadog.evaluate.interface import Sources
-from sightline_datadog.evaluate.machine import worst_group
+from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_local.corrections import find_corrections
 
 if TYPE_CHECKING:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_local.config.group_states import GroupStates
-    from sightline_local.evaluator.message import Notification
+    from sightline_local.evaluator.webhook_payload import Notification
 
 TIMEOUT_S = 5.0
 RETRY = RetryPolicy(

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, TypeVar
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect
 
-from sightline_core.counts import format_size
-from sightline_local.intake.packing import PackingError, TooLargeError, unpack
+from sightline_core.quantities import format_size
+from sightline_local.intake.compression import PackingError, TooLargeError, unpack
 
 if TYPE_CHECKING:
     from collections.abc import Callable

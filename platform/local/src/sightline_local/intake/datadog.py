@@ -11,11 +11,11 @@ import orjson
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
-from sightline_datadog.naming import LONGEST_METRIC, normalize_metric, normalize_tag
-from sightline_local.intake import logline
+from sightline_datadog.names import LONGEST_METRIC, normalize_metric, normalize_tag
+from sightline_local.intake import log_records
 from sightline_local.intake.bodies import FullError, RefusedError, read_body, wait_for_room
-from sightline_local.intake.enriching import build_tags
 from sightline_local.intake.item_limits import check_counts, check_json
+from sightline_local.intake.metric_tags import build_tags
 from sightline_local.store.columns import LogColumns
 from sightline_local.store.metrics import floor_to_slice
 
@@ -142,7 +142,7 @@ class DatadogIntake:
         columns = LogColumns()
         now = time.time_ns()
         for record in records:
-            logline.append(columns, _expand(record), service="unknown", now_ns=now)
+            log_records.append(columns, _expand(record), service="unknown", now_ns=now)
         await wait_for_room(self._store, len(columns))
         taken = self._store.offer_logs(columns)
         counter.count(len(columns), taken=taken)

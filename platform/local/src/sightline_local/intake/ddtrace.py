@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 from orjson import dumps
 
-from sightline_datadog.naming import LONGEST_RESOURCE, normalize_operation, normalize_service, normalize_tag
+from sightline_datadog.names import LONGEST_RESOURCE, normalize_operation, normalize_service, normalize_tag
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.ids import LATEST_NS, U64, parse_hex_id, parse_status_code
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack

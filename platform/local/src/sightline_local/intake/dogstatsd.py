@@ -11,11 +11,11 @@ import time
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.naming import normalize_metric, normalize_tag
+from sightline_datadog.names import normalize_metric, normalize_tag
 from sightline_local.hostname import HOSTNAME
-from sightline_local.intake import logline
-from sightline_local.intake.enriching import build_agent_tags
+from sightline_local.intake import log_records
 from sightline_local.intake.events import build_event
+from sightline_local.intake.metric_tags import build_agent_tags
 from sightline_local.store.columns import LogColumns
 from sightline_local.store.histograms import HistogramSeries
 from sightline_local.store.metrics import SLICE_S, floor_to_slice
@@ -166,7 +166,7 @@ class Dogstatsd:
         for field in fields:
             if field.startswith("d:") and _SECONDS.fullmatch(field[2:]):
                 record["timestamp"] = int(field[2:])
-        logline.append(records, record, service="unknown", now_ns=int(now * 1e9))
+        log_records.append(records, record, service="unknown", now_ns=int(now * 1e9))
         return True
 
 

@@ -14,8 +14,8 @@ import orjson
 from starlette.responses import JSONResponse
 from starlette.routing import Route
 
-from sightline_datadog.naming import normalize_tag
-from sightline_local.intake import logline
+from sightline_datadog.names import normalize_tag
+from sightline_local.intake import log_records
 from sightline_local.intake.bodies import FullError, RefusedError, read_body, wait_for_room
 from sightline_local.intake.item_limits import check_json
 from sightline_local.store.columns import LogColumns
@@ -131,7 +131,7 @@ class EventIntake:
                 key, colon, value = tag.partition(":")
                 if colon and key not in record:
                     record[key] = value
-            logline.append(columns, {**record, "timestamp": at}, service="unknown", now_ns=int(at * 1e9))
+            log_records.append(columns, {**record, "timestamp": at}, service="unknown", now_ns=int(at * 1e9))
         await wait_for_room(self._store, len(columns))
         taken = self._store.offer_logs(columns)
         self._counter.count(len(columns), taken=taken)

@@ -10,10 +10,10 @@ from sightline_local.intake.counters import Counters
 from sightline_local.intake.datadog import DatadogIntake
 from sightline_local.intake.dogstatsd import Dogstatsd
 from sightline_local.intake.events import EventIntake
+from sightline_local.intake.log_files import Tail
 from sightline_local.intake.otlp import Otlp
 from sightline_local.intake.otlp_grpc import OtlpGrpc
 from sightline_local.intake.sockets import DatagramReader, bind_udp, bind_unix
-from sightline_local.intake.tail import Tail
 
 if TYPE_CHECKING:
     import socket

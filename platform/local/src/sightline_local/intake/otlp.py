@@ -25,7 +25,7 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import (
 )
 from starlette.routing import Route
 
-from sightline_local.intake.agent_counts import AgentCounts
+from sightline_local.intake.agent_differences import AgentCounts
 from sightline_local.intake.bodies import FullError, RefusedError, read_body, run_decoder, wait_for_room
 from sightline_local.intake.otlp_common import PROTOBUF, answer, parse, respond_error
 from sightline_local.intake.otlp_logs import decode_logs

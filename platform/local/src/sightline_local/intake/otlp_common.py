@@ -15,7 +15,7 @@ from starlette.responses import Response
 from sightline_local.hostname import HOSTNAME
 from sightline_local.intake.bodies import FullError, RefusedError
 from sightline_local.intake.item_limits import check_counts, check_json
-from sightline_local.intake.otlp_counting import ATTRIBUTE_LISTS, check_protobuf
+from sightline_local.intake.otlp_item_count import ATTRIBUTE_LISTS, check_protobuf
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Any
 
 from opentelemetry.proto.metrics.v1 import metrics_pb2
 
-from sightline_datadog.naming import normalize_metric
-from sightline_local.intake.agent_counts import AgentCounts
+from sightline_datadog.names import normalize_metric
+from sightline_local.intake.agent_differences import AgentCounts
 from sightline_local.intake.bodies import RefusedError
-from sightline_local.intake.enriching import build_tags
 from sightline_local.intake.ids import LATEST_NS
+from sightline_local.intake.metric_tags import build_tags
 from sightline_local.intake.otlp_common import (
     check_shared_text,
     read_attributes,

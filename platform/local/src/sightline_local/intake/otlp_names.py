@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.naming import LONGEST_RESOURCE, normalize_operation
+from sightline_datadog.names import LONGEST_RESOURCE, normalize_operation
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -6,7 +6,7 @@ import hashlib
 import math
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from sightline_local.store.exponential import SCALES, Exponential
+from sightline_local.store.exponential_histograms import SCALES, Exponential
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import orjson
 
-from sightline_datadog.naming import normalize_service
+from sightline_datadog.names import normalize_service
 from sightline_local.intake.ddtrace import MEASURED_KINDS
 from sightline_local.intake.ids import LATEST_NS, parse_status_code
 from sightline_local.intake.otlp_common import check_shared_text, read_attributes, read_identity

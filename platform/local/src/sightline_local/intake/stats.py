@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from sightline_datadog.naming import normalize_operation
+from sightline_datadog.names import normalize_operation
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.ids import LATEST_NS
 from sightline_local.intake.item_limits import check_counts, check_msgpack
 from sightline_local.intake.sketch import decode_sketch
 from sightline_local.store.metrics import floor_to_slice
-from sightline_local.store.operations import build_operation_tags
+from sightline_local.store.trace_metrics import build_operation_tags
 
 if TYPE_CHECKING:
     from sightline_local.store import Store

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.matching import matches
+from sightline_datadog.evaluate.tag_filters import matches
 
 if TYPE_CHECKING:
     from sightline_datadog.query import tree

@@ -8,10 +8,10 @@ from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
+from sightline_investigation.resource_usage import GAUGES
 from sightline_investigation.spans.comparison import compare
 from sightline_investigation.spans.examples import find_span
-from sightline_investigation.usage import GAUGES
-from sightline_local.reads.origins import describe_spans, load_children
+from sightline_local.reads.failure_origins import describe_spans, load_children
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

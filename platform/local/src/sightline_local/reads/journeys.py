@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_local.reads.run_records import read_check
 from sightline_local.reads.runs import COLUMNS, run_row
-from sightline_local.reads.where import Where
-from sightline_local.store.runs import CAUSES
+from sightline_local.reads.sql_conditions import Where
+from sightline_local.store.journey_runs import CAUSES
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

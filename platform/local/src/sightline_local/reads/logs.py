@@ -10,7 +10,7 @@ import orjson
 
 from sightline_investigation.spans.sample import SPAN_ERROR
 from sightline_local.intake.ids import parse_trace_id
-from sightline_local.reads.where import Where, hex_id
+from sightline_local.reads.sql_conditions import Where, hex_id
 from sightline_local.search.conditions import compile_console_search
 from sightline_local.search.facets import count_facets
 from sightline_local.search.tables import LOGS

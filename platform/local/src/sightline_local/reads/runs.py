@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_local.reads.run_causes import find_run_cause
 from sightline_local.reads.run_records import read_check, read_details
-from sightline_local.reads.where import Where
-from sightline_local.store.runs import IS_RECORD
+from sightline_local.reads.sql_conditions import Where
+from sightline_local.store.journey_runs import IS_RECORD
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -1,13 +1,23 @@
-"""Requests, errors and durations of one service over time and by resource, from its entry spans."""
+"""Requests, errors and durations of one service over time and by resource, from its entry spans.
+
+@@The callers of a service, and how the time of its requests divides among what it calls.
+
+@@The errors of a service, grouped by type and message.
+
+@@The versions of a service, and when they were deployed.
+"""
+
+# ruff: noqa: S608 - only constants are formatted into the queries
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_local.reads.calls import IN_RANGE
-from sightline_local.reads.dependencies import find_neighbours
-from sightline_local.reads.error_groups import find_error_groups
-from sightline_local.reads.versions import find_versions
+from sightline_datadog.names import normalize_service, normalize_tag
+from sightline_investigation.spans.sample import SPAN_ERROR
+from sightline_local.reads.calls import IN_ENV, IN_RANGE, query_calls
+from sightline_local.reads.service_map import EDGE
+from sightline_local.reads.sql_conditions import hex_id
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -17,6 +27,62 @@ if TYPE_CHECKING:
 PARTS = 60
 _MAX_RESOURCES = 50
 _REQUESTS = f"FROM spans WHERE {IN_RANGE} AND service = $4 AND entry"
+
+# A sweep over the starts (+1) and ends (-1) in each trace. `clock` advances by the share of the waiting requests' time
+# that one open call has, so the time of a call is the clock at its end less the clock at its start.
+_NEIGHBOURS = f"""
+, nearby AS MATERIALIZED (FROM calls WHERE $5 IN (caller, callee)), events AS (
+    SELECT trace_lo, target, unnest([start_ns, start_ns + waited_ns]) AS at_ns, unnest([1, -1]) AS step FROM (
+        SELECT trace_lo, hash(callee) AS target, start_ns, waited_ns FROM nearby WHERE caller = $5
+        UNION ALL SELECT trace_lo, NULL, start_ns, duration_ns FROM spans WHERE {IN_RANGE} AND entry AND service = $5)
+), counted AS (
+    SELECT *, lead(at_ns) OVER sweep - at_ns AS gap_ns, sum(if(target IS NULL, step, 0)) OVER sweep AS requests,
+        sum(if(target IS NULL, 0, step)) OVER sweep AS open_calls
+    FROM events WINDOW sweep AS (PARTITION BY trace_lo ORDER BY at_ns)
+), waiting AS (
+    SELECT target, sum(-step * clock) AS time_ns FROM (
+        SELECT target, step, sum(gap_ns * least(requests / greatest(open_calls, 1), 1))
+            OVER (PARTITION BY trace_lo ORDER BY at_ns RANGE BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS clock
+        FROM counted
+    ) GROUP BY target
+)
+SELECT edge, coalesce(time_ns, 0) FROM (SELECT callee, {EDGE} AS edge FROM nearby GROUP BY caller, callee)
+LEFT JOIN waiting ON target = hash(callee) ORDER BY 2 DESC, edge.calls DESC, edge
+"""  # noqa: S608 - only constants
+
+_MAX_GROUPS = 20
+# Only numbers are aggregated: a million different messages would not fit into the memory.
+_GROUPS = f"""
+WITH failed AS (
+    SELECT rowid AS position, trace_lo, start_ns, entry OR kind <> 'internal' AS is_request, {SPAN_ERROR} AS message,
+        if(message = '', hash(resource, status_code),
+            hash(regexp_replace(message, '[\\w-]*\\d[\\w-]*', '0', 'g'))) AS key
+    FROM spans WHERE {IN_RANGE} AND service = $4 AND error
+), grouped AS (
+    SELECT count(DISTINCT trace_lo) AS traces, min(start_ns) AS first_ns, arg_max(position, start_ns) AS newest
+    FROM failed WHERE message <> '' OR is_request GROUP BY key ORDER BY traces DESC, first_ns LIMIT {_MAX_GROUPS + 1}
+)
+SELECT {SPAN_ERROR}, resource, status_code, traces, first_ns, start_ns, trace_hi, trace_lo, span_id
+FROM grouped JOIN spans ON spans.rowid = newest ORDER BY traces DESC, first_ns
+"""  # noqa: S608 - only constants
+
+_MAX_ROWS = 50
+_VERSIONS = f"""
+SELECT {{
+    'version': nullif(version, ''), 'requests': count_if(start_ns >= $1), 'errors': count_if(start_ns >= $1 AND error),
+    'p50_ms': quantile_cont(duration_ns, 0.5) FILTER (start_ns >= $1) / 1e6,
+    'p95_ms': quantile_cont(duration_ns, 0.95) FILTER (start_ns >= $1) / 1e6,
+    'first_seen': min(start_ns) // 1000000, 'last_seen': max(start_ns) // 1000000
+}} FROM spans WHERE start_ns < $2 AND {IN_ENV} AND service = $4 AND entry
+GROUP BY nullif(version, '') HAVING max(start_ns) >= $1 ORDER BY min(start_ns) DESC LIMIT {_MAX_ROWS}
+"""
+# The first version of an environment only shows when its data begins.
+_NEW_VERSIONS = f"""
+SELECT start_ns, version, 'spans' FROM (
+    SELECT env, version, min(start_ns) AS start_ns FROM spans WHERE service = $4 AND entry GROUP BY ALL
+) QUALIFY start_ns > min(start_ns) OVER (PARTITION BY env) AND version <> '' AND {IN_RANGE}
+ORDER BY start_ns DESC LIMIT {_MAX_ROWS}
+"""
 
 
 def find_service(
@@ -63,4 +129,63 @@ def find_service(
         **find_versions(store, name, bounds, deployments),
         **find_neighbours(store, name, bounds),
         **find_error_groups(store, name, bounds),
+    }
+
+
+def find_neighbours(store: Store, name: str, bounds: tuple[int, int, str | None]) -> dict[str, Any]:
+    """Return `callers` and `dependencies` as edges of the map; the latter have `time_ms`, for which requests waited.
+
+    Calls that overlap share that time equally. What a call lasts longer than its request is not counted.
+    """
+    rows = query_calls(store, _NEIGHBOURS, bounds, name)
+    return {
+        "callers": [edge for edge, _ in rows if edge["to"] == name],
+        "dependencies": [{**edge, "time_ms": time_ns / 1e6} for edge, time_ns in rows if edge["from"] == name],
+    }
+
+
+def find_error_groups(store: Store, name: str, bounds: tuple[int, int, str | None]) -> dict[str, Any]:
+    """Return the most frequent `error_groups`, each with its newest span, and whether there are `more_error_groups`.
+
+    Words with digits do not set messages apart. Errors without a message are grouped by resource and status. A group
+    counts traces, since an exception marks each span that it passes.
+    """
+    rows = store.rows(_GROUPS, (*bounds, name))
+    groups = [
+        {
+            "error": error or (f"HTTP {status}" if status else "Error without a message"),
+            "resource": resource,
+            "traces": traces,
+            "first": first_ns // 1_000_000,
+            "last": last_ns // 1_000_000,
+            "trace_id": hex_id(high, low),
+            "span_id": f"{span:016x}",
+        }
+        for error, resource, status, traces, first_ns, last_ns, high, low, span in rows
+    ]
+    return {"error_groups": groups[:_MAX_GROUPS], "more_error_groups": len(groups) > _MAX_GROUPS}
+
+
+def find_versions(
+    store: Store, name: str, bounds: tuple[int, int, str | None], deployments: Iterable[Mapping[str, Any]]
+) -> dict[str, Any]:
+    """Return the `versions` with requests in the range, newest first, and its `deployments`, oldest first.
+
+    These are the first requests of new versions, and the ends of the given DORA deployments. One of the latter without
+    an environment is shown in all.
+    """
+    start_ns, end_ns, env = bounds
+    moments = store.rows(_NEW_VERSIONS, (*bounds, name)) + [
+        (fields["finished_at"], fields.get("version", ""), "dora")
+        for fields in (deployment["attributes"] for deployment in deployments)
+        if start_ns <= fields["finished_at"] < end_ns
+        and normalize_service(fields["service"]) == name
+        and (env is None or normalize_tag(fields.get("env", env)) == normalize_tag(env))
+    ]
+    return {
+        "versions": [row for (row,) in store.rows(_VERSIONS, (*bounds, name))],
+        "deployments": [
+            {"at": at_ns // 1_000_000, "version": version or None, "source": source}
+            for at_ns, version, source in sorted(moments)[-_MAX_ROWS:]
+        ],
     }

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_local.intake.ids import parse_status_code, parse_trace_id
-from sightline_local.reads.where import ROUTE_TAG, Where, hex_id
+from sightline_local.reads.sql_conditions import ROUTE_TAG, Where, hex_id
 from sightline_local.search.conditions import compile_console_search
 from sightline_local.search.facets import count_facets
 from sightline_local.search.tables import SPANS

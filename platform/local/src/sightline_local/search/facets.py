@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.searching import list_texts
+from sightline_datadog.evaluate.search_matcher import list_texts
 from sightline_local.store.records import read_attributes
 
 if TYPE_CHECKING:

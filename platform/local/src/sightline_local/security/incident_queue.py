@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from sightline_local.api.answers import Refusal
+from sightline_local.api.responses import Refusal
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

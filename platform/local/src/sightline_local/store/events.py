@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.evaluate.aggregate import aggregate
+from sightline_datadog.evaluate.aggregation import aggregate
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.searching import attribute_of, groups_of, matches_event
+from sightline_datadog.evaluate.search_matcher import attribute_of, groups_of, matches_event
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

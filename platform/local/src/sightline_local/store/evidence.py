@@ -8,7 +8,7 @@ import threading
 from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -50,7 +50,7 @@ class Evidence:
         """
         with self._lock:
             try:
-                atomic.write_bytes(self._folder / run_id / name, content, mode=0o600)
+                atomic_files.write_bytes(self._folder / run_id / name, content, mode=0o600)
             finally:
                 # Also after a failure, whose empty folders must expire.
                 size = _measure(self._folder / run_id)

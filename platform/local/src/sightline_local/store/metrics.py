@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_local.store.bins import ANY, Bin, Limits, build_bins, find_bin, summarise
-from sightline_local.store.exponential import Exponential
+from sightline_local.store.exponential_histograms import Exponential
 from sightline_local.store.histograms import Samples
 
 if TYPE_CHECKING:

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any
 import orjson
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.searching import attribute_of, list_texts
+from sightline_datadog.evaluate.search_matcher import attribute_of, list_texts
 from sightline_local.tag_index import TagIndex
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from sightline_datadog.query import tree
-    from sightline_local.store.scans import Rows
+    from sightline_local.store.metric_scans import Rows
 
 Record = dict[str, Any]
 SERVICE_CHECK = "service check"

@@ -7,7 +7,7 @@ import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Literal
 
-from sightline_datadog.evaluate.matching import by_key, matches
+from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_local.tag_index import TagIndex
 
 if TYPE_CHECKING:

@@ -11,19 +11,19 @@ from typing import TYPE_CHECKING, Any
 import duckdb
 
 from sightline_core.errors import SightlineError
-from sightline_local.store import maintenance, schema, size_limit
-from sightline_local.store.checks import StoreChecks
+from sightline_local.store import maintenance, schema
 from sightline_local.store.events import StoreEvents
 from sightline_local.store.evidence import Evidence
 from sightline_local.store.lock import DirectoryLock
+from sightline_local.store.metric_source import StoreSource
+from sightline_local.store.metric_writer import SliceWriter
 from sightline_local.store.metrics import MetricBuffer
-from sightline_local.store.operations import OperationWriter
 from sightline_local.store.readers import Readers
 from sightline_local.store.records import Records
 from sightline_local.store.retention import Retention
 from sightline_local.store.series import SeriesIndex
-from sightline_local.store.slices import SliceWriter
-from sightline_local.store.source import StoreSource
+from sightline_local.store.service_checks import StoreChecks
+from sightline_local.store.trace_metrics import OperationWriter
 from sightline_local.store.units import Units
 from sightline_local.store.writer import Writer
 
@@ -73,9 +73,9 @@ class Store:
         (sequence,) = connection.execute("SELECT coalesce(max(seq), 0) FROM gauges").fetchone()
         trim, evidence_bytes = None, retention.evidence_bytes
         if max_bytes := retention.max_bytes:
-            trim = partial(size_limit.trim, max_bytes=max_bytes)
-            evidence_bytes = min(evidence_bytes, int(max_bytes * size_limit.EVIDENCE_SHARE))
-            connection.execute(f"SET wal_autocheckpoint = '{min(_LOG_BYTES, int(max_bytes * size_limit.LOG_SHARE))}B'")
+            trim = partial(maintenance.trim, max_bytes=max_bytes)
+            evidence_bytes = min(evidence_bytes, int(max_bytes * maintenance.EVIDENCE_SHARE))
+            connection.execute(f"SET wal_autocheckpoint = '{min(_LOG_BYTES, int(max_bytes * maintenance.LOG_SHARE))}B'")
         self._writer = Writer(
             connection.cursor(),
             self.index,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from sightline_local.store.scans import Rows
+    from sightline_local.store.metric_scans import Rows
     from sightline_local.store.writer import Writer
 
 _PREFIX = "unit:"

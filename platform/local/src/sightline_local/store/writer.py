@@ -17,8 +17,8 @@ import duckdb
 from arro3.core import Table
 
 from sightline_core.errors import SightlineError
+from sightline_local.store.journey_runs import copy_runs
 from sightline_local.store.metrics import Pending
-from sightline_local.store.runs import copy_runs
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS
 
 if TYPE_CHECKING:
@@ -26,10 +26,10 @@ if TYPE_CHECKING:
 
     from arro3.core import RecordBatch
 
+    from sightline_local.store.metric_writer import SliceWriter
     from sightline_local.store.metrics import MetricBuffer
-    from sightline_local.store.operations import OperationWriter
     from sightline_local.store.series import SeriesIndex, SeriesRow
-    from sightline_local.store.slices import SliceWriter
+    from sightline_local.store.trace_metrics import OperationWriter
 
 INTERVAL_S = 0.25
 BATCH_ROWS = 20_000

@@ -13,8 +13,8 @@ import duckdb
 from sightline_investigation.model import Event, Question
 from sightline_investigation.ranking import rank
 from sightline_investigation.spans.analysis import select_changes, write_report
-from sightline_local.api.answers import Refusal
 from sightline_local.api.dora import DEPLOYMENT
+from sightline_local.api.responses import Refusal
 from sightline_local.reads.investigation import add_links, compare_stored, describe_cause
 
 if TYPE_CHECKING:
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from sightline_investigation.model import Change, Report
     from sightline_local.backend import Backend
-    from sightline_local.web.explanation import Explanation
+    from sightline_local.web.monitor_explanation import Explanation
 
 MAX_ENVIRONMENTS = 5
 """The alerts of further ones stay with their own services, until they are investigated one by one."""

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.matching import by_key
 from sightline_datadog.evaluate.slos import read_slo
+from sightline_datadog.evaluate.tag_filters import by_key
 from sightline_investigation.model import Gap
-from sightline_investigation.subjects import find_slo
-from sightline_local.api.answers import Refusal
-from sightline_local.web import arithmetic
+from sightline_investigation.slo_lookup import find_slo
+from sightline_local.api.responses import Refusal
+from sightline_local.web import slo_figures
 from sightline_local.web.incidents import Symptom, ask_about
 from sightline_local.web.parameters import read_ms
 
@@ -79,7 +79,7 @@ def _read_subject(
             key: min(values) for key, values in by_key(slo["tags"]).items() if key in {"service", "env"} and values
         }
         with suppress(NotEvaluatedError):
-            evidence |= arithmetic.find_trace_filter(read_slo(slo), 0, 0)
+            evidence |= slo_figures.find_trace_filter(read_slo(slo), 0, 0)
         return Symptom.read(evidence), [alert for alert in firing if alert.row["slo_id"] == slo["id"]]
     named = re.fullmatch(r"service:([^@]+)(?:@(.*))?", query.get("incident", ""))
     if named and (query.get("from") or query.get("to")):

@@ -9,10 +9,10 @@ from starlette.responses import FileResponse
 from starlette.routing import Route
 
 from sightline_local import reads
-from sightline_local.api.answers import Refusal, answer, integer, names
+from sightline_local.api.responses import Refusal, answer, integer, names
 from sightline_local.intake.bodies import RefusedError, read_body
 from sightline_local.store import evidence
-from sightline_local.store.runs import CAUSES
+from sightline_local.store.journey_runs import CAUSES
 from sightline_local.web import PREFIX
 from sightline_local.web.parameters import match_cursor, read_end_s, read_ms, read_window
 

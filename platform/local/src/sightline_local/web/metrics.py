@@ -9,8 +9,8 @@ from starlette.routing import Route
 
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local import reads
-from sightline_local.api.answers import answer
-from sightline_local.metadata import Metadata, Unit
+from sightline_local.api.responses import answer
+from sightline_local.metric_metadata import Metadata, Unit
 from sightline_local.web import PREFIX
 
 if TYPE_CHECKING:

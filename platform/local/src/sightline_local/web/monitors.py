@@ -8,16 +8,16 @@ from typing import TYPE_CHECKING, Any
 from starlette.routing import Route
 
 from sightline_datadog.evaluate.composite import list_part_ids
-from sightline_datadog.evaluate.machine import worst_group
 from sightline_datadog.evaluate.monitor import prepare
+from sightline_datadog.evaluate.state_machine import worst_group
 from sightline_datadog.query import canonical, parse_monitor_query, tree
-from sightline_local.api.answers import Refusal, answer
-from sightline_local.metadata import Metadata
+from sightline_local.api.responses import Refusal, answer
+from sightline_local.metric_metadata import Metadata
 from sightline_local.sources import open_sources
-from sightline_local.web import PREFIX, arithmetic
-from sightline_local.web.explanation import FIRING, Explanation, evaluate_history
+from sightline_local.web import PREFIX, slo_figures
 from sightline_local.web.incidents import Alert, Investigator, Symptom, list_alerts
 from sightline_local.web.investigation import answer_request
+from sightline_local.web.monitor_explanation import FIRING, Explanation, evaluate_history
 from sightline_local.web.parameters import read_end_s, read_window
 
 if TYPE_CHECKING:
@@ -135,7 +135,7 @@ class MonitorPages:
         groups = (
             group
             for groups in firing
-            if arithmetic.GUARD_PARTS.isdisjoint(groups[0].body["tags"]) or str(groups[0].body["id"]) in confirmed
+            if slo_figures.GUARD_PARTS.isdisjoint(groups[0].body["tags"]) or str(groups[0].body["id"]) in confirmed
             for group in groups
         )
         return list_alerts(groups, self._backend.now_s())
@@ -147,14 +147,14 @@ class MonitorPages:
         for body in backend.objects.all("monitor"):
             groups = states.get(str(body["id"]), {})
             if not firing or any(group.state in FIRING for group in groups.values()):
-                yield _explain(body, groups, slos.get(arithmetic.find_slo_id(body)), metadata)
+                yield _explain(body, groups, slos.get(slo_figures.find_slo_id(body)), metadata)
 
     def _explain_one(self, monitor_id: str) -> list[Explanation]:
         backend = self._backend
         body = backend.objects.get("monitor", monitor_id)
         if body is None:
             raise Refusal(404, "Monitor not found")
-        slo_id = arithmetic.find_slo_id(body)
+        slo_id = slo_figures.find_slo_id(body)
         slo = backend.objects.get("slo", slo_id) if slo_id else None
         return _explain(body, backend.group_states.groups(monitor_id), slo, Metadata(backend))
 

@@ -6,7 +6,7 @@ import math
 import re
 from typing import TYPE_CHECKING
 
-from sightline_local.api.answers import Refusal, integer
+from sightline_local.api.responses import Refusal, integer
 
 if TYPE_CHECKING:
     from starlette.requests import Request

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from starlette.routing import Route
 
-from sightline_local.api.answers import Refusal, answer, integer
+from sightline_local.api.responses import Refusal, answer, integer
 from sightline_local.intake.ids import parse_trace_id
 from sightline_local.reads.logs import LogFilter, find_log_facets, find_logs
 from sightline_local.reads.traces import TraceFilter, find_trace_facets, find_traces

@@ -8,7 +8,7 @@ import msgspec
 from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
-from sightline_local.api.answers import Refusal, answer, json_body
+from sightline_local.api.responses import Refusal, answer, json_body
 from sightline_local.security.bodies import Delivery, Signed, Triage
 from sightline_local.security.incident_queue import IncidentQueue
 from sightline_local.web import PREFIX

@@ -10,10 +10,10 @@ from starlette.routing import Route
 from sightline_datadog.evaluate.formula import NotEvaluatedError
 from sightline_datadog.evaluate.slo import TIMEFRAMES
 from sightline_datadog.evaluate.slos import read_slo
-from sightline_local.api.answers import Refusal, answer, integer
+from sightline_local.api.responses import Refusal, answer, integer
 from sightline_local.config.objects import Index
 from sightline_local.sources import open_sources
-from sightline_local.web import PREFIX, arithmetic
+from sightline_local.web import PREFIX, slo_figures
 from sightline_local.web.parameters import read_end_s
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ RECENT_S = 3600
 RECENT_INTERVAL_S = 30
 BUDGET_INTERVAL_S = 3600
 MONITORS_BY_SLO = Index(
-    "monitor", lambda monitor: [arithmetic.find_slo_id(monitor) or arithmetic.find_slo_tags(monitor)]
+    "monitor", lambda monitor: [slo_figures.find_slo_id(monitor) or slo_figures.find_slo_tags(monitor)]
 )
 
 
@@ -71,15 +71,15 @@ class Pages:
         backend = self._backend
         slos, monitors = backend.objects.all("slo"), backend.objects.all("monitor")
         with open_sources(backend) as sources:
-            return arithmetic.list_slos(slos, monitors, backend.group_states.all(), backend.now_s(), sources)
+            return slo_figures.list_slos(slos, monitors, backend.group_states.all(), backend.now_s(), sources)
 
     def _row(self, body: Mapping[str, Any], now: int) -> dict[str, Any]:
         backend = self._backend
-        keys = filter(None, (body["id"], arithmetic.find_slo_tags(body)))
+        keys = filter(None, (body["id"], slo_figures.find_slo_tags(body)))
         monitors = [monitor for key in keys for monitor in backend.objects.find(MONITORS_BY_SLO, key)]
         group_states = backend.group_states.all(monitor["id"] for monitor in monitors)
         with open_sources(backend) as sources:
-            return arithmetic.list_slos([body], monitors, group_states, now, sources)[0]
+            return slo_figures.list_slos([body], monitors, group_states, now, sources)[0]
 
     def _slo(self, slo_id: str, now: int) -> dict[str, Any]:
         body = self._backend.objects.get("slo", slo_id)
@@ -96,23 +96,23 @@ class Pages:
 
     def _measure(self, body: Mapping[str, Any], slo: Slo, now: int, sources: Sources) -> dict[str, Any]:
         burns = [
-            arithmetic.measure_burn_rate(slo, monitor, self._backend.group_states.of(str(monitor["id"])), now, sources)
+            slo_figures.measure_burn_rate(slo, monitor, self._backend.group_states.of(str(monitor["id"])), now, sources)
             for monitor in self._backend.objects.find(MONITORS_BY_SLO, body["id"])
         ]
-        recent = arithmetic.read_history(slo, now - RECENT_S, now, RECENT_INTERVAL_S, sources)
+        recent = slo_figures.read_history(slo, now - RECENT_S, now, RECENT_INTERVAL_S, sources)
         target = slo.target(body["timeframe"])
         start = now - TIMEFRAMES[body["timeframe"]]
-        whole = arithmetic.read_history(slo, start, now, BUDGET_INTERVAL_S, sources)
+        whole = slo_figures.read_history(slo, start, now, BUDGET_INTERVAL_S, sources)
         # The last hour is drawn with more points than the time before it.
         cut = recent[0][0] if recent else now
         joined = [point for point in whole if point[0] + BUDGET_INTERVAL_S <= cut] + recent
         return {
-            "statuses": arithmetic.list_timeframes(slo, now, sources),
+            "statuses": slo_figures.list_timeframes(slo, now, sources),
             "burn": [burn for burn in burns if burn is not None],
             "series": {
                 "interval_s": RECENT_INTERVAL_S,
                 "points": [[second, count.good, count.total] for second, count in recent],
             },
-            "budget_series": arithmetic.compute_remaining_budget(joined, target.budget) if target else [],
-            "evidence": arithmetic.find_trace_filter(slo, now - RECENT_S, now),
+            "budget_series": slo_figures.compute_remaining_budget(joined, target.budget) if target else [],
+            "evidence": slo_figures.find_trace_filter(slo, now - RECENT_S, now),
         }

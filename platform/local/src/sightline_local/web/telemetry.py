@@ -8,8 +8,8 @@ from starlette.concurrency import run_in_threadpool
 from starlette.routing import Route
 
 from sightline_local import reads
-from sightline_local.api.answers import Refusal, answer
 from sightline_local.api.dora import DEPLOYMENT
+from sightline_local.api.responses import Refusal, answer
 from sightline_local.web import PREFIX
 from sightline_local.web.monitors import count_states
 from sightline_local.web.parameters import read_end_s, read_window

@@ -22,8 +22,8 @@ def command(env: str | None, form: str, *, strict: bool, as_json: bool) -> int:
     """Print the report."""
     from sightline_core.formats import answering, emit
     from sightline_core.formats.report import Report
-    from sightline_project.checking import check_project
-    from sightline_project.loading import load_project
+    from sightline_project.checker import check_project
+    from sightline_project.loader import load_project
 
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):

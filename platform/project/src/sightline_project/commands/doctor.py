@@ -12,9 +12,9 @@ from dataclasses import asdict
 import click
 
 from sightline_core.console import Console
-from sightline_core.duration_option import DurationOption
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
+from sightline_core.option_types import DurationOption
 from sightline_core.progress import progress_line
 
 _LABELS = {"ok": ("ok  ", "green"), "failed": ("FAIL", "red"), "unknown": ("?   ", "yellow")}
@@ -26,7 +26,7 @@ _LABELS = {"ok": ("ok  ", "green"), "failed": ("FAIL", "red"), "unknown": ("?   
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def command(env: str | None, since: float, *, as_json: bool) -> int:
     """Print the verdicts."""
-    from sightline_project.doctor.running import examine
+    from sightline_project.doctor.runner import examine
 
     console, now = Console.detect(), int(time.time())
     verdicts = list(examine(env, (max(now - int(since), 0), now), progress_line(console)))

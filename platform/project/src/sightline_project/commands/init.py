@@ -15,14 +15,14 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from sightline_core.atomic import write_new
+from sightline_core.atomic_files import write_new
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_project.loading import find_file, load_project
+from sightline_core.json_output import dumps, envelope
+from sightline_project.loader import find_file, load_project
 from sightline_project.scaffold import build_workflow, list_service_files, start_project
-from sightline_project.templating import Service, describe_service, to_name
+from sightline_project.scaffold_texts import Service, describe_service, to_name
 
 if TYPE_CHECKING:
     from sightline_core.project.model import Project
@@ -113,7 +113,7 @@ def _discover(answers: dict[str, Any], env: str | None, console: Console) -> tup
     """Return the services with their suggested specs, their environment, and the exit code."""
     from sightline_datadog.session import open_session
     from sightline_slo.commands.suggest import find_exit_code, print_summary
-    from sightline_slo.suggesting.services import suggest
+    from sightline_slo.suggestions.services import suggest
 
     session = open_session(console, project="", cache=False)
     result = suggest(

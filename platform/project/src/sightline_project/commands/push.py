@@ -10,7 +10,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_datadog.options import drift_options, hide_options, plan_options, push_options
 
 if TYPE_CHECKING:
@@ -65,10 +65,10 @@ def drift(**flags: Any) -> int:
 
 
 def _run(run: Callable[[PushRequest, Console], int], flags: dict[str, Any]) -> int:
-    from sightline_datadog.reporting.forms import reject_documents
-    from sightline_project.compiling import compile_environment
-    from sightline_project.loading import load_project
-    from sightline_project.planning import build_request
+    from sightline_datadog.reports.formats import reject_documents
+    from sightline_project.compiler import compile_environment
+    from sightline_project.loader import load_project
+    from sightline_project.planner import build_request
 
     console, owner = Console.detect(), flags["owner"]
     project, findings, sources = load_project()

@@ -8,7 +8,7 @@ from __future__ import annotations
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps
+from sightline_core.json_output import dumps
 from sightline_core.project.spec import VERSION, ProjectSpec
 from sightline_core.spec import json_schema
 

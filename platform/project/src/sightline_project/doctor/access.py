@@ -6,14 +6,14 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Kind
-from sightline_datadog.sync.answers import extract
 from sightline_datadog.sync.endpoints import ENDPOINTS, metric_path
+from sightline_datadog.sync.responses import extract
 from sightline_project.doctor.verdicts import Verdict
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
-    from sightline_datadog.wire import Transport
+    from sightline_datadog.transport_protocol import Transport
 
 PERMISSIONS = {
     Kind.METRIC: ("metrics_read", "metric_tags_write"),

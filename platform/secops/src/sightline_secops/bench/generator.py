@@ -10,16 +10,16 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import numpy as np
 
-from sightline_core.garbage import pause_collection
+from sightline_core.garbage_collector import pause_collection
 from sightline_secops.bench.attacks import ATTACK_SETS
 from sightline_secops.bench.attacks.basic import slow_poisoning
 from sightline_secops.bench.company.background import Background, Habit, form_habits
-from sightline_secops.bench.company.chores import CHORES, PREPARE_ROLL_OUT
+from sightline_secops.bench.company.rare_tasks import CHORES, PREPARE_ROLL_OUT
 from sightline_secops.bench.company.requests import ROW, Index
 from sightline_secops.bench.company.roster import DAY, HOUR, PEOPLE, PLATFORM, TEAMS, Recruiter
 from sightline_secops.bench.company.routines import NEW_VERSION
-from sightline_secops.bench.company.stage import Stage
-from sightline_secops.bench.truth import Episode
+from sightline_secops.bench.company.script_player import Stage
+from sightline_secops.bench.ground_truth import Episode
 from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from sightline_secops.bench.company.roster import Actor
-    from sightline_secops.bench.company.stage import Script
+    from sightline_secops.bench.company.script_player import Script
     from sightline_secops.model.events import Event, Source
 
 Episodes = Literal["development", "unseen", "held-out", "reserve", "none"]

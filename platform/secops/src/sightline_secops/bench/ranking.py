@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from sightline_secops.bench import baselines
+from sightline_secops.bench.anonymisation import rename
 from sightline_secops.bench.cloudtrail import read_events
 from sightline_secops.bench.metrics import measure
-from sightline_secops.bench.renaming import rename
 from sightline_secops.detection.detector import Detector
 from sightline_secops.model.settings import Settings
 

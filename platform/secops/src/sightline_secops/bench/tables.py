@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
     from sightline_secops.bench.metrics import Figure
     from sightline_secops.bench.ranking import Comparison
-    from sightline_secops.bench.series import Summary, Tally
+    from sightline_secops.bench.trial_series import Summary, Tally
 
 _ROWS: dict[str, Callable[[Summary], str]] = {
     "runs": lambda each: str(each.runs),

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from sightline_secops.bench.generator import RollOut
-    from sightline_secops.bench.truth import Episode
+    from sightline_secops.bench.ground_truth import Episode
     from sightline_secops.detection.evidence import Evidence
     from sightline_secops.model.events import Event
     from sightline_secops.model.incidents import Incident, Step

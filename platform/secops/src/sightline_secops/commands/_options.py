@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from sightline_core.duration_option import DurationOption
+from sightline_core.option_types import DurationOption
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
 from sightline_secops.commands._options import json_option
 from sightline_secops.model.settings import Settings
 
 if TYPE_CHECKING:
     from sightline_secops.bench.cloudtrail import Half
     from sightline_secops.bench.generator import Episodes
-    from sightline_secops.bench.series import Scenario
+    from sightline_secops.bench.trial_series import Scenario
 
 _SCENARIOS = ("normal", "threefold", "changes")
 _DETECTORS = {"both": Settings(), "knowledge": Settings(learning=False), "learned": Settings(knowledge=False)}
@@ -102,8 +102,8 @@ def try_company(
 ) -> None:
     """Try the detector on generated companies."""
     from sightline_core.progress import Progress, progress_line
-    from sightline_secops.bench.series import TrialJob, run_jobs, summarise
     from sightline_secops.bench.tables import format_summaries
+    from sightline_secops.bench.trial_series import TrialJob, run_jobs, summarise
 
     console, settings = Console.detect(), replace(_DETECTORS[only or "both"], budget=budget)
     trials: dict[Scenario, list[Any]] = {scenario: [] for scenario in scenarios}
@@ -133,10 +133,10 @@ def try_logs(folder: Path, *, as_json: bool) -> None:
 
     FOLDER has the folder `logs` and the file `truth.json`, as `generate` writes them.
     """
-    from sightline_secops.bench.series import summarise
+    from sightline_secops.bench.ground_truth import LOGS, TRUTH, read_truth
     from sightline_secops.bench.tables import format_summaries
     from sightline_secops.bench.trial import run_trial
-    from sightline_secops.bench.truth import LOGS, TRUTH, read_truth
+    from sightline_secops.bench.trial_series import summarise
     from sightline_secops.events.stream import EventStream
 
     truth, stream = read_truth(folder / TRUTH), EventStream([str(folder / LOGS)])
@@ -160,8 +160,8 @@ def write_logs(folder: Path, *, seed: int, episodes: Episodes, events: int, as_j
     FOLDER must be new or empty. It gets the folder `logs`, and `truth.json`, which says what the attacks are.
     """
     from sightline_secops.bench.generator import generate
-    from sightline_secops.bench.truth import LOGS, TRUTH
-    from sightline_secops.bench.writing import write_run
+    from sightline_secops.bench.ground_truth import LOGS, TRUTH
+    from sightline_secops.bench.log_writer import write_run
 
     run = generate(seed, events=events, episodes=episodes)
     count, logs, truth = write_run(run, folder), folder / LOGS, folder / TRUTH

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_secops.detection.detector import Detector
-    from sightline_secops.running.state import State
+    from sightline_secops.runtime.state import State
 
 
 @click.command("explain", help=__doc__)
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
 @json_option
 def command(*, what: str | None, folder: Path, as_json: bool) -> int:
     """Print the list, a finding or an actor."""
-    from sightline_core.envelope import dumps, envelope
-    from sightline_secops.running.state import open_state
+    from sightline_core.json_output import dumps, envelope
+    from sightline_secops.runtime.state import open_state
 
     console = Console.detect()
     with open_state(folder) as state:
@@ -46,8 +46,8 @@ def _list(state: State, actor: str | None) -> tuple[dict[str, Any], list[str]]:
     from dataclasses import asdict
 
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.findings import list_findings
-    from sightline_secops.running.text import count_statuses, summarise_finding
+    from sightline_secops.runtime.findings import list_findings
+    from sightline_secops.runtime.text import count_statuses, summarise_finding
     from sightline_secops.sigma.matches import Match
 
     incidents, matches = (
@@ -66,20 +66,20 @@ def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:
 
     from sightline_core.outputs.log import visible
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.findings import read_finding
-    from sightline_secops.running.statuses import explain_status
-    from sightline_secops.running.text import describe_finding
+    from sightline_secops.runtime.findings import read_finding
+    from sightline_secops.runtime.notification_status import explain_status
+    from sightline_secops.runtime.text import describe_finding
 
     @cache
     def load() -> Detector:
         # The snapshot may be large, and most incidents are explained without it.
-        from sightline_secops.running.names import load_detector
+        from sightline_secops.runtime.name_lookup import load_detector
 
         return load_detector(state)
 
     finding = read_finding(state, what)
     if finding is None:
-        from sightline_secops.running.names import complete_name
+        from sightline_secops.runtime.name_lookup import complete_name
 
         what = complete_name(state, load(), what)
         finding = read_finding(state, what)

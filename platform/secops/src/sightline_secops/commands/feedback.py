@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.duration_option import DurationOption
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.option_types import DurationOption
 from sightline_secops.commands._options import json_option, state_option
 from sightline_secops.model.feedback import MAX_DAYS, Feedback
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_secops.model.incidents import Incident, Step
-    from sightline_secops.running.journal import Entry, Journal
+    from sightline_secops.runtime.feedback_journal import Entry, Journal
 
 
 def _require_text(_context: click.Context, _option: click.Parameter, value: str) -> str:
@@ -75,10 +75,10 @@ def add(
     """
     import secrets
 
-    from sightline_core.suggest import suggestion
+    from sightline_core.suggestions import suggestion
     from sightline_secops.knowledge.marks import MARKS
-    from sightline_secops.running.names import check_scope, refuse_wildcards
-    from sightline_secops.running.state import open_state
+    from sightline_secops.runtime.name_lookup import check_scope, refuse_wildcards
+    from sightline_secops.runtime.state import open_state
 
     if (incident is None) == (actor is None) or (actor is not None and not actions):
         raise click.UsageError("name either an incident, or --actor and at least one --action")
@@ -125,8 +125,8 @@ def list_feedback(*, show_all: bool, folder: Path, as_json: bool) -> int:
 @json_option
 def revoke(*, name: str, author: str, reason: str, folder: Path, as_json: bool) -> int:
     """Revoke feedback. It stays in the journal. ID may be a unique prefix."""
-    from sightline_core.suggest import suggestion
-    from sightline_secops.running.names import complete_id
+    from sightline_core.suggestions import suggestion
+    from sightline_secops.runtime.name_lookup import complete_id
 
     journal = _open_journal(folder)
     entries = journal.read()
@@ -141,8 +141,8 @@ def revoke(*, name: str, author: str, reason: str, folder: Path, as_json: bool) 
 
 
 def _open_journal(folder: Path) -> Journal:
-    from sightline_secops.running.journal import Journal
-    from sightline_secops.running.state import require_state
+    from sightline_secops.runtime.feedback_journal import Journal
+    from sightline_secops.runtime.state import require_state
 
     require_state(folder)
     return Journal(folder)
@@ -150,9 +150,9 @@ def _open_journal(folder: Path) -> Journal:
 
 def _read_incident(folder: Path, name: str) -> Incident:
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.findings import list_ids, read_finding
-    from sightline_secops.running.names import complete_id
-    from sightline_secops.running.state import open_state
+    from sightline_secops.runtime.findings import list_ids, read_finding
+    from sightline_secops.runtime.name_lookup import complete_id
+    from sightline_secops.runtime.state import open_state
 
     with open_state(folder) as state:
         incident = read_finding(state, complete_id(name.encode(errors="replace").decode(), list_ids(state)))
@@ -178,8 +178,8 @@ def _unique(texts: Iterable[str]) -> tuple[str, ...]:
 def _print(entries: Sequence[Entry], *, as_json: bool) -> int:
     from dataclasses import asdict
 
-    from sightline_core.envelope import dumps, envelope
-    from sightline_secops.running.text import describe_feedback
+    from sightline_core.json_output import dumps, envelope
+    from sightline_secops.runtime.text import describe_feedback
 
     console = Console.detect()
     if as_json:

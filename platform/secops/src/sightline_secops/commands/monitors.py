@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.duration_option import DurationOption
 from sightline_core.exit_codes import ExitCode
+from sightline_core.option_types import DurationOption
 from sightline_secops.commands._options import FOLDER, STATE, json_option
 
 if TYPE_CHECKING:
@@ -29,12 +29,12 @@ if TYPE_CHECKING:
 @json_option
 def command(*, folder: Path, handles: tuple[str, ...], env: str, silence_s: float, state: Path, as_json: bool) -> int:
     """Write the documents."""
-    from sightline_core import atomic
-    from sightline_core.counts import count_of
-    from sightline_core.envelope import dumps, envelope
+    from sightline_core import atomic_files
+    from sightline_core.json_output import dumps, envelope
+    from sightline_core.quantities import count_of
     from sightline_datadog.evaluate.message_handles import handles as find_handles
-    from sightline_datadog.naming import normalize_tag_value
-    from sightline_secops.running.monitors import render_monitors
+    from sightline_datadog.names import normalize_tag_value
+    from sightline_secops.runtime.monitors import render_monitors
 
     for handle in handles:
         if [each.text for each in find_handles(handle)] != [handle]:
@@ -43,7 +43,7 @@ def command(*, folder: Path, handles: tuple[str, ...], env: str, silence_s: floa
         raise click.BadParameter("it is empty as a tag", param_hint="--env")
     console, files = Console.detect(), render_monitors(stored, handles, silence_s, state)
     for name, text in files.items():
-        atomic.write_text(folder / name, text)
+        atomic_files.write_text(folder / name, text)
     if not handles:
         console.warn("the monitors notify nobody; use --notify")
     if as_json:

@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
+from sightline_core.quantities import count_of
 from sightline_secops.commands._options import FOLDER, detector_options
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.pipeline import Pipeline, RunOptions
+    from sightline_secops.runtime.pipeline import Pipeline, RunOptions
     from sightline_secops.sigma.matches import Match
 
 _SHOWN_REJECTED = 3
@@ -46,21 +46,21 @@ def command(
     from contextlib import ExitStack, closing
     from dataclasses import asdict
 
-    from sightline_core.envelope import dumps, envelope
-    from sightline_secops.commands._detecting import choose_destinations, find_start, open_matcher
+    from sightline_core.json_output import dumps, envelope
+    from sightline_secops.commands._detection import choose_destinations, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.delivery import Courier
-    from sightline_secops.running.findings import list_findings, mark_shown
-    from sightline_secops.running.reading.process import start_reading
-    from sightline_secops.running.state import lock_folder, open_state
+    from sightline_secops.runtime.delivery import Courier
+    from sightline_secops.runtime.findings import list_findings, mark_shown
+    from sightline_secops.runtime.reader.process import start_reading
+    from sightline_secops.runtime.state import lock_folder, open_state
     from sightline_secops.sigma.matches import Match
 
     console, to = Console.detect(), choose_destinations(console_url, datadog=datadog)
     with ExitStack() as stack:
         process = stack.enter_context(start_reading(inputs, follow=False, has_rules=bool(rules)))
         # Both processes import at the same time.
-        from sightline_secops.running.cautions import explain_lateness
-        from sightline_secops.running.pipeline import Pipeline, RunOptions
+        from sightline_secops.runtime.input_warnings import explain_lateness
+        from sightline_secops.runtime.pipeline import Pipeline, RunOptions
 
         resumable = folder is not None
         options = RunOptions(inputs, find_start(since_s), budget, shadow_s, datadog=datadog, resumable=resumable)
@@ -124,7 +124,7 @@ def _read(console: Console, pipeline: Pipeline, *, resumable: bool) -> None:
 
 
 def _print_findings(console: Console, incidents: Sequence[Incident], matches: Sequence[Match] | None) -> None:
-    from sightline_secops.running.text import count_statuses, outline_incident, summarise_finding
+    from sightline_secops.runtime.text import count_statuses, outline_incident, summarise_finding
 
     for incident in incidents:
         if incident.status in {"raised", "shadow"}:
@@ -136,8 +136,8 @@ def _print_findings(console: Console, incidents: Sequence[Incident], matches: Se
 
 
 def _print_counts(console: Console, pipeline: Pipeline, folder: Path | None) -> None:
-    from sightline_secops.commands._detecting import describe_counts
-    from sightline_secops.running.pipeline import REJECTED_FILE
+    from sightline_secops.commands._detection import describe_counts
+    from sightline_secops.runtime.pipeline import REJECTED_FILE
 
     console.out(describe_counts(pipeline.counts))
     shown = list(pipeline.rejected)[-_SHOWN_REJECTED:] if pipeline.health.rejected else []

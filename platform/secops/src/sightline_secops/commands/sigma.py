@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import require_extra
+from sightline_core.quantities import count_of
 from sightline_secops.commands._options import FOLDER, RULES, inputs_argument, json_option, since_option
 
 if TYPE_CHECKING:
@@ -45,11 +45,11 @@ def run(*, rules: Path, inputs: tuple[str, ...], since_s: float | None, as_json:
     """
     from dataclasses import asdict
 
-    from sightline_core.envelope import dumps, envelope
-    from sightline_secops.commands._detecting import describe_counts, find_start, open_matcher
+    from sightline_core.json_output import dumps, envelope
+    from sightline_secops.commands._detection import describe_counts, find_start, open_matcher
     from sightline_secops.events.stream import EventStream
-    from sightline_secops.running.cautions import Cautions
-    from sightline_secops.running.text import describe_finding
+    from sightline_secops.runtime.input_warnings import Cautions
+    from sightline_secops.runtime.text import describe_finding
 
     console = Console.detect()
 
@@ -97,9 +97,9 @@ def convert(*, rules: Path, folder: Path, as_json: bool) -> int:
     """
     from dataclasses import asdict
 
-    from sightline_core import rendered
-    from sightline_core.envelope import dumps, envelope
-    from sightline_secops.commands._detecting import read_rules, tell_skipped
+    from sightline_core import rendered_folder
+    from sightline_core.json_output import dumps, envelope
+    from sightline_secops.commands._detection import read_rules, tell_skipped
 
     console = Console.detect()
     loaded, skipped = read_rules([rules])
@@ -109,7 +109,7 @@ def convert(*, rules: Path, folder: Path, as_json: bool) -> int:
     skipped = sorted(skipped + refused)
     tell_skipped(skipped, console)
     if files:
-        rendered.write(folder, files, _MANIFEST)
+        rendered_folder.write(folder, files, _MANIFEST)
     failed = sum(each.failed for each in skipped)
     if as_json:
         data = {"files": [str(folder / name) for name in files], "skipped_rules": [asdict(each) for each in skipped]}

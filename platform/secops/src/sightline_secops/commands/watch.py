@@ -17,7 +17,7 @@ from sightline_secops.commands._options import detector_options, state_option
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from sightline_secops.running.findings import Finding
+    from sightline_secops.runtime.findings import Finding
 
 _REMEMBERED = 10_000
 
@@ -39,14 +39,14 @@ def command(
 ) -> int:
     """Follow the inputs until stopped."""
     from sightline_core.durations import format_duration
-    from sightline_core.stopping import catch_stop
-    from sightline_secops.commands._detecting import choose_destinations, describe_counts, find_start, open_matcher
+    from sightline_core.shutdown import catch_stop
+    from sightline_secops.commands._detection import choose_destinations, describe_counts, find_start, open_matcher
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.delivery import deliver_meanwhile
-    from sightline_secops.running.findings import list_findings, mark_shown
-    from sightline_secops.running.pipeline import REJECTED_FILE, Pipeline, RunOptions
-    from sightline_secops.running.reading.process import start_reading
-    from sightline_secops.running.state import lock_folder, open_state
+    from sightline_secops.runtime.delivery import deliver_meanwhile
+    from sightline_secops.runtime.findings import list_findings, mark_shown
+    from sightline_secops.runtime.pipeline import REJECTED_FILE, Pipeline, RunOptions
+    from sightline_secops.runtime.reader.process import start_reading
+    from sightline_secops.runtime.state import lock_folder, open_state
     from sightline_secops.sigma.matches import Match
 
     console, to = Console.detect(), choose_destinations(console_url, datadog=datadog)
@@ -84,10 +84,10 @@ def _print(console: Console, finding: Finding, printed: dict[str, str], *, as_js
     import json
     from dataclasses import asdict
 
-    from sightline_core.envelope import envelope
+    from sightline_core.json_output import envelope
     from sightline_core.outputs.log import json_text
     from sightline_secops.model.incidents import Incident
-    from sightline_secops.running.text import outline_incident, summarise_finding
+    from sightline_secops.runtime.text import outline_incident, summarise_finding
 
     standing = f"{finding.status} {finding.severity}" if isinstance(finding, Incident) else ""
     if as_json:

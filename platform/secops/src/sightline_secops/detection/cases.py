@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from sightline_secops.detection.clock import DAY, HOUR
-from sightline_secops.detection.crowds import restore_event
+from sightline_secops.detection.event_features import name_habit
 from sightline_secops.detection.evidence import Evidence, score_event
-from sightline_secops.detection.meanings import name_habit
+from sightline_secops.detection.password_spraying import restore_event
 from sightline_secops.detection.signals import Finding
 from sightline_secops.detection.volume import Excess
 

@@ -7,19 +7,19 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
-from sightline_secops.detection.budget import FLOOR
+from sightline_secops.detection.actor_descriptions import describe_actor
 from sightline_secops.detection.cases import Case
 from sightline_secops.detection.clock import DAY, MINUTE, measure_maturity
-from sightline_secops.detection.crowds import count_crowd, is_at_home
+from sightline_secops.detection.distributed_spraying import count_wave
+from sightline_secops.detection.event_features import find_network, is_sign_in
 from sightline_secops.detection.evidence import NOTABLE, score_event, score_evidence
-from sightline_secops.detection.meanings import find_network, is_sign_in
-from sightline_secops.detection.portraits import describe_actor
+from sightline_secops.detection.incident_budget import FLOOR
+from sightline_secops.detection.password_spraying import count_crowd, is_at_home
 from sightline_secops.detection.reports import write_incident
-from sightline_secops.detection.roll_outs import SPAN, WAIT, excuse_changes, is_change
+from sightline_secops.detection.rollouts import SPAN, WAIT, excuse_changes, is_change
 from sightline_secops.detection.signals import Signals
 from sightline_secops.detection.snapshots import State, read_state, write_state
 from sightline_secops.detection.volume import NO_EXCESS
-from sightline_secops.detection.waves import count_wave
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

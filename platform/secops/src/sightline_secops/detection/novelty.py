@@ -6,16 +6,16 @@ import math
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_secops.detection.habits import ACTION, FOLDER, NETWORK, PLACE, RISKY, RISKY_FROM, ROLE, Meter
-from sightline_secops.detection.meanings import name_groups, name_habit, weigh_event
-from sightline_secops.detection.memory import NAME_BYTES
-from sightline_secops.detection.moves import follow_move
+from sightline_secops.detection.event_features import name_groups, name_habit, weigh_event
+from sightline_secops.detection.group_mobility import follow_move
+from sightline_secops.detection.profile_store import NAME_BYTES
+from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, RISKY, RISKY_FROM, ROLE, Meter
 from sightline_secops.detection.volume import find_limits
 
 if TYPE_CHECKING:
     from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.habits import Edge, Habit, Profile
-    from sightline_secops.detection.memory import Memory
+    from sightline_secops.detection.profile_store import Memory
+    from sightline_secops.detection.profiles import Edge, Habit, Profile
     from sightline_secops.model.events import Event
 
 _GAINS = {ACTION: 4.0, NETWORK: 48.0, PLACE: 8.0, ROLE: 4.0, FOLDER: 16.0}

@@ -1,15 +1,27 @@
-"""The evidence for one event. This runs for every event, so a routine one leaves early and allocates little."""
+"""The evidence for one event. This runs for every event, so a routine one leaves early and allocates little.
+
+@@The factors of an event's network, place and role: how new each is, in the light of what is done there.
+"""
 
 from __future__ import annotations
 
+import math
 from typing import TYPE_CHECKING, NamedTuple
 
-from sightline_secops.detection.contexts import weigh_contexts
+from sightline_secops.detection.clock import HOUR
+from sightline_secops.detection.event_features import (
+    is_guess,
+    is_sign_in,
+    name_contexts,
+    name_folder,
+    name_habit,
+    weigh_event,
+)
 from sightline_secops.detection.evidence import NOTABLE, Evidence, score_event
-from sightline_secops.detection.habits import ACTION, MAX_TARGETS, NETWORK, RISKY_FROM
-from sightline_secops.detection.meanings import is_sign_in, name_contexts, name_folder, name_habit, weigh_event
-from sightline_secops.detection.memory import MAX_BYTES, NAME_BYTES
+from sightline_secops.detection.group_mobility import MANY_NETWORKS
 from sightline_secops.detection.novelty import Novelty
+from sightline_secops.detection.profile_store import MAX_BYTES, NAME_BYTES
+from sightline_secops.detection.profiles import ACTION, MAX_TARGETS, NETWORK, PLACE, RISKY_FROM, ROLE
 from sightline_secops.detection.volume import (
     DEBUT,
     NO_EXCESS,
@@ -25,8 +37,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.habits import Habit, Profile
-    from sightline_secops.detection.memory import Memory
+    from sightline_secops.detection.profile_store import Memory
+    from sightline_secops.detection.profiles import Habit, Profile
     from sightline_secops.model.events import Event
     from sightline_secops.model.settings import Settings
 
@@ -36,6 +48,10 @@ _GUESSES, _MOST_GUESSED = 8, 64.0
 _REPEATS = -0.15
 _FAMILIAR, _MOST_FRESH = 0.6, 9.0
 _NETWORK = str(NETWORK)
+
+_ARRIVAL = 0.8
+_TYPOS, _TYPO = 3, 0.2
+_LEAST_KNOWLEDGE = 2.0
 
 
 class Finding(NamedTuple):
@@ -211,3 +227,23 @@ class Signals:
         if habit.windows < 3:
             return 1.0
         return 1 + _TRANSITION_GAIN * actor.surprises[ACTION] * min(1.0, 2 / len(habit.after))
+
+
+def weigh_contexts(event: Event, actor: Profile, habit: Habit, clock: Clock, rarity: float) -> tuple[float, ...]:
+    """Return the factors of the network, the place and the role. `rarity` is how little a habit explains the event."""
+    keys = name_contexts(event.address, event.place, event.via)
+    edges = {int(key[0]): actor.contexts[key] for key in keys if key in actor.contexts}
+    network, place, role = (edges[facet].surprise if facet in edges else 0.0 for facet in (NETWORK, PLACE, ROLE))
+    if network and event.kind == "person":
+        # People travel, and one who keeps to their habits in every other way is likely to be the owner.
+        network *= math.sqrt(rarity) if actor.networks < MANY_NETWORKS else 1
+        if is_guess(event) and habit.count <= _TYPOS:
+            network *= _TYPO
+        elif clock.age - edges[NETWORK].due + edges[NETWORK].length < HOUR:
+            # A thief sets to work at once. A traveller's day is mostly spent after the first hour.
+            network *= 1 + _ARRIVAL * clock.experience
+    network, place = 1 + network, 1 + place
+    # That an action is harmless excuses it where the actor belongs. Elsewhere, mere reading may be the attack.
+    away = min(1.0, math.log(network * place)) * clock.experience
+    lift = max(1.0, _LEAST_KNOWLEDGE / habit.knowledge) ** away
+    return (network * lift, place, 1 + role) if network >= place else (network, place * lift, 1 + role)

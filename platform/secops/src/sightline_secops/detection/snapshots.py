@@ -12,13 +12,13 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
-from sightline_secops.detection.budget import Budget, Day
 from sightline_secops.detection.cases import Case, Docket, Entry
 from sightline_secops.detection.clock import Clock
-from sightline_secops.detection.crowds import Crowd
-from sightline_secops.detection.habits import Edge, Habit, Meter, Moves, Profile
-from sightline_secops.detection.memory import Memory
-from sightline_secops.detection.waves import Wave
+from sightline_secops.detection.distributed_spraying import Wave
+from sightline_secops.detection.incident_budget import Budget, Day
+from sightline_secops.detection.password_spraying import Crowd
+from sightline_secops.detection.profile_store import Memory
+from sightline_secops.detection.profiles import Edge, Habit, Meter, Moves, Profile
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

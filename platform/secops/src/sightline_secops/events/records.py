@@ -7,8 +7,8 @@ from contextlib import closing
 from typing import TYPE_CHECKING
 
 from sightline_secops.events.formats.envelopes import Record
-from sightline_secops.events.inputs.listing import Progress
-from sightline_secops.events.inputs.merging import Merger
+from sightline_secops.events.inputs.discovery import Progress
+from sightline_secops.events.inputs.merged_reader import Merger
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -11,12 +11,12 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import msgspec
 
-from sightline_secops.events.recent import Recent, digest
-from sightline_secops.events.sources.parsed import PARTIAL, make_event
+from sightline_secops.events.lru_table import Recent, digest
+from sightline_secops.events.sources.parse_result import PARTIAL, make_event
 from sightline_secops.model.events import ActorKind, Event
 
 if TYPE_CHECKING:
-    from sightline_secops.events.sources.parsed import Parsed
+    from sightline_secops.events.sources.parse_result import Parsed
 
 CAPACITY = 8 << 20
 """In bytes, for each of two generations: about 20,000 sessions."""

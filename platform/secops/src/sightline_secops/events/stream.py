@@ -13,21 +13,21 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 
 from sightline_core.errors import SightlineError
-from sightline_secops.events import clocks
+from sightline_secops.events import clock_skew
 from sightline_secops.events.counts import Counts, Rejected
-from sightline_secops.events.inputs.listing import Progress
-from sightline_secops.events.inputs.merging import Merger
-from sightline_secops.events.ordering import Buffer, Held, Packed
-from sightline_secops.events.parsing import parse_linked
-from sightline_secops.events.sources.parsed import PARTIAL
+from sightline_secops.events.inputs.discovery import Progress
+from sightline_secops.events.inputs.merged_reader import Merger
+from sightline_secops.events.parser import parse_linked
+from sightline_secops.events.reorder_buffer import Buffer, Held, Packed
+from sightline_secops.events.sources.parse_result import PARTIAL
 from sightline_secops.model.events import Event
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 
     from sightline_secops.events.formats.reader import Chunk
-    from sightline_secops.events.inputs.jobs import ReadingJob
-    from sightline_secops.events.sources.parsed import Parsed
+    from sightline_secops.events.inputs.file_reader import ReadingJob
+    from sightline_secops.events.sources.parse_result import Parsed
 
 __all__ = ["Counts", "EventStream", "Rejected", "unpack"]
 
@@ -187,14 +187,14 @@ class EventStream:
         chunk = self._merger.take(job)
         parsed = self._parse(chunk)
         times = [each.event.time for each in parsed]
-        if chunk.more and clocks.ends_with_leap(times):
+        if chunk.more and clock_skew.ends_with_leap(times):
             parsed += self._parse(self._merger.take(job))
             times = [each.event.time for each in parsed]
         if not parsed:
             return
         now = self._clock()
-        before = self._state.reached or (now if self._follow and clocks.is_possible(now) else 0)
-        true = clocks.correct(times, before, now, ordered=not job.is_delivery)
+        before = self._state.reached or (now if self._follow and clock_skew.is_possible(now) else 0)
+        true = clock_skew.correct(times, before, now, ordered=not job.is_delivery)
         middle = sorted(true)[len(true) // 2]
         self._state.reached = middle or self._state.reached
         if middle and not job.is_delivery:

@@ -8,7 +8,7 @@ from typing import Any
 from sightline_secops.knowledge import cloudtrail_access, cloudtrail_settings
 from sightline_secops.knowledge.actions import find_key
 from sightline_secops.knowledge.cloudtrail_rules import Call, Rule
-from sightline_secops.knowledge.shapes import get, get_text
+from sightline_secops.knowledge.typed_values import get, get_text
 from sightline_secops.model.events import MAX_TEXT
 
 

@@ -7,7 +7,7 @@ import re
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
-from sightline_secops.knowledge.shapes import as_list, as_texts, get
+from sightline_secops.knowledge.typed_values import as_list, as_texts, get
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -27,7 +27,7 @@ from sigma.types import (
     SpecialChars,
 )
 
-from sightline_datadog.naming import normalize_tag
+from sightline_datadog.names import normalize_tag
 from sightline_secops.sigma.plain_text import disarm
 from sightline_secops.sigma.rules import Skipped, describe_error
 from sightline_secops.sigma.sources import find_paths

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_core.located import load_all
 from sightline_core.outputs.markdown import flat
+from sightline_core.yaml_document import load_all
 from sightline_secops.model.events import MAX_TEXT
 from sightline_secops.sigma.matches import LEVELS
 from sightline_secops.sigma.sources import find_source

@@ -1,11 +1,16 @@
-"""Splits the rules of a policy into what Kyverno verifies one by one, and chooses the format of each."""
+"""Splits the rules of a policy into what Kyverno verifies one by one, and chooses the format of each.
+
+@@What each kind of Kyverno's policies verifies, as measured by tests/signing/admission/test_support.py.
+"""
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass
+from functools import cache
+from importlib.resources import files
 from typing import TYPE_CHECKING, Literal
 
-from sightline_signing.admission.support import is_supported
 from sightline_signing.policy.model import KeySigner
 from sightline_signing.predicates import NAMES, SIGNATURE, name_predicate_type
 
@@ -16,6 +21,9 @@ if TYPE_CHECKING:
     from sightline_signing.policy.spec import Rule
 
 Format = Literal["bundle", "legacy"]
+
+KIND = "ClusterPolicy"
+"""The kind that is rendered: in the table, no other verifies more while it pins digests and sees every container."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,3 +75,15 @@ def _classify(signer: TrustedSigner) -> str:
 
 def _find_signers(policy: Policy, names: Sequence[str]) -> tuple[TrustedSigner, ...]:
     return tuple(policy.signers[name] for name in dict.fromkeys(names))
+
+
+@cache
+def read_table() -> dict[str, dict[str, dict[str, str]]]:
+    """Return the results by version, kind and case: `yes`, `refuses` the good image, `admits` a bad one, `crashes`."""
+    table: dict[str, dict[str, dict[str, str]]] = json.loads(files(__package__).joinpath("support.json").read_text())
+    return table
+
+
+def is_supported(version: str, case: str) -> bool:
+    """Whether a measured version admits the good image of a case, and refuses the bad ones."""
+    return read_table()[version][KIND].get(case) == "yes"

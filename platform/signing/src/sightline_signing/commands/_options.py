@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import click
 
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 
 if TYPE_CHECKING:
     from sightline_core.console import Console
@@ -40,7 +40,7 @@ def require_policy(file: Path, console: Console, *, as_json: bool, exit_code: in
     Raises:
         SightlineError: The file cannot be read.
     """
-    from sightline_signing.policy.loading import load_policy
+    from sightline_signing.policy.loader import load_policy
 
     reading = load_policy(file)
     if reading.policy is None and as_json:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from sightline_core.envelope import dumps
+from sightline_core.json_output import dumps
 from sightline_signing.files import write_file
 
 if TYPE_CHECKING:

@@ -18,7 +18,7 @@ from sightline_core.http_client import HttpClient, RetryPolicy, require_encrypti
 from sightline_core.outputs.times import format_timestamp
 from sightline_signing.policy.model import GITHUB_ISSUER
 from sightline_signing.policy.patterns import matches
-from sightline_signing.unverified import pick_text
+from sightline_signing.unverified_json import pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

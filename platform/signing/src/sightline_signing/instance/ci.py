@@ -6,8 +6,8 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from sightline_aws import iam
-from sightline_core.envelope import dumps
-from sightline_core.yaml_text import dump
+from sightline_core.json_output import dumps
+from sightline_core.yaml_writer import dump
 from sightline_signing.instance.aws import SIGN
 from sightline_signing.predicates import PROVENANCE, SBOM
 

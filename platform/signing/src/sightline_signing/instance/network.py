@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_kube.flows.declared import VERSION
+from sightline_kube.flows.declarations import VERSION
 from sightline_kube.network_policies import (
     INTERNET_PEER,
     build_cidr_peers,

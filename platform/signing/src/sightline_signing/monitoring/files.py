@@ -11,11 +11,11 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from sightline_core import yaml_text
-from sightline_datadog.directory import file_name, to_json
+from sightline_core import yaml_writer
+from sightline_datadog.document_files import file_name, to_json
 from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS
+from sightline_signing.monitoring.monitor_tests import list_tests
 from sightline_signing.monitoring.monitors import Routing, build_document, list_monitors
-from sightline_signing.monitoring.scenarios import list_tests
 from sightline_signing.monitoring.slos import build_slos
 
 if TYPE_CHECKING:
@@ -51,8 +51,8 @@ def render_monitoring(policy: Policy, clusters: Sequence[str], routing: Routing 
     return {
         **monitors,
         TESTS: _format_tests([f"../{path}" for path in monitors], tests),
-        SLOS: yaml_text.dump(build_slos(admission, clusters, routing)),
-        AGENT: _ABOUT_AGENT + yaml_text.dump(checks),
+        SLOS: yaml_writer.dump(build_slos(admission, clusters, routing)),
+        AGENT: _ABOUT_AGENT + yaml_writer.dump(checks),
     }
 
 
@@ -63,4 +63,4 @@ def _format_tests(documents: list[str], tests: list[dict[str, Any]]) -> str:
         lines += [f"- name: {json.dumps(test['name'])}", f"  lasts: {test['lasts']}"]
         for key in ("series", "expect"):
             lines += [f"  {key}:", *(f"  - {json.dumps(each)}" for each in test[key])]
-    return yaml_text.dump({"documents": documents}) + "\n".join(lines) + "\n"
+    return yaml_writer.dump({"documents": documents}) + "\n".join(lines) + "\n"

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
     from sightline_signing.policy.spec import PolicySpec, Rule
 
 GITHUB_ISSUER = "https://token.actions.githubusercontent.com"

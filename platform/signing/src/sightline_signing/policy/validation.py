@@ -1,13 +1,16 @@
-"""Checks what concerns several fields of a policy."""
+"""Checks what concerns several fields of a policy.
+
+@@The codes of mistakes in a policy file.
+"""
 
 from __future__ import annotations
 
 import re
 from typing import TYPE_CHECKING
 
-from sightline_core.counts import count_of
-from sightline_core.suggest import suggestion
-from sightline_signing.policy import codes
+from sightline_core.codes import Code
+from sightline_core.quantities import count_of
+from sightline_core.suggestions import suggestion
 from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, identify_signer
 from sightline_signing.predicates import PROVENANCE
 
@@ -23,27 +26,56 @@ _OWNED = re.compile(r"[a-z]+://[^/*]+/[^/*]+/.*|[^/]*@[^/*@]+|[^*]+")
 _WITH_REF = re.compile(r"://[^/]+/.*[@#?]")
 _OWNED_BY_ISSUER = re.compile(r"(https://kubernetes\.io|spiffe://[^/*]+)/.*")
 
+INVALID = Code(
+    "SIG001",
+    "invalid field of a signing policy",
+    "A field is unknown or missing, or its value has the wrong type or form. A policy with a mistake verifies nothing.",
+    fix="Correct the field; docs/signing/policy.md lists all fields.",
+)
+UNKNOWN_SIGNER = Code(
+    "SIG002",
+    "unknown signer",
+    "A rule, an attestation or a builder names a signer that `signers` does not define.",
+    fix="Correct the name, or define the signer.",
+)
+THRESHOLD = Code(
+    "SIG003",
+    "the threshold cannot be reached",
+    "A threshold counts different signers. One key or identity under two names is one signer.",
+    fix="Lower the threshold, or add different signers.",
+)
+UNUSABLE_FILE = Code(
+    "SIG004",
+    "unusable key or trust file",
+    "A file that the policy names is missing or has the wrong content. Paths are relative to the policy file.",
+    fix="Correct the path, or replace the file.",
+)
+ANYBODY = Code(
+    "SIG005",
+    "anybody can be this signer",
+    "Everybody can get a certificate from a public issuer, so an identity must name at least its owner or domain.",
+    fix="Write the owner or the domain without a wildcard.",
+)
+
 
 def validate(spec: Spec[PolicySpec], signers: Mapping[str, TrustedSigner]) -> None:
     """Add the findings to the spec. `signers` lacks those whose key cannot be read."""
     policy = spec.value
     for signer in signers.values():
         if isinstance(signer, IdentitySigner) and not _names_owner(signer):
-            span, fix = spec.key_span(policy, "signers", signer.name), codes.ANYBODY.fix
-            spec.report(codes.ANYBODY, f"anybody can sign as `{signer.name}`", span, label=signer.identity, help=fix)
+            span, fix = spec.key_span(policy, "signers", signer.name), ANYBODY.fix
+            spec.report(ANYBODY, f"anybody can sign as `{signer.name}`", span, label=signer.identity, help=fix)
     names = set()
     for rule in policy.rules:
         if rule.name in names:
-            spec.report(
-                codes.INVALID, f"two rules are called `{rule.name}`", spec.span(rule, "name"), help="rename one"
-            )
+            spec.report(INVALID, f"two rules are called `{rule.name}`", spec.span(rule, "name"), help="rename one")
         names.add(rule.name)
         _check_rule(spec, rule, signers)
     for builder in (*policy.builders, *policy.source_systems):
         _check_names(spec, builder)
     for builder in policy.builders:
         if builder.max_level > 3:
-            spec.report(codes.INVALID, "there is no Build L4", spec.span(builder, "max_level"), help="use 1, 2 or 3")
+            spec.report(INVALID, "there is no Build L4", spec.span(builder, "max_level"), help="use 1, 2 or 3")
 
 
 def _names_owner(signer: IdentitySigner) -> bool:
@@ -58,16 +90,14 @@ def _check_rule(spec: Spec[PolicySpec], rule: Rule, signers: Mapping[str, Truste
     if rule.threshold > len(different):
         why = f"the rule has {count_of(len(different), 'different signer')}"
         span = spec.span(rule, "threshold")
-        spec.report(codes.THRESHOLD, "the threshold cannot be reached", span, label=why, help=codes.THRESHOLD.fix)
+        spec.report(THRESHOLD, "the threshold cannot be reached", span, label=why, help=THRESHOLD.fix)
     for attestation in rule.attestations:
         _check_names(spec, attestation)
         if attestation.source and attestation.type != PROVENANCE:
-            spec.report(
-                codes.INVALID, "only provenance has a source", spec.span(attestation, "source"), help="remove it"
-            )
+            spec.report(INVALID, "only provenance has a source", spec.span(attestation, "source"), help="remove it")
         elif _WITH_REF.search(attestation.source):
             span, fix = spec.span(attestation, "source"), "remove the ref, and restrict `ref` of the signer instead"
-            spec.report(codes.INVALID, "a source has no ref", span, label="only repositories are compared", help=fix)
+            spec.report(INVALID, "a source has no ref", span, label="only repositories are compared", help=fix)
 
 
 def _check_names(spec: Spec[PolicySpec], part: Rule | Attestation | Builder) -> None:
@@ -75,4 +105,4 @@ def _check_names(spec: Spec[PolicySpec], part: Rule | Attestation | Builder) -> 
     for index, name in enumerate(part.signers):
         if name not in known:
             fix = suggestion(name, known, "define it in `signers`")
-            spec.report(codes.UNKNOWN_SIGNER, f"unknown signer `{name}`", spec.span(part, "signers", index), help=fix)
+            spec.report(UNKNOWN_SIGNER, f"unknown signer `{name}`", spec.span(part, "signers", index), help=fix)

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from sightline_signing.policy.model import GITHUB_ISSUER, KeySigner
 from sightline_signing.provenance import codes
 from sightline_signing.provenance.platforms import GITHUB_BUILD, GITLAB_BUILD, OTHER_BUILD, UNNAMED_BUILDER
-from sightline_signing.provenance.reading import split_source
+from sightline_signing.provenance.reader import split_source
 from sightline_signing.provenance.requirements import UNCHECKED, Requirement, Track, find_cap, find_named
 from sightline_signing.verification.refusals import quote
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_signing.policy.model import Policy
-    from sightline_signing.provenance.reading import Provenance
+    from sightline_signing.provenance.reader import Provenance
     from sightline_signing.provenance.requirements import Outcome
     from sightline_signing.verification.results import Claim
 

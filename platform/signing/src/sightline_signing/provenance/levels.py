@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_signing.provenance.gathering import Dossier
+    from sightline_signing.provenance.evidence import Dossier
     from sightline_signing.provenance.requirements import Track
 
 

@@ -6,16 +6,16 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_signing.provenance import codes
-from sightline_signing.provenance.reading import split_source
+from sightline_signing.provenance.reader import split_source
 from sightline_signing.provenance.requirements import UNCHECKED, Requirement, Track, find_cap
-from sightline_signing.unverified import pick_list, pick_text
+from sightline_signing.unverified_json import pick_list, pick_text
 from sightline_signing.verification.refusals import quote
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_signing.policy.model import Policy
-    from sightline_signing.provenance.reading import Provenance
+    from sightline_signing.provenance.reader import Provenance
     from sightline_signing.provenance.requirements import Outcome
     from sightline_signing.verification.results import Claim
 

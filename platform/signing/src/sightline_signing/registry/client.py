@@ -12,19 +12,18 @@ from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError, find_origin
-from sightline_signing.registry.addresses import resolve_target
+from sightline_signing.registry.allowed_addresses import resolve_target
+from sightline_signing.registry.authentication import build_token_request, find_login, parse_challenge, read_token
 from sightline_signing.registry.limits import LIMITS, BadAnswerError
-from sightline_signing.registry.logins import find_login
 from sightline_signing.registry.manifests import TYPES, check_digest, compute_digest, parse_manifest
-from sightline_signing.registry.tokens import build_token_request, parse_challenge, read_token
 from sightline_signing.registry.transport import Transport
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sightline_core.http_client import Response
+    from sightline_signing.registry.authentication import Login
     from sightline_signing.registry.limits import Limits
-    from sightline_signing.registry.logins import Login
     from sightline_signing.registry.manifests import Descriptor, Manifest
     from sightline_signing.registry.references import Image
 

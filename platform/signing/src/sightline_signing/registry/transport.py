@@ -10,10 +10,10 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from sightline_core.counts import format_size
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, NoAnswerError, RetryPolicy
 from sightline_core.loopback import is_loopback
+from sightline_core.quantities import format_size
 from sightline_signing.registry.limits import BadAnswerError
 
 if TYPE_CHECKING:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from packageurl import PackageURL
 from packaging.utils import canonicalize_name, canonicalize_version
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.outputs.urls import mask_logins, remove_login
 from sightline_signing.sbom.normal_form import SPEC_VERSION
 from sightline_signing.sbom.programs import run_tool
@@ -36,7 +36,7 @@ def describe_lock(lock: Lock, environ: Mapping[str, str]) -> Json:
     """
     with tempfile.TemporaryDirectory(prefix="sightline-sbom-") as folder:
         file = Path(folder, "requirements.txt")
-        atomic.write_text(file, "\n".join([*(pin.line for pin in lock.pins), *lock.indexes, ""]))
+        atomic_files.write_text(file, "\n".join([*(pin.line for pin in lock.pins), *lock.indexes, ""]))
         bom = _run_cyclonedx("requirements", file, environ, where="the lock")
     for component in bom["components"]:
         pin = lock.pins[int(component["bom-ref"].removeprefix("requirements-L")) - 1]

@@ -10,8 +10,8 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.counts import format_size
 from sightline_core.files import LARGEST
+from sightline_core.quantities import format_size
 from sightline_signing import dsse
 from sightline_signing.predicates import SIGNATURE
 from sightline_signing.verification import codes

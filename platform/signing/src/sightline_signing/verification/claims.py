@@ -11,15 +11,15 @@ from typing import TYPE_CHECKING, Literal
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from cryptography.hazmat.primitives.serialization import load_pem_public_key
 
-from sightline_core.counts import format_size
 from sightline_core.outputs.times import format_timestamp
+from sightline_core.quantities import format_size
 from sightline_signing import dsse
 from sightline_signing.policy.model import IdentitySigner, KeySigner
 from sightline_signing.predicates import SIGNATURE
 from sightline_signing.verification import codes, payloads
 from sightline_signing.verification.certificates import read_certificate
-from sightline_signing.verification.entries import check_entry
 from sightline_signing.verification.keys import verify_certified, verify_signature
+from sightline_signing.verification.log_entries import check_entry
 from sightline_signing.verification.messages import LARGEST_WHOLE, Content
 from sightline_signing.verification.refusals import RefusalError
 from sightline_signing.verification.results import Claim

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 
 from wrapt import register_post_import_hook
 
-from sightline_telemetry import exits, logs, scope
+from sightline_telemetry import logs, scope
 from sightline_telemetry.frameworks import jobs, web
-from sightline_telemetry.frameworks.patching import around
+from sightline_telemetry.frameworks.patches import around
 
 if TYPE_CHECKING:
     from sightline_telemetry.telemetry import Active
@@ -77,7 +77,7 @@ def _patch_uvicorn(active: "Active", module: Any) -> None:
         try:
             await original(*args, **kwargs)
         finally:
-            exits.run_limited(active().flush)
+            shutdown.run_limited(active().flush)
 
 
 def _warn_without_app(owner: str, name: str, protocol: str, active: "Active", module: Any) -> None:

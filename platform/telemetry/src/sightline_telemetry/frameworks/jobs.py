@@ -10,8 +10,8 @@ from contextvars import ContextVar
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from sightline_telemetry import exits, logs, scope
-from sightline_telemetry.frameworks.patching import around
+from sightline_telemetry import logs, scope, shutdown
+from sightline_telemetry.frameworks.patches import around
 from sightline_telemetry.frameworks.web import is_patched_by_ddtrace
 
 if TYPE_CHECKING:
@@ -55,7 +55,7 @@ def patch_celery(active: "Active", _module: Any) -> None:
         running.pop(id(task.request), ExitStack()).close()
 
     running: dict[int, ExitStack] = {}
-    signals.worker_process_shutdown.connect(lambda **_: exits.finish(), weak=False)
+    signals.worker_process_shutdown.connect(lambda **_: shutdown.finish(), weak=False)
     active().tracing.instrument_celery()  # first, so that its span is open in `begin`
     signals.before_task_publish.connect(publish, weak=False)
     signals.task_prerun.connect(begin, weak=False)
@@ -80,7 +80,7 @@ def patch_rq(active: "Active", rq: Any) -> None:
         logs.restore()
         _performing.set(job)
         if worker.is_horse:
-            exits.handle_sigterm()  # RQ has reset it
+            shutdown.handle_sigterm()  # RQ has reset it
         try:
             with (
                 telemetry.tracing.use_context(parent.native if parent.ids else None),
@@ -89,7 +89,7 @@ def patch_rq(active: "Active", rq: Any) -> None:
                 return original(worker, job, *args, **kwargs)
         finally:
             if worker.is_horse:
-                exits.finish()
+                shutdown.finish()
 
     # The name is read here, where RQ handles a job that cannot be deserialised.
     @around(rq.job.Job, "perform")
@@ -110,5 +110,5 @@ def patch_rq(active: "Active", rq: Any) -> None:
 
 
 def _finish_and_exit(original: Any, status: int) -> None:
-    exits.run_limited(exits.finish)
+    shutdown.run_limited(shutdown.finish)
     original(status)

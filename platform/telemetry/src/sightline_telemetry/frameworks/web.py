@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_telemetry import logs, routes
 from sightline_telemetry.asgi import AsgiMiddleware, read_path
-from sightline_telemetry.frameworks.patching import around
+from sightline_telemetry.frameworks.patches import around
 from sightline_telemetry.middleware import FindRoute, RequestMiddleware
 from sightline_telemetry.request import Reporter, current_request
 

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Any
 
 from wrapt import register_post_import_hook
 
-from sightline_telemetry.exits import run_limited
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.request import current_request
 from sightline_telemetry.settings import Settings
+from sightline_telemetry.shutdown import run_limited
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 
 if TYPE_CHECKING:

@@ -15,7 +15,6 @@ from opentelemetry.sdk.trace import SpanProcessor, TracerProvider
 from opentelemetry.sdk.trace.export import BatchSpanProcessor
 from opentelemetry.trace import Link, Span, SpanKind, Status, StatusCode
 
-from sightline_telemetry.exits import run_limited
 from sightline_telemetry.health import EXCLUDED_URLS
 from sightline_telemetry.ids import SpanIds
 from sightline_telemetry.logs import get_logger
@@ -26,6 +25,7 @@ from sightline_telemetry.providers.otel_scrub import ScrubbingExporter
 from sightline_telemetry.request import current_request
 from sightline_telemetry.routes import from_template
 from sightline_telemetry.settings import Settings
+from sightline_telemetry.shutdown import run_limited
 from sightline_telemetry.signals import METHODS
 from sightline_telemetry.tracing import Attributes, AttributeValue, Kind, RemoteContext
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_aws.needs import AwsNeeds, Bucket, Endpoint, Grant, Key, Role
-from sightline_vault.model.naming import Naming
+from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec

@@ -5,6 +5,6 @@ from sightline_vault.client.client import VaultClient
 from sightline_vault.client.connection import Connection
 from sightline_vault.client.errors import VaultError
 from sightline_vault.client.secret import Secret
-from sightline_vault.client.wire import Answer
+from sightline_vault.client.transport import Answer
 
 __all__ = ["Answer", "Connection", "NoAnswerError", "Secret", "VaultClient", "VaultError"]

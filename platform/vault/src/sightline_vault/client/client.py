@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 from sightline_core.http_client import ONCE, NoAnswerError
 from sightline_core.http_client.retry_policy import RetryPolicy, asked_wait, no_jitter
 from sightline_vault.client.errors import VaultError
-from sightline_vault.client.wire import Answer, HttpWire, Request
+from sightline_vault.client.transport import Answer, HttpWire, Request
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

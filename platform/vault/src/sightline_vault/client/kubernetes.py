@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_vault.client.secret import Secret
-from sightline_vault.model.naming import TOKEN_FOLDER
+from sightline_vault.model.derived_names import TOKEN_FOLDER
 
 if TYPE_CHECKING:
     from sightline_vault.client.client import VaultClient

@@ -83,7 +83,7 @@ def connect(flags: Mapping[str, Any], default: Sequence[str]) -> VaultClient:
 
 def describe_port_forward(spec: VaultClusterSpec) -> str:
     """Return how to reach the leader from outside of the Kubernetes cluster."""
-    from sightline_vault.model.naming import API_PORT, Naming
+    from sightline_vault.model.derived_names import API_PORT, Naming
 
     return (
         f"outside of the cluster, run `kubectl -n {spec.namespace} port-forward service/{Naming(spec).active} "

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options, secret_file
 
 if TYPE_CHECKING:
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from sightline_core.console import Console
     from sightline_core.diagnostics import Diagnostic
-    from sightline_vault.configuration.request import PlanRequest
+    from sightline_vault.configuration.plan_request import PlanRequest
     from sightline_vault.model import VaultClusterSpec
 
 spec_argument = click.argument("spec", type=click.Path(exists=True, dir_okay=False, path_type=Path))
@@ -107,7 +107,7 @@ def build_request(
     Raises:
         SightlineError: A file cannot be read.
     """
-    from sightline_vault.configuration.request import PlanRequest
+    from sightline_vault.configuration.plan_request import PlanRequest
 
     tokens = {cluster: secret_file(file) for cluster, file in (reviewers or {}).items()}
     model, text, findings = read_model(spec, console, as_json=as_json)

@@ -37,7 +37,7 @@ def command(
     **flags: Any,
 ) -> int:
     """Apply the spec."""
-    from sightline_vault.configuration.running import run_apply, run_rights
+    from sightline_vault.configuration.runner import run_apply, run_rights
 
     console = Console.detect()
     request = build_request(spec, console, as_json=as_json, reviewers=reviewers, prune=prune, destroy=destroy)

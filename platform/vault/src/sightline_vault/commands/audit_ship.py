@@ -18,7 +18,7 @@ from sightline_vault.commands._options import model_of, spec_argument, statsd_op
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_vault.observability.audit.ship import Shipper
+    from sightline_vault.observability.audit.shipper import Shipper
     from sightline_vault.observability.audit.sinks import Sink
 
 _PATH = click.Path(dir_okay=False, path_type=Path)
@@ -57,12 +57,12 @@ def command(
     import time
     from contextlib import closing
 
-    from sightline_core.stopping import catch_stop
+    from sightline_core.shutdown import catch_stop
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import Naming
-    from sightline_vault.observability.audit import ship
-    from sightline_vault.observability.audit.follow import Follower
-    from sightline_vault.observability.audit.scrub import Scrubber
+    from sightline_vault.observability.audit import shipper as ship
+    from sightline_vault.observability.audit.follower import Follower
+    from sightline_vault.observability.audit.scrubber import Scrubber
     from sightline_vault.observability.audit.vocabulary import vocabulary
 
     console = Console.detect()
@@ -98,13 +98,13 @@ def _tender(shipper: Shipper, most_mib: int, keep: int, pid: int | None) -> Call
     """Return a function that rotates a large log, makes the server reopen it, and deletes shipped logs."""
     from datetime import UTC, datetime
 
-    from sightline_vault.observability.audit import rotate
+    from sightline_vault.observability.audit import rotation
     from sightline_vault.seal.processes import find_servers
 
     def tend() -> None:
         stamp = f"{datetime.now(UTC):%Y%m%dT%H%M%S.%fZ}"
-        if rotate.rotate(shipper.path, most_mib << 20, stamp) or rotate.needs_reopen(shipper.path):
-            rotate.reopen([pid] if pid else find_servers())
-        rotate.prune(shipper.follower.read_wholly(), keep)
+        if rotation.rotate(shipper.path, most_mib << 20, stamp) or rotation.needs_reopen(shipper.path):
+            rotation.reopen([pid] if pid else find_servers())
+        rotation.prune(shipper.follower.read_wholly(), keep)
 
     return tend

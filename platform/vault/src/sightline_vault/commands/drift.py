@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 @json_option
 def command(spec: Path, *, as_json: bool, rights: bool, **flags: Any) -> int:
     """Print the drift."""
-    from sightline_vault.configuration.running import run_drift, run_rights
+    from sightline_vault.configuration.runner import run_drift, run_rights
 
     console = Console.detect()
     request = build_request(spec, console, as_json=as_json)

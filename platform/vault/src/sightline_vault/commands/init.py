@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from sightline_core.plan.apply import Outcome
     from sightline_vault.client import VaultClient
     from sightline_vault.model import VaultClusterSpec
-    from sightline_vault.seal.record import Record
+    from sightline_vault.seal.init_record import Record
 
 
 @click.command("init", help=__doc__)
@@ -40,15 +40,15 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     import datetime as dt
 
     from sightline_core.diagnostics import has_errors
-    from sightline_core.located import load_all
+    from sightline_core.yaml_document import load_all
     from sightline_vault.client.options import open_client
     from sightline_vault.commands._options import read_model
     from sightline_vault.configuration.conflicts import find_mount_conflicts
     from sightline_vault.configuration.objects import DesiredState
     from sightline_vault.model import Naming
-    from sightline_vault.seal import record
+    from sightline_vault.seal import init_record
     from sightline_vault.seal.initialisation import Initialisation
-    from sightline_vault.seal.operators import read_keys
+    from sightline_vault.seal.operator_keys import read_keys
 
     console, now = Console.detect(), dt.datetime.now(dt.UTC)
     model, text, findings = read_model(spec, console)
@@ -72,7 +72,7 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
         holder=holder or "",
     )
     with client:
-        done = initialisation.run(client.with_token(None), record.read(to))
+        done = initialisation.run(client.with_token(None), init_record.read(to))
     _print_result(console, done, to)
     if holder is None:
         console.note(_describe_login(model))
@@ -105,7 +105,7 @@ def _configure(spec: VaultClusterSpec, console: Console) -> Callable[[VaultClien
 
 def _describe_login(spec: VaultClusterSpec) -> str:
     from sightline_core.outputs import shell
-    from sightline_vault.model.naming import ADMIN_ROLE, Naming
+    from sightline_vault.model.derived_names import ADMIN_ROLE, Naming
 
     if spec.administrators is None:
         return "the spec has no `administrators`: each change needs a new root token, generated with the recovery keys"

@@ -35,10 +35,10 @@ def command(
     import os
     import time
 
-    from sightline_core.stopping import catch_stop
+    from sightline_core.shutdown import catch_stop
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import Naming
-    from sightline_vault.seal.failures import Failure
+    from sightline_vault.seal.kms_errors import Failure
     from sightline_vault.seal.probe import KmsClient, Outcome, Prober, format_log, probe, send
 
     console = Console.detect()

@@ -63,13 +63,13 @@ def command(
     import time
 
     from sightline_core.errors import SightlineError
-    from sightline_core.stopping import catch_stop
+    from sightline_core.shutdown import catch_stop
     from sightline_vault.client import VaultClient
     from sightline_vault.client.connection import connection
     from sightline_vault.client.kubernetes import TOKEN_FILE
     from sightline_vault.client.options import secret_file, secret_variable
     from sightline_vault.model import Naming
-    from sightline_vault.observability.collect import Collector
+    from sightline_vault.observability.collector import Collector
     from sightline_vault.observability.server_status import Session, read_status
 
     console = Console.detect()
@@ -122,7 +122,7 @@ def _name_servers(naming: Naming, addresses: Sequence[str]) -> dict[str, str]:
     from urllib.parse import urlsplit
 
     from sightline_core.http_client import is_http_url
-    from sightline_vault.model.naming import API_PORT
+    from sightline_vault.model.derived_names import API_PORT
 
     named, others = {}, []
     for given in addresses or naming.apis:
@@ -146,7 +146,7 @@ def _open_sender(to: str | None, statsd: str | None) -> Callable[[list[Any], lis
 
     from sightline_datadog.intake import Poster
     from sightline_vault.dogstatsd import Dogstatsd
-    from sightline_vault.observability.collect import send_to_agent, send_to_intake
+    from sightline_vault.observability.collector import send_to_agent, send_to_intake
 
     if statsd is None:
         return partial(send_to_intake, Poster(_INTAKE if to is None else to, os.environ))

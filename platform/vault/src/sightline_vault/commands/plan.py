@@ -30,7 +30,7 @@ def command(
     **flags: Any,
 ) -> int:
     """Print the plan."""
-    from sightline_vault.configuration.running import run_plan
+    from sightline_vault.configuration.runner import run_plan
 
     console = Console.detect()
     request = build_request(spec, console, as_json=as_json, reviewers=reviewers, prune=prune, destroy=destroy)

@@ -13,7 +13,7 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_vault.commands._options import model_of, statsd_option
-from sightline_vault.model.naming import API_PORT, TLS_FOLDER
+from sightline_vault.model.derived_names import API_PORT, TLS_FOLDER
 
 _FILE = click.Path(dir_okay=False, path_type=Path)
 
@@ -53,11 +53,17 @@ def command(
     """Compare the certificates regularly. Without SPEC, no metrics are sent by default."""
     import datetime as dt
 
-    from sightline_core.stopping import catch_stop
+    from sightline_core.shutdown import catch_stop
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import Naming
-    from sightline_vault.seal.certificate_reload import Action, Reloader
-    from sightline_vault.seal.certificates import CertificateStatus, check_certificate, read_pair, read_served
+    from sightline_vault.seal.certificate_reload import (
+        Action,
+        CertificateStatus,
+        Reloader,
+        check_certificate,
+        read_pair,
+        read_served,
+    )
     from sightline_vault.seal.processes import find_servers, send_sighup
 
     console = Console.detect()

@@ -17,8 +17,8 @@ from sightline_core.exit_codes import ExitCode
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def command(spec: Path, out: Path, *, check: bool, as_json: bool) -> int:
     """Write changed files, and delete those of an earlier run that are no longer rendered."""
-    from sightline_core.envelope import dumps, envelope
-    from sightline_core.rendered import compare, write
+    from sightline_core.json_output import dumps, envelope
+    from sightline_core.rendered_folder import compare, write
     from sightline_vault.commands._options import read_model
     from sightline_vault.render.parts import MANIFEST, render_all
 

@@ -16,7 +16,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_vault.client.options import client_options, describe_port_forward, open_client
 from sightline_vault.commands._options import model_of, spec_argument
-from sightline_vault.model.naming import Naming
+from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options, describe_port_forward, open_client
 from sightline_vault.commands._options import json_option, model_of
-from sightline_vault.model.naming import Naming
+from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
     from sightline_vault.client import VaultClient

@@ -15,17 +15,17 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_bytes, read_text
+from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options
 from sightline_vault.commands._options import json_option, read_model
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
+    from sightline_vault.auth.collector import Question
     from sightline_vault.auth.evidence import Evidence
-    from sightline_vault.auth.gathering import Question
     from sightline_vault.model import VaultClusterSpec
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
@@ -56,8 +56,8 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 @json_option
 def command(spec: Path | None, evidence: Path | None, *, as_json: bool, **flags: Any) -> int:
     """Print the reasons for a denied login or request."""
-    from sightline_core.located import load_all
-    from sightline_vault.auth.explaining import findings, read_evidence
+    from sightline_core.yaml_document import load_all
+    from sightline_vault.auth.explanation import findings, read_evidence
 
     console = Console.detect()
     if evidence is not None:
@@ -85,7 +85,7 @@ def _print_invalid(wrong: list[Diagnostic], sources: dict[str, str], console: Co
 def _gather(flags: dict[str, Any], model: VaultClusterSpec) -> Evidence:
     import time
 
-    from sightline_vault.auth.gathering import gather
+    from sightline_vault.auth.collector import gather
     from sightline_vault.client.options import open_client
     from sightline_vault.model import Naming
 
@@ -96,8 +96,8 @@ def _gather(flags: dict[str, Any], model: VaultClusterSpec) -> Evidence:
 
 def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
     from sightline_vault.auth import claims
+    from sightline_vault.auth.collector import Question
     from sightline_vault.auth.evidence import Token
-    from sightline_vault.auth.gathering import Question
     from sightline_vault.client.options import secret_file
     from sightline_vault.client.secret import Secret
 
@@ -141,8 +141,8 @@ def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
 def _print_reasons(
     evidence: Evidence, reasons: list[Diagnostic], sources: dict[str, str], console: Console, *, as_json: bool
 ) -> int:
-    from sightline_core.render import render
-    from sightline_vault.auth.explaining import find_gaps, verdict
+    from sightline_core.diagnostic_printer import render
+    from sightline_vault.auth.explanation import find_gaps, verdict
 
     line, code = verdict(evidence, reasons)
     gaps = [] if reasons else find_gaps(evidence)

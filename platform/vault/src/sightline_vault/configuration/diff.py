@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.outputs.log import visible
 from sightline_core.plan.diff import ABSENT, HIDDEN, MAX_TEXT_WIDTH, Differ, FieldChange
-from sightline_core.plan.shorten import shorten_pair
+from sightline_core.plan.excerpts import shorten_pair
 from sightline_vault.client.secret import Secret
 
 if TYPE_CHECKING:

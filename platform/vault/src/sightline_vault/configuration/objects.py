@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
 from sightline_core.plan import changes
 from sightline_core.plan.diff import ABSENT
-from sightline_kube.shapes import dig
+from sightline_kube.typed_values import dig
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.diagnostics import Span
-    from sightline_core.located import Located, Path
+    from sightline_core.yaml_document import Located, Path
     from sightline_vault.client.secret import Secret
     from sightline_vault.model.cluster import VaultClusterSpec
 

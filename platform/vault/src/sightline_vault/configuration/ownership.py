@@ -18,12 +18,12 @@ from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.providers.auth import DESCRIPTION, RESTRICTIONS
 from sightline_vault.model.cluster import Autopilot
 from sightline_vault.model.defaults import CANARY, CANARY_MOUNT, derive_logins, holds_other_secret, snapshot_paths
-from sightline_vault.model.naming import ADMIN_ROLE, SNAPSHOT_ROLE
+from sightline_vault.model.derived_names import ADMIN_ROLE, SNAPSHOT_ROLE
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
     from sightline_vault.configuration.objects import CachedReader, Change, DesiredState
 
     Changes = Mapping[tuple[str, str], Change]

@@ -9,7 +9,7 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs import shell
 from sightline_core.plan.changes import Action, Plan
-from sightline_core.suggest import KnownNames, suggestion
+from sightline_core.suggestions import KnownNames, suggestion
 from sightline_vault.configuration.conflicts import find_mount_conflicts, find_quota_rivals, refuse_quota
 from sightline_vault.configuration.diff import differences
 from sightline_vault.configuration.objects import Change

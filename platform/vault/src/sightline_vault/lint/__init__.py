@@ -5,6 +5,6 @@ configurations, and AWS policies. Each rule belongs to one of the twenty points 
 state of each point.
 """
 
-from sightline_vault.lint.judging import Judgement, lint
+from sightline_vault.lint.runner import Judgement, lint
 
 __all__ = ["Judgement", "lint"]

@@ -7,9 +7,9 @@ from pathlib import PurePath
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Span, split_lines
-from sightline_core.located import Located, load_all
+from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Manifest
-from sightline_kube.shapes import Path, dig, items, mapping
+from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.hcl import BrokenHclError, parse
 
 if TYPE_CHECKING:

@@ -7,14 +7,14 @@ from dataclasses import dataclass, field
 from pathlib import PurePath
 from typing import TYPE_CHECKING
 
-from sightline_aws.reading import read_needs
+from sightline_aws.reader import read_needs
 from sightline_core.diagnostics import Severity
-from sightline_core.envelope import dumps
-from sightline_core.located import load_all
-from sightline_kube.shapes import dig
-from sightline_vault.lint import rendered
+from sightline_core.json_output import dumps
+from sightline_core.yaml_document import load_all
+from sightline_kube.typed_values import dig
+from sightline_vault.lint import rendered_folder
 from sightline_vault.lint.configurations import read_file
-from sightline_vault.lint.estate import AwsRequirement, Model
+from sightline_vault.lint.lint_input import AwsRequirement, Model
 from sightline_vault.model import Naming, read_spec
 from sightline_vault.render.parts import render_aws, render_network
 from sightline_vault.render.server import text as server_text
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
     from sightline_kube.manifests import Bundle, Manifest
     from sightline_vault.lint.configurations import Part
     from sightline_vault.model.cluster import VaultClusterSpec
@@ -83,10 +83,10 @@ class Inputs:
         if model is None:
             return ()
         self.complete.append(model.spec)
-        self.parts += rendered.read_configurations(values)
-        self.in_values += rendered.read_network_policies(values, model.spec.namespace)
-        expected = rendered.render_beside(file, model, self.sources)
-        self.findings += rendered.find_changes(expected, model, self.sources)
+        self.parts += rendered_folder.read_configurations(values)
+        self.in_values += rendered_folder.read_network_policies(values, model.spec.namespace)
+        expected = rendered_folder.render_beside(file, model, self.sources)
+        self.findings += rendered_folder.find_changes(expected, model, self.sources)
         return expected
 
     def needs(self, text: str, file: str) -> None:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_kube.pods import templates
-from sightline_kube.shapes import dig, items, mapping
+from sightline_kube.typed_values import dig, items, mapping
 from sightline_vault.lint.configurations import Configuration, Part, combine, locate_lines, read_part
 from sightline_vault.model.cluster import Software
 from sightline_vault.model.releases import needs_ipc_lock

@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Severity
 from sightline_vault.model.cluster import Mount, Policy, Role
-from sightline_vault.model.names import Problem
-from sightline_vault.model.naming import ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE, Naming
+from sightline_vault.model.derived_names import ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE, Naming
+from sightline_vault.model.name_checks import Problem
 from sightline_vault.model.paths import granting
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
     from sightline_vault.model.cluster import VaultClusterSpec
 
 CANARY_MOUNT = Mount("sightline", "kv", "canary of the restore drill", options={"version": "2"})

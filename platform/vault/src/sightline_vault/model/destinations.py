@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from sightline_vault.model.naming import HTTPS_PORT
+from sightline_vault.model.derived_names import HTTPS_PORT
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import Cluster, Network, VaultClusterSpec

@@ -7,20 +7,20 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.http_client import is_http_url
+from sightline_core.quantities import count_of
+from sightline_vault.model.derived_names import AUDIT_FOLDER, Naming
 from sightline_vault.model.destinations import parse_socket
-from sightline_vault.model.names import Problem, find_unsupported_names
-from sightline_vault.model.naming import AUDIT_FOLDER, Naming
-from sightline_vault.model.objects import find_object_problems
+from sightline_vault.model.name_checks import Problem, find_unsupported_names
+from sightline_vault.model.object_checks import find_object_problems
 from sightline_vault.model.releases import find_unsupported, needs_ipc_lock
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.located import Path
+    from sightline_core.yaml_document import Path
     from sightline_vault.model.cluster import VaultClusterSpec
 
 BAD_SPEC = Code(

@@ -6,10 +6,9 @@ from ipaddress import ip_network
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import group_by
-from sightline_kube.flows.declared import VERSION
+from sightline_kube.flows.declarations import VERSION
 from sightline_kube.flows.networks import inside
-from sightline_vault.model.destinations import find_sockets, list_api_ports
-from sightline_vault.model.naming import (
+from sightline_vault.model.derived_names import (
     API_PORT,
     CLUSTER_PORT,
     DNS_PORT,
@@ -19,6 +18,7 @@ from sightline_vault.model.naming import (
     STATSD_PORT,
     Naming,
 )
+from sightline_vault.model.destinations import find_sockets, list_api_ports
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

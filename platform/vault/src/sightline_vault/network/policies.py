@@ -10,8 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.indexes import group_by
 from sightline_kube.network_policies import build_cidr_peers, build_network_policy, build_pod_peer, build_ports
-from sightline_vault.model.destinations import find_sockets, list_api_ports
-from sightline_vault.model.naming import (
+from sightline_vault.model.derived_names import (
     API_PORT,
     CLUSTER_PORT,
     DNS_PORT,
@@ -21,6 +20,7 @@ from sightline_vault.model.naming import (
     STATSD_PORT,
     Naming,
 )
+from sightline_vault.model.destinations import find_sockets, list_api_ports
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

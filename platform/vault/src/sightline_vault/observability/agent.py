@@ -12,8 +12,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.model.naming import AGENT_ROLE, API_PORT, Naming
-from sightline_vault.observability.audit.scrub import SOURCE
+from sightline_vault.model.derived_names import AGENT_ROLE, API_PORT, Naming
+from sightline_vault.observability.audit.scrubber import SOURCE
 from sightline_vault.observability.logs import RULES
 from sightline_vault.observability.metric_map import metrics
 

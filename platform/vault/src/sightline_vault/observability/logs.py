@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.observability.audit.scrub import SOURCE
+from sightline_vault.observability.audit.scrubber import SOURCE
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec

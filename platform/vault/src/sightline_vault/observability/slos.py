@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.model.naming import Naming
-from sightline_vault.observability.collect import IS_LEADER
+from sightline_vault.model.derived_names import Naming
+from sightline_vault.observability.collector import IS_LEADER
 from sightline_vault.observability.metric_map import datadog_name, metrics
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from sightline_core.yaml_text import dump
+from sightline_core.yaml_writer import dump
 from sightline_vault.model.cluster import OMIT_EMPTY, VERSION, VaultClusterSpec
 
 WIDTH = 110

@@ -10,10 +10,10 @@ from sightline_aws.iam import role_policy, trust_policy
 from sightline_aws.names import identifier
 from sightline_aws.needs import render as as_json
 from sightline_aws.policies import Arns, bucket_policy, key_policy
-from sightline_core.envelope import dumps
+from sightline_core.json_output import dumps
 from sightline_kube.builders import build_object, build_service_account
 from sightline_vault.aws import needs
-from sightline_vault.model.naming import Naming
+from sightline_vault.model.derived_names import Naming
 from sightline_vault.network import declaration, network_policies
 from sightline_vault.render import server
 from sightline_vault.render.documents import yaml_text
@@ -92,8 +92,8 @@ def render_observability(spec: VaultClusterSpec) -> dict[str, str]:
     `sightline datadog push` applies the documents in `observability/datadog`.
     """
     # Imported here, as they are slow to import and `lint` needs them only for a rendered folder.
-    from sightline_datadog.directory import file_name, to_json
-    from sightline_slo.compile import compile_builtin_specs
+    from sightline_datadog.document_files import file_name, to_json
+    from sightline_slo.compiler import compile_builtin_specs
     from sightline_vault.observability import agent, dashboard, monitors, slos
     from sightline_vault.observability.logs import pipeline
 

@@ -13,7 +13,7 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.model.naming import API_PORT, AUDIT_FOLDER, CLUSTER_PORT, DATA_FOLDER, TLS_FOLDER, Naming
+from sightline_vault.model.derived_names import API_PORT, AUDIT_FOLDER, CLUSTER_PORT, DATA_FOLDER, TLS_FOLDER, Naming
 from sightline_vault.model.releases import guards_generate_root
 
 if TYPE_CHECKING:

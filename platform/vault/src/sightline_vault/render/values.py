@@ -6,7 +6,7 @@ from ipaddress import ip_network
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import VAULT, parse_seconds
-from sightline_vault.model.naming import (
+from sightline_vault.model.derived_names import (
     API_PORT,
     AUDIT_FOLDER,
     CLUSTER_PORT,

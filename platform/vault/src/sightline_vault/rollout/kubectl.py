@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.programs import check_output
-from sightline_vault.model.naming import Naming
+from sightline_vault.model.derived_names import Naming
 from sightline_vault.rollout.steps import ClusterStatus, Pod
 
 if TYPE_CHECKING:

@@ -20,14 +20,14 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError
 from sightline_vault.client.client import expected
 from sightline_vault.client.secret import Secret
-from sightline_vault.seal.record import ASKED, DONE, INITIALISED, Record, Share, write
+from sightline_vault.seal.init_record import ASKED, DONE, INITIALISED, Record, Share, write
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from pathlib import Path
 
     from sightline_vault.client.client import VaultClient
-    from sightline_vault.seal.operators import Key
+    from sightline_vault.seal.operator_keys import Key
 
 INIT_S = 120.0
 """The timeout of `sys/init`: Vault generates its keys and writes them through Raft and KMS."""

@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from sightline_vault.seal.failures import Failure, classify, describe
+from sightline_vault.seal.kms_errors import Failure, classify, describe
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -11,7 +11,7 @@ import zlib
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_vault.snapshots.faults import corrupt_error
+from sightline_vault.snapshots.errors import corrupt_error
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator

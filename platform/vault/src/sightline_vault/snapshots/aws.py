@@ -9,8 +9,8 @@ from botocore.config import Config  # type: ignore[import-untyped]  # botocore s
 from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[import-untyped]  # botocore ships none
 
 from sightline_core.errors import SightlineError
-from sightline_vault.seal.failures import Failure, classify
-from sightline_vault.snapshots.sealed import KmsDecryptError
+from sightline_vault.seal.kms_errors import Failure, classify
+from sightline_vault.snapshots.sealed_data import KmsDecryptError
 
 ERRORS = (BotoCoreError, ClientError)
 REFUSED = {

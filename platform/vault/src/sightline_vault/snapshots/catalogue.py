@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING, BinaryIO
 
 from sightline_signing import dsse
 from sightline_vault.snapshots import manifest as manifests
-from sightline_vault.snapshots.checking import check
-from sightline_vault.snapshots.faults import MANIFEST_MISMATCH, SnapshotError
+from sightline_vault.snapshots.errors import MANIFEST_MISMATCH, SnapshotError
 from sightline_vault.snapshots.manifest import SUFFIX
 from sightline_vault.snapshots.store import LockedError, ObjectExistsError
+from sightline_vault.snapshots.verification import check
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence

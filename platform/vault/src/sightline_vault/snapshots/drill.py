@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Any, BinaryIO
 
 from sightline_core.errors import SightlineError
 from sightline_vault.snapshots import structure
-from sightline_vault.snapshots.checking import check_reading
-from sightline_vault.snapshots.faults import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError, finding
-from sightline_vault.snapshots.recovery import RecoveryKey
+from sightline_vault.snapshots.errors import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError, finding
+from sightline_vault.snapshots.recovery_key import RecoveryKey
 from sightline_vault.snapshots.take import hash_canary, open_unnamed_file
 from sightline_vault.snapshots.temporary_server import adapt_spec, run_temporary_server
+from sightline_vault.snapshots.verification import check_reading
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from sightline_vault.model import VaultClusterSpec
     from sightline_vault.snapshots.catalogue import Entry
     from sightline_vault.snapshots.manifest import Manifest
-    from sightline_vault.snapshots.sealed import Kms
+    from sightline_vault.snapshots.sealed_data import Kms
     from sightline_vault.snapshots.store import Store
 
 

@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from sightline_core.atomic import write_bytes
+from sightline_core.atomic_files import write_bytes
 
 if TYPE_CHECKING:
     from pathlib import Path

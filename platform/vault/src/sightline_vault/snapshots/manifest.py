@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass, fields
 from typing import TYPE_CHECKING, Any
 
 from sightline_signing import dsse, intoto
-from sightline_vault.snapshots.faults import MANIFEST_MISMATCH, UNTRUSTED_MANIFEST, SnapshotError
+from sightline_vault.snapshots.errors import MANIFEST_MISMATCH, UNTRUSTED_MANIFEST, SnapshotError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

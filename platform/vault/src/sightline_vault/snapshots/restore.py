@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, BinaryIO
 
 from sightline_core.errors import SightlineError
-from sightline_vault.snapshots.faults import OTHER_CLUSTER, finding
+from sightline_vault.snapshots.errors import OTHER_CLUSTER, finding
 from sightline_vault.snapshots.source import find_leader
 
 if TYPE_CHECKING:

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, BinaryIO
 
 from sightline_vault.snapshots.archive import decompress, read_members
-from sightline_vault.snapshots.faults import SnapshotError, corrupt_error
+from sightline_vault.snapshots.errors import SnapshotError, corrupt_error
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator

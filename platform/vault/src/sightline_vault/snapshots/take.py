@@ -17,17 +17,17 @@ from typing import TYPE_CHECKING, BinaryIO, cast
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
 from sightline_signing.canonical import canonical
-from sightline_vault.snapshots.checking import check_reading
 from sightline_vault.snapshots.manifest import Canary, Manifest
 from sightline_vault.snapshots.source import InterruptedStreamError, find_leader
 from sightline_vault.snapshots.structure import read
+from sightline_vault.snapshots.verification import check_reading
 
 if TYPE_CHECKING:
     import datetime as dt
     from collections.abc import Callable, Mapping
     from pathlib import Path
 
-    from sightline_vault.snapshots.sealed import Kms
+    from sightline_vault.snapshots.sealed_data import Kms
     from sightline_vault.snapshots.source import ServerStatus, VaultSource
 
 EVERY_SECOND = RetryPolicy(attempts=30, first_s=1.0, longest_s=1.0, random=no_jitter)

@@ -25,9 +25,9 @@ from sightline_core.errors import SightlineError
 from sightline_core.http_client import ONCE
 from sightline_core.programs import require_program, run_program
 from sightline_vault.client import Connection, Secret, VaultClient
-from sightline_vault.model.naming import AUDIT_FOLDER
+from sightline_vault.model.derived_names import AUDIT_FOLDER
 from sightline_vault.render.server import Place, Places, text
-from sightline_vault.snapshots import recovery
+from sightline_vault.snapshots import recovery_key
 from sightline_vault.snapshots.loopback_tls import write_certificate
 from sightline_vault.snapshots.source import VaultTarget
 
@@ -85,9 +85,9 @@ class TemporaryServer:
         # The restore has invalidated the token.
         client = self.client.with_token(None)
         progress = attempt = client.write(f"{path}/attempt", method="PUT")
-        for share in recovery.shares(key, int(attempt["required"])):
+        for share in recovery_key.shares(key, int(attempt["required"])):
             progress = client.write(f"{path}/update", {"key": share, "nonce": attempt["nonce"]}, method="PUT")
-        return self.client.with_token(Secret(recovery.decode_token(progress["encoded_token"], attempt["otp"])))
+        return self.client.with_token(Secret(recovery_key.decode_token(progress["encoded_token"], attempt["otp"])))
 
     def tail(self) -> str:
         """Return the last lines of the log."""

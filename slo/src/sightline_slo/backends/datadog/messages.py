@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_datadog.naming import normalize_tag
+from sightline_datadog.names import normalize_tag
 from sightline_slo.backends.output import describe_silence, number
-from sightline_slo.windows.spell import datadog
+from sightline_slo.windows.notation import datadog
 
 if TYPE_CHECKING:
     from sightline_slo.model import BudgetAlert, Severity, Slo, TrafficAlert, Window

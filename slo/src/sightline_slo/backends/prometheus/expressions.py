@@ -6,7 +6,7 @@ import re
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from sightline_slo.windows.spell import prometheus as spell
+from sightline_slo.windows.notation import prometheus as spell
 
 if TYPE_CHECKING:
     from sightline_slo.model import Events, Query, Slo, TimeSlice

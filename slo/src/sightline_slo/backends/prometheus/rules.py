@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Any
 from sightline_slo.backends.output import describe_silence, number
 from sightline_slo.backends.prometheus import expressions as promql
 from sightline_slo.backends.prometheus import maintenance as calendar
-from sightline_slo.backends.prometheus.own_labels import find_overwritten, keep_labels
+from sightline_slo.backends.prometheus.label_conflicts import find_overwritten, keep_labels
 from sightline_slo.model import Backend, Events, Ratio, TimeSlice
 from sightline_slo.promql.templates import escape_template
 from sightline_slo.telemetry.metrics import label
-from sightline_slo.windows.spell import prometheus as spell
+from sightline_slo.windows.notation import prometheus as spell
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -6,21 +6,21 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING, TextIO
 
-from sightline_core import atomic
-from sightline_slo.files.staging import Staging
+from sightline_core import atomic_files
+from sightline_slo.files.staged_files import Staging
 from sightline_slo.sloth.command.settings import Settings, filters, version
 from sightline_slo.sloth.model import Group, SlothError
+from sightline_slo.sloth.output import rule_files
 from sightline_slo.sloth.plugins import PROMETHEUS_RULE
 from sightline_slo.sloth.specs import paths
 from sightline_slo.sloth.specs.sources import Source, is_directory, read_content
-from sightline_slo.sloth.writing import rule_files
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_slo.sloth.command.flags import Values
     from sightline_slo.sloth.model import Result, Spec
-    from sightline_slo.sloth.quiet import SpecsToCheck
+    from sightline_slo.sloth.no_traffic import SpecsToCheck
 
 
 def generate(values: Values, out: TextIO, environment: Mapping[str, str], to_check: SpecsToCheck) -> None:
@@ -41,7 +41,7 @@ def generate(values: Values, out: TextIO, environment: Mapping[str, str], to_che
     if target == "-":
         out.writelines(documents)
         return
-    if not atomic.write_text(Path(target), "".join(documents)):
+    if not atomic_files.write_text(Path(target), "".join(documents)):
         # Build tools such as make compare timestamps: the rules must be newer than the spec.
         Path(target).touch()
 
@@ -107,7 +107,7 @@ class _Writer:
         if plugin == PROMETHEUS_RULE:
             yield self._head + rule_files.prometheus_rule(spec.kubernetes, results)
             return
-        from sightline_slo.sloth.writing.objects import format_object
+        from sightline_slo.sloth.output.rule_files import format_object
 
         for manifest in self.settings.repository.transform(plugin)(spec.kubernetes, results):
             yield self._head + format_object(manifest)

@@ -11,7 +11,7 @@ from sightline_core.outputs import log
 from sightline_slo.sloth.command.flags import UsageError, Values, parse, usage
 from sightline_slo.sloth.command.settings import version
 from sightline_slo.sloth.model import SlothCrashError, SlothError
-from sightline_slo.sloth.quiet import SpecsToCheck
+from sightline_slo.sloth.no_traffic import SpecsToCheck
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_slo.sloth.generator import Generator
-from sightline_slo.sloth.go import formatting
+from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import DEFAULT_PERIOD_MS, PluginUse, SlothError
 from sightline_slo.sloth.plugins import Repository
 from sightline_slo.sloth.specs import paths, windows
@@ -51,7 +51,7 @@ class Settings:
         if period_ms not in catalogue:
             raise SlothError(
                 "could not create Prometheus SLO generator: invalid default slo period: "
-                f"window period {formatting.format_ms(period_ms)} missing"
+                f"window period {formats.format_ms(period_ms)} missing"
             )
         repository = Repository([Path(path) for path in values.lists.get("plugins-path", [])])
         generator = Generator(
@@ -80,8 +80,8 @@ def filters(values: Values) -> tuple[re.Pattern[str] | None, re.Pattern[str] | N
 
 def _period_ms(values: Values) -> int:
     try:
-        return formatting.parse_duration(values.texts.get("default-slo-period", "")) or DEFAULT_PERIOD_MS
-    except formatting.DurationError as error:
+        return formats.parse_duration(values.texts.get("default-slo-period", "")) or DEFAULT_PERIOD_MS
+    except formats.DurationError as error:
         raise SlothError(f"invalid SLO period duration: {error}") from error
 
 
@@ -92,7 +92,7 @@ def _use(text: str) -> PluginUse:
         if isinstance(plugin, str) and isinstance(priority, int) and not isinstance(priority, bool):
             return PluginUse(plugin, value.get("config"), priority)
     raise SlothError(
-        f"could not load slo plugin declarations: could not load cmd plugin json config {formatting.quote(text)}"
+        f"could not load slo plugin declarations: could not load cmd plugin json config {formats.quote(text)}"
     )
 
 

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_slo.sloth.command.flags import Values
-    from sightline_slo.sloth.quiet import SpecsToCheck
+    from sightline_slo.sloth.no_traffic import SpecsToCheck
 
 
 def validate(values: Values, environment: Mapping[str, str], to_check: SpecsToCheck) -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from sightline_slo.sloth.go import formatting
+from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import SlothError
-from sightline_slo.sloth.specs.decoding import Sigs
+from sightline_slo.sloth.specs.decoder import Sigs
 
 
 class Config(Sigs):
@@ -37,6 +37,6 @@ class Config(Sigs):
         if not self.has(key):
             return 0
         try:
-            return formatting.parse_duration(self.text(key))
-        except formatting.DurationError as error:
+            return formats.parse_duration(self.text(key))
+        except formats.DurationError as error:
             raise SlothError(f"invalid config: {error}") from error

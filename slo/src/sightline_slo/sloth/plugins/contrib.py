@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from sightline_slo.sloth.go import formatting
+from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import INFO_METRIC, WINDOW, Rule, SlothError
 from sightline_slo.sloth.plugins.config import Config
 from sightline_slo.sloth.plugins.validation import validate
@@ -32,8 +32,8 @@ def error_budget_exhausted_alert(config: Any) -> Process:
     def process(request: Request, rules: Rules) -> None:
         slo = request.slo
         matched = {**identity(slo), "sloth_id": f"{slo.service}-{slo.name}", **slo.labels, **chosen}
-        matchers = ", ".join(f"{key}={formatting.quote(matched[key])}" for key in sorted(matched))
-        expr = f"slo:period_error_budget_remaining:ratio{{{matchers}}} <= {formatting.format_float(threshold)}"
+        matchers = ", ".join(f"{key}={formats.quote(matched[key])}" for key in sorted(matched))
+        expr = f"slo:period_error_budget_remaining:ratio{{{matchers}}} <= {formats.format_float(threshold)}"
         rules.alerts.rules.append(Rule("", name, expr, for_ms, labels, dict(annotations)))
 
     return process

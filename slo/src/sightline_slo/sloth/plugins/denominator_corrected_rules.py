@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_slo.sloth import templates
-from sightline_slo.sloth.go import formatting
+from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import WINDOW, Rule, SlothError
 from sightline_slo.sloth.plugins.config import Config
 from sightline_slo.sloth.rules import identity, selector, sli_metric
@@ -38,7 +38,7 @@ def _sli(slo: Slo, events: tuple[str, str], windows: Windows, *, optimized: bool
     errors, total = events
     made = []
     for window_ms in [*windows.all_ms, slo.period_ms]:
-        spelled = formatting.format_ms(window_ms)
+        spelled = formats.format_ms(window_ms)
         if window_ms != slo.period_ms:
             corrected = f"{_CORRECTION}{spelled}{selector(slo)}"
             template = f"(\n{corrected}\n* on()\n{errors}\n)\n/\n({total})\n"
@@ -55,12 +55,12 @@ def _sli(slo: Slo, events: tuple[str, str], windows: Windows, *, optimized: bool
 def _corrections(slo: Slo, total: str, windows: Windows) -> list[Rule]:
     labels = {**identity(slo), **slo.labels}
     parts = templates.parse(total)
-    period = templates.fill(parts, {"window": formatting.format_ms(slo.period_ms)})
+    period = templates.fill(parts, {"window": formats.format_ms(slo.period_ms)})
     return [
         Rule(
-            f"{_CORRECTION}{formatting.format_ms(window_ms)}",
+            f"{_CORRECTION}{formats.format_ms(window_ms)}",
             "",
-            f"({templates.fill(parts, {'window': formatting.format_ms(window_ms)})})/({period})",
+            f"({templates.fill(parts, {'window': formats.format_ms(window_ms)})})/({period})",
             0,
             labels,
         )

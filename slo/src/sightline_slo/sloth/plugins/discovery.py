@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.files import read_bytes
 from sightline_slo.sloth.model import SlothError
-from sightline_slo.sloth.plugins import counterparts
+from sightline_slo.sloth.plugins import go_plugin_ports
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator
@@ -59,10 +59,10 @@ def discover(paths: Iterable[Path], taken: Collection[str]) -> PluginIndex:
             elif file.name.endswith("plugin.go"):
                 _list_go_plugin(file, found)
     for name in found.go:
-        if name in counterparts.SLI:
-            found.sli.setdefault(name, counterparts.SLI[name])
-        elif name in counterparts.SLO:
-            found.slo.setdefault(name, counterparts.SLO[name])
+        if name in go_plugin_ports.SLI:
+            found.sli.setdefault(name, go_plugin_ports.SLI[name])
+        elif name in go_plugin_ports.SLO:
+            found.slo.setdefault(name, go_plugin_ports.SLO[name])
     return found
 
 

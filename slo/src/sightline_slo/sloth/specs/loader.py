@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from sightline_core.spec import field_names
 from sightline_slo.files.kubernetes import SERVER_FIELDS, MetadataSpec
 from sightline_slo.sloth.model import AlertMeta, KubernetesMeta, PluginUse, Slo, SlothCrashError, SlothError, Spec
-from sightline_slo.sloth.specs.composing import Notes, parse_yaml, parse_yaml_with_text
-from sightline_slo.sloth.specs.decoding import Document, Kube, Sigs
+from sightline_slo.sloth.specs.decoder import Document, Kube, Sigs
+from sightline_slo.sloth.specs.yaml_parser import Notes, parse_yaml, parse_yaml_with_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from sightline_slo.sloth.command.settings import Settings
     from sightline_slo.sloth.model import Slo, Spec, Windows
-    from sightline_slo.sloth.quiet import SpecsToCheck
+    from sightline_slo.sloth.no_traffic import SpecsToCheck
 
 
 def read_content(path: str) -> bytes:

@@ -6,10 +6,10 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.files import read_bytes
-from sightline_slo.sloth.go import formatting
+from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import Pair, SlothError, Windows
-from sightline_slo.sloth.specs.composing import parse_yaml_with_text
-from sightline_slo.sloth.specs.decoding import Document
+from sightline_slo.sloth.specs.decoder import Document
+from sightline_slo.sloth.specs.yaml_parser import parse_yaml_with_text
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -49,10 +49,10 @@ def read_catalogue(directory: Path) -> dict[int, Windows]:
     for file in sorted(path for path in directory.rglob("*") if path.suffix in {".yaml", ".yml"} and not path.is_dir()):
         try:
             windows = _read(read_bytes(file).decode())
-        except (SlothError, formatting.DurationError, OSError, UnicodeDecodeError) as error:
+        except (SlothError, formats.DurationError, OSError, UnicodeDecodeError) as error:
             raise SlothError(f'could not load "{file.relative_to(directory)}" alert windows: {error}') from error
         if found.setdefault(windows.period_ms, windows) != windows:
-            raise SlothError(f'"{formatting.format_ms(windows.period_ms)}" slo period is already loaded')
+            raise SlothError(f'"{formats.format_ms(windows.period_ms)}" slo period is already loaded')
     return found
 
 
@@ -63,7 +63,7 @@ def _read(text: str) -> Windows:
     if document.text("apiVersion") != API_VERSION or document.text("kind") != KIND:
         raise SlothError("invalid spec version")
     spec = document.inner("spec")
-    period_ms = formatting.parse_duration(spec.text("sloPeriod")) if spec.has("sloPeriod") else 0
+    period_ms = formats.parse_duration(spec.text("sloPeriod")) if spec.has("sloPeriod") else 0
     pairs = tuple(_pair(spec.inner(severity).inner(speed), f"{severity} {speed}") for severity, speed in _PARTS)
     if period_ms == 0:
         raise SlothError("invalid alerting window: slo period is required")
@@ -73,8 +73,8 @@ def _read(text: str) -> Windows:
 def _pair(window: Document, where: str) -> tuple[float, int, int]:
     values: dict[str, Any] = {
         "error budget": window.number("errorBudgetPercent"),
-        "short window": formatting.parse_duration(window.text("shortWindow")) if window.has("shortWindow") else 0,
-        "long window": formatting.parse_duration(window.text("longWindow")) if window.has("longWindow") else 0,
+        "short window": formats.parse_duration(window.text("shortWindow")) if window.has("shortWindow") else 0,
+        "long window": formats.parse_duration(window.text("longWindow")) if window.has("longWindow") else 0,
     }
     for name, value in values.items():
         if value == 0:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.spec import read_spec
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_slo.model import Guard, Places, Slo, Spec, Suppression
 from sightline_slo.specs import codes
 from sightline_slo.specs.common import locate_labels, read_tests
@@ -17,8 +17,8 @@ from sightline_slo.specs.variables import fill
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Located
     from sightline_core.spec import Spec as Written
+    from sightline_core.yaml_document import Located
     from sightline_slo.model import Window
     from sightline_slo.specs import Context
     from sightline_slo.specs.native.spec import SloSpec

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_slo.specs import codes
 from sightline_slo.telemetry.metrics import METRICS, PROCESS_TAGS
-from sightline_slo.telemetry.selection import Selection, events
+from sightline_slo.telemetry.queries import Selection, events
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.spec import read_spec
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_slo.specs import Context, codes
 from sightline_slo.specs.native.spec import CODES
 from sightline_slo.specs.openslo.spec import API, KINDS

@@ -16,8 +16,8 @@ from sightline_slo.specs.openslo.spec import API, KINDS
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Located
     from sightline_core.spec import Spec as Written
+    from sightline_core.yaml_document import Located
     from sightline_slo.specs import Context
     from sightline_slo.specs.openslo.spec import ObjectiveSpec, SloObject, SloSpec
 

@@ -13,8 +13,8 @@ from sightline_slo.specs.sloth.common import SlothName, choose_windows
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Located
     from sightline_core.spec import Spec as Written
+    from sightline_core.yaml_document import Located
     from sightline_slo.specs import Context
 
 VERSION = "openslo/v1alpha/SLO"

@@ -12,7 +12,7 @@ from sightline_slo.specs.sloth.common import HeadSpec, read_slos
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
     from sightline_slo.specs import Context
 
 VERSION = "sloth.slok.dev/v1/PrometheusServiceLevel"

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.spec import read_spec
 from sightline_slo.model import Spec
-from sightline_slo.sloth.go.formatting import as_text
+from sightline_slo.sloth.go.formats import as_text
 from sightline_slo.specs.native.spec import CODES
 from sightline_slo.specs.sloth.common import HeadSpec, read_slos
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
-    from sightline_core.located import Located, Path
+    from sightline_core.yaml_document import Located, Path
     from sightline_slo.specs import Context
 
 VERSION = "prometheus/v1"

@@ -11,8 +11,8 @@ from locust.runners import STATE_MISSING, MasterRunner
 
 from sightline_synthetics.load.baseline import read_baseline
 from sightline_synthetics.load.in_locust import FINISH, SHARE, START
-from sightline_synthetics.load.launch import describe_target
-from sightline_synthetics.load.tally import Tally
+from sightline_synthetics.load.launcher import describe_target
+from sightline_synthetics.load.measurements import Tally
 from sightline_synthetics.load.verdict import Run, Worker, find_clear_failure
 
 if TYPE_CHECKING:

@@ -20,11 +20,11 @@ from locust.exception import StopUser
 from locust.runners import STATE_RUNNING
 
 from sightline_synthetics.load.in_locust import REPORT
-from sightline_synthetics.load.pacing import Pacer
+from sightline_synthetics.load.measurements import ON_TIME_S, Tally
+from sightline_synthetics.load.pacer import Pacer
 from sightline_synthetics.load.settings import LoadSettings
-from sightline_synthetics.load.tally import ON_TIME_S, Tally
 from sightline_synthetics.load.traceparent import Marks
-from sightline_telemetry import traffic
+from sightline_telemetry import traffic_tokens
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, MutableMapping
@@ -205,7 +205,7 @@ class Generator:
         kind, key = self.settings.traffic, os.environ.get("SIGHTLINE_TRAFFIC_KEY")
         if kind != "customer" and key and time.time() > self._marked_at + _TOKEN_LIFE_S / 2:
             self._marked_at = time.time()
-            token = traffic.create_token(
+            token = traffic_tokens.create_token(
                 "load" if kind == "load" else "synthetic", key, int(time.time()) + _TOKEN_LIFE_S
             )
             self._marks = replace(self._marks, token=token)

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 from locust import FastHttpUser, HttpUser, User
 
-from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
+from sightline_core.quantities import count_of
+from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator

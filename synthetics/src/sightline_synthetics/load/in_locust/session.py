@@ -17,10 +17,10 @@ from sightline_core.errors import SightlineError
 from sightline_synthetics.load.channel import Channel
 from sightline_synthetics.load.in_locust import FINISH, REPORT, SHARE, START, hooks, scenarios
 from sightline_synthetics.load.in_locust.controller import Controller, list_workers
-from sightline_synthetics.load.in_locust.ending import Ending
 from sightline_synthetics.load.in_locust.generator import WARM_UP_S, Generator
-from sightline_synthetics.load.launch import require_traffic_key
-from sightline_synthetics.load.pacing import LATE_S
+from sightline_synthetics.load.in_locust.shutdown import Ending
+from sightline_synthetics.load.launcher import require_traffic_key
+from sightline_synthetics.load.pacer import LATE_S
 from sightline_synthetics.load.report_files import require_folder
 from sightline_synthetics.load.settings import LoadSettings
 from sightline_synthetics.load.slos import Objectives, read_objectives

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.development.github import Repository
-from sightline_compliance.collecting.development.problems import shorten
+from sightline_compliance.collectors.development.github import Repository
+from sightline_compliance.collectors.development.problems import shorten
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
-from sightline_signing.unverified import pick, pick_list, pick_text
+from sightline_core.quantities import count_of
+from sightline_signing.unverified_json import pick, pick_list, pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,19 +7,19 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collecting.development.freshness import check_time
-from sightline_compliance.collecting.development.github import Repository
-from sightline_compliance.collecting.development.inputs import (
+from sightline_compliance.collectors.development.freshness import check_time
+from sightline_compliance.collectors.development.github import Repository
+from sightline_compliance.collectors.development.inputs import (
     count_days,
     parse_time,
 )
-from sightline_compliance.collecting.development.problems import shorten
+from sightline_compliance.collectors.development.problems import shorten
 from sightline_compliance.project.model import require
 from sightline_compliance.project.values import DAY
-from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
-from sightline_signing.unverified import pick, pick_text
+from sightline_core.quantities import count_of
+from sightline_signing.unverified_json import pick, pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence

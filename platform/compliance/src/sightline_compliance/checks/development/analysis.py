@@ -6,14 +6,14 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.development.freshness import check_report, describe_time, describe_version
-from sightline_compliance.collecting.development.inputs import (
+from sightline_compliance.collectors.development.freshness import check_report, describe_time, describe_version
+from sightline_compliance.collectors.development.inputs import (
     expand,
 )
-from sightline_compliance.collecting.development.problems import Problem, conclude
-from sightline_compliance.collecting.development.sarif import SEVERITIES, read_sarif
+from sightline_compliance.collectors.development.problems import Problem, conclude
+from sightline_compliance.collectors.development.sarif import SEVERITIES, read_sarif
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

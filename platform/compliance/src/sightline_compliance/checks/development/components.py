@@ -8,29 +8,29 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.development.inputs import (
+from sightline_compliance.collectors.development.inputs import (
     expand,
     read_content,
 )
-from sightline_compliance.collecting.development.locks import is_lock, read_packages
-from sightline_compliance.collecting.development.problems import Problem, conclude
+from sightline_compliance.collectors.development.locks import is_lock, read_packages
+from sightline_compliance.collectors.development.problems import Problem, conclude
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
-from sightline_signing.unverified import pick_list, pick_text
+from sightline_core.quantities import count_of
+from sightline_signing.unverified_json import pick_list, pick_text
 
 if TYPE_CHECKING:
     from license_expression import Licensing
 
     from sightline_compliance.project.model import Project
-    from sightline_signing.sbom.reading import Component, Sbom
+    from sightline_signing.sbom.reader import Component, Sbom
 
 _NO_PACKAGES = frozenset({"file", "operating-system", "FILE", "OPERATING-SYSTEM"})
 
 
 def _read_sboms(project: Project) -> dict[str, list[Component]]:
     patterns = require(project.development.dependencies.sboms, "development.dependencies.sboms")
-    from sightline_signing.sbom.reading import read_sbom
+    from sightline_signing.sbom.reader import read_sbom
 
     found = {}
     for name in expand(project, patterns):

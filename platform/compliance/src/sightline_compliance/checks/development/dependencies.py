@@ -6,26 +6,26 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collecting.development.dependencies import find_locked
-from sightline_compliance.collecting.development.indexes import fetch_releases, parse_version
-from sightline_compliance.collecting.development.inputs import (
+from sightline_compliance.collectors.development.dependencies import find_locked
+from sightline_compliance.collectors.development.inputs import (
     count_days,
     read_text,
 )
-from sightline_compliance.collecting.development.problems import Problem, conclude, find_acceptance, match, shorten
-from sightline_compliance.collecting.development.source import find_source
+from sightline_compliance.collectors.development.package_indexes import fetch_releases, parse_version
+from sightline_compliance.collectors.development.problems import Problem, conclude, find_acceptance, match, shorten
+from sightline_compliance.collectors.development.source import find_source
 from sightline_compliance.project.model import require
 from sightline_compliance.project.values import DAY
-from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from packaging.version import Version
 
-    from sightline_compliance.collecting.development.indexes import Release
-    from sightline_compliance.collecting.development.packages import Package
+    from sightline_compliance.collectors.development.package_indexes import Release
+    from sightline_compliance.collectors.development.packages import Package
     from sightline_compliance.project.model import Project
 
 _DOCKERFILE = re.compile(r"(.*[/.])?(Dockerfile|Containerfile)([._-][^/]+)?|.*\.dockerfile")

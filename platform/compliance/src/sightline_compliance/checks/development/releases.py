@@ -7,15 +7,15 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.development.artifacts import list_errors, list_files, read_policy, verify_artifacts
-from sightline_compliance.collecting.development.inputs import (
+from sightline_compliance.collectors.development.artifacts import list_errors, list_files, read_policy, verify_artifacts
+from sightline_compliance.collectors.development.inputs import (
     expand,
 )
-from sightline_compliance.collecting.development.problems import shorten
+from sightline_compliance.collectors.development.problems import shorten
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 from sightline_signing.predicates import NAMES, SIGNATURE
-from sightline_signing.unverified import pick_list
+from sightline_signing.unverified_json import pick_list
 
 if TYPE_CHECKING:
     from sightline_compliance.project.model import Project
@@ -113,7 +113,7 @@ def check_archive(project: Project) -> Result:
     folders = expand(project, require(settings.archive, "development.releases.archive"), folders=True)
     policy = project.once(read_policy)
 
-    from sightline_signing.release.verifying import Wanted, verify_release
+    from sightline_signing.release.verification import Wanted, verify_release
 
     rules = tuple(
         replace(

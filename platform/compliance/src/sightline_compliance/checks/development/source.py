@@ -6,15 +6,15 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
-from sightline_compliance.collecting.development.credentials import find_secrets
-from sightline_compliance.collecting.development.inputs import (
+from sightline_compliance.collectors.development.credentials import find_secrets
+from sightline_compliance.collectors.development.inputs import (
     decode,
     read_text,
 )
-from sightline_compliance.collecting.development.problems import Problem, conclude
-from sightline_compliance.collecting.development.source import find_source
-from sightline_core.counts import count_of
+from sightline_compliance.collectors.development.problems import Problem, conclude
+from sightline_compliance.collectors.development.source import find_source
 from sightline_core.files import LARGEST
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from sightline_compliance.project.model import Project

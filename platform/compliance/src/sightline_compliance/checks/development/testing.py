@@ -6,15 +6,15 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Check, Result, check
-from sightline_compliance.collecting.development.coverage import read_coverage
-from sightline_compliance.collecting.development.freshness import check_report, describe_time, describe_version
-from sightline_compliance.collecting.development.inputs import (
+from sightline_compliance.collectors.development.coverage import read_coverage
+from sightline_compliance.collectors.development.freshness import check_report, describe_time, describe_version
+from sightline_compliance.collectors.development.inputs import (
     expand,
 )
-from sightline_compliance.collecting.development.junit import read_reports
-from sightline_compliance.collecting.development.problems import match, shorten
+from sightline_compliance.collectors.development.junit import read_reports
+from sightline_compliance.collectors.development.problems import match, shorten
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -6,20 +6,20 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.development.freshness import check_time, describe_time
-from sightline_compliance.collecting.development.inputs import (
+from sightline_compliance.collectors.development.freshness import check_time, describe_time
+from sightline_compliance.collectors.development.inputs import (
     count_days,
 )
-from sightline_compliance.collecting.development.problems import Problem, conclude, shorten
-from sightline_compliance.collecting.development.sarif import SEVERITIES
-from sightline_compliance.collecting.development.scans import read_scans
+from sightline_compliance.collectors.development.problems import Problem, conclude, shorten
+from sightline_compliance.collectors.development.sarif import SEVERITIES
+from sightline_compliance.collectors.development.scans import read_scans
 from sightline_compliance.project.values import DAY
-from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from sightline_compliance.collecting.development.scans import Match
+    from sightline_compliance.collectors.development.scans import Match
     from sightline_compliance.project.model import Project
 
 

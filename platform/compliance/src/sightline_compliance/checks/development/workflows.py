@@ -6,15 +6,15 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.development.problems import Problem, conclude
-from sightline_compliance.collecting.development.workflows import read_workflows
-from sightline_core.counts import count_of
-from sightline_signing.unverified import pick, pick_text
+from sightline_compliance.collectors.development.problems import Problem, conclude
+from sightline_compliance.collectors.development.workflows import read_workflows
+from sightline_core.quantities import count_of
+from sightline_signing.unverified_json import pick, pick_text
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from sightline_compliance.collecting.development.workflows import Workflow
+    from sightline_compliance.collectors.development.workflows import Workflow
     from sightline_compliance.project.model import Project
 
 _PINNED = re.compile(r"[^@]+@(?:[0-9a-f]{40}|sha256:[0-9a-f]{64})")

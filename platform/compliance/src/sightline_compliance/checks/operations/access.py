@@ -5,18 +5,18 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.operations.access import list_entries, list_grants, read_declaration, read_review
-from sightline_compliance.collecting.operations.clusters import list_clusters, list_eks_clusters, list_environments
-from sightline_compliance.collecting.operations.subjects import report_subject
+from sightline_compliance.collectors.operations.access import list_entries, list_grants, read_declaration, read_review
+from sightline_compliance.collectors.operations.clusters import list_clusters, list_eks_clusters, list_environments
+from sightline_compliance.collectors.operations.finding_routes import report_subject
 from sightline_compliance.project.values import DAY
-from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_compliance.project.model import Project
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
     from sightline_kube.manifests import Bundle
 
 _EVERYBODY = frozenset({"system:authenticated", "system:unauthenticated", "system:anonymous"})

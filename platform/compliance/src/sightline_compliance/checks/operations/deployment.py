@@ -6,20 +6,20 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.development.credentials import find_secrets
-from sightline_compliance.collecting.operations.access import read_declaration
-from sightline_compliance.collecting.operations.clusters import list_clusters, list_eks_clusters, list_environments
-from sightline_compliance.collecting.operations.datadog import connect, find_settings
-from sightline_compliance.collecting.operations.services import list_critical
-from sightline_compliance.collecting.operations.subjects import report_subject
+from sightline_compliance.collectors.development.credentials import find_secrets
+from sightline_compliance.collectors.operations.access import read_declaration
+from sightline_compliance.collectors.operations.clusters import list_clusters, list_eks_clusters, list_environments
+from sightline_compliance.collectors.operations.datadog import connect, find_settings
+from sightline_compliance.collectors.operations.finding_routes import report_subject
+from sightline_compliance.collectors.operations.services import list_critical
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_compliance.project.model import Project
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
     from sightline_kube.manifests import Bundle
 
 _SECRET_NAME = re.compile(
@@ -153,7 +153,7 @@ def _list_production(project: Project) -> list[Rendered]:
 
 def _find_literals(bundle: Bundle) -> Iterator[str]:
     from sightline_kube.pods import templates
-    from sightline_kube.shapes import items, mapping
+    from sightline_kube.typed_values import items, mapping
 
     for pod in templates(bundle):
         for container in pod.containers():

@@ -9,13 +9,13 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.operations.datadog import find_settings, query_metric
+from sightline_compliance.collectors.operations.datadog import find_settings, query_metric
 from sightline_compliance.project.model import require
 from sightline_compliance.project.values import DAY
-from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from sightline_compliance.project.model import Project
@@ -94,7 +94,7 @@ def check_detector(project: Project) -> Result:
     settings, window = find_settings(project), project.operations.limits.silence
     require(settings.detector, "operations.datadog.detector")
 
-    from sightline_secops.running import health
+    from sightline_secops.runtime import health
 
     scope, lately = f"{{env:{settings.env}}}", f"in the last {format_duration(window)}"
     shadow = query_metric(project, f"max:{health.SHADOW}{scope}", window)

@@ -7,16 +7,16 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.operations.datadog import connect, find_settings, list_monitors
-from sightline_compliance.collecting.operations.files import read_files
-from sightline_compliance.collecting.operations.findings import describe
-from sightline_compliance.collecting.operations.muting import is_muted_for_good, list_mutes
+from sightline_compliance.collectors.operations.datadog import connect, find_settings, list_monitors
+from sightline_compliance.collectors.operations.downtimes import is_muted_for_good, list_mutes
+from sightline_compliance.collectors.operations.files import read_files
+from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.project.model import require
 from sightline_compliance.project.values import parse_time
-from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_time
+from sightline_core.quantities import count_of
 from sightline_core.spec import ParseError
 
 if TYPE_CHECKING:
@@ -45,14 +45,14 @@ def check_deployed(project: Project) -> Result:
     projects = require(find_settings(project).documents, "operations.datadog.documents")
 
     from sightline_core.plan.changes import Action
-    from sightline_datadog import directory
+    from sightline_datadog import document_files
     from sightline_datadog.sync.plan import plan
     from sightline_datadog.sync.remote import read_remote
 
     states = {Action.CREATE: "is missing", Action.DELETE: "has no document"}
     problems, counts = [], {}
     for name, paths in projects.items():
-        documents, findings, sources = directory.read([project.root / path for path in paths])
+        documents, findings, sources = document_files.read([project.root / path for path in paths])
         for file, text in sources.items():
             project.record(project.shorten(file), text.encode())
         if errors := [each for each in findings if each.is_error]:

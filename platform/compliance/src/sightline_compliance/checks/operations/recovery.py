@@ -5,13 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.operations.statements import load_keys, read_envelopes
-from sightline_compliance.collecting.operations.vault import list_specs
+from sightline_compliance.collectors.operations.snapshot_reports import load_keys, read_envelopes
+from sightline_compliance.collectors.operations.vault import list_specs
 from sightline_compliance.project.model import require
 from sightline_compliance.project.values import parse_time
-from sightline_core.counts import count_of
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_time
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -35,7 +35,7 @@ def check_snapshots(project: Project) -> Result:
     paths = require(project.operations.vault.snapshots, "operations.vault.snapshots")
 
     from sightline_vault.snapshots import manifest
-    from sightline_vault.snapshots.faults import SnapshotError
+    from sightline_vault.snapshots.errors import SnapshotError
 
     keys, problems, valid = load_keys(project), [], []
     for where, content in read_envelopes(project, paths):
@@ -66,7 +66,7 @@ def check_drills(project: Project) -> Result:
     paths = require(project.operations.vault.drills, "operations.vault.drills")
 
     from sightline_signing import dsse, intoto
-    from sightline_vault.snapshots.reporting import PREDICATE
+    from sightline_vault.snapshots.reports import PREDICATE
 
     keys, problems = load_keys(project), []
     reports: list[tuple[datetime, str, Mapping[str, Any]]] = []

@@ -6,15 +6,15 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.operations.datadog import connect, is_in_scope
-from sightline_compliance.collecting.operations.services import compile_slos, list_critical, read_slo_specs
+from sightline_compliance.collectors.operations.datadog import connect, is_in_scope
+from sightline_compliance.collectors.operations.services import compile_slos, list_critical, read_slo_specs
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from datetime import date
 
-    from sightline_compliance.collecting.operations.files import Texts
+    from sightline_compliance.collectors.operations.files import Texts
     from sightline_compliance.project.model import Project
 
 
@@ -74,7 +74,7 @@ def _run_scenarios(texts: Texts, today: date) -> Result:
     slos = compile_slos(texts, today)
 
     from sightline_slo.evaluate.alert import burn_rate_alerts
-    from sightline_slo.testing.running import run
+    from sightline_slo.testing.runner import run
 
     alerting = [(slo, backend) for slo in slos for backend in slo.sli if burn_rate_alerts(slo, backend)]
     outcomes = [outcome for slo, backend in alerting for outcome in run(slo, slo.tests, backend)]

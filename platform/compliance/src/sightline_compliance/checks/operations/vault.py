@@ -6,11 +6,11 @@ import json
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.operations.findings import describe
-from sightline_compliance.collecting.operations.vault import list_specs, report_subject
+from sightline_compliance.collectors.operations.findings import describe
+from sightline_compliance.collectors.operations.vault import list_specs, report_subject
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
     from sightline_compliance.project.model import Project
@@ -175,7 +175,7 @@ def check_drift(project: Project) -> Result:
 
     from sightline_core.plan.changes import Action
     from sightline_vault.configuration.grants import NOT_CHECKED
-    from sightline_vault.configuration.request import PlanRequest
+    from sightline_vault.configuration.plan_request import PlanRequest
     from sightline_vault.model import read_spec
 
     spec, findings = read_spec(text, vault.spec)

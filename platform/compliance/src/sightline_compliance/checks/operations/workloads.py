@@ -5,19 +5,19 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collecting.operations.access import read_declaration
-from sightline_compliance.collecting.operations.clusters import list_clusters, list_eks_clusters, list_environments
-from sightline_compliance.collecting.operations.findings import describe
-from sightline_compliance.collecting.operations.subjects import OTHERS, report_subject
+from sightline_compliance.collectors.operations.access import read_declaration
+from sightline_compliance.collectors.operations.clusters import list_clusters, list_eks_clusters, list_environments
+from sightline_compliance.collectors.operations.finding_routes import OTHERS, report_subject
+from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.project.model import require
-from sightline_core.counts import count_of
 from sightline_core.errors import SightlineError
+from sightline_core.quantities import count_of
 from sightline_core.spec import Codes, read_spec_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_compliance.collecting.operations.clusters import JudgedCluster
+    from sightline_compliance.collectors.operations.clusters import JudgedCluster
     from sightline_compliance.project.model import Project
     from sightline_compliance.project.operations import Service
     from sightline_eks.model.versions import Versions

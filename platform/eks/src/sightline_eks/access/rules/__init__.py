@@ -11,13 +11,13 @@ from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
 from sightline_core.rules import rules_in
 from sightline_core.spec import Codes, read_spec
 from sightline_eks.access.declaration import DECLARATION, VERSION, Declaration
-from sightline_eks.access.rules.rendered import NO_DECLARATION, Rendered
+from sightline_eks.access.rules.rule_input import NO_DECLARATION, Rendered
 from sightline_eks.access.waivers import check_expired, check_unused
 
 if TYPE_CHECKING:
     import datetime as dt
 
-    from sightline_core.located import Located
+    from sightline_core.yaml_document import Located
     from sightline_kube.manifests import Bundle
 
 __all__ = ["DECLARATION", "check_access"]
@@ -49,4 +49,4 @@ def check_access(
     return list(dict.fromkeys(findings))
 
 
-_RULES = (*rules_in(f"{__name__}.template"), *rules_in(f"{__name__}.bindings"), *rules_in(f"{__name__}.rights"))
+_RULES = (*rules_in(f"{__name__}.template"), *rules_in(f"{__name__}.bindings"), *rules_in(f"{__name__}.permissions"))

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.access.entries import POLICY_ARN
-from sightline_kube.shapes import dig, items, mapping
+from sightline_kube.typed_values import dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_core.located import Located, Path
+    from sightline_core.yaml_document import Located, Path
     from sightline_eks.access.entries import Entry
-    from sightline_eks.access.rules.rendered import Rendered
+    from sightline_eks.access.rules.rule_input import Rendered
 
 _ENTRY = "AWS::EKS::AccessEntry"
 _FIX = "change `access.grants` in the spec, and render again"

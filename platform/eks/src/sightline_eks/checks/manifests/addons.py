@@ -6,7 +6,18 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, allow_unset, between, expect, one_of, require
+from sightline_eks.checks.expectations import (
+    EMPTY,
+    NOT_OFF,
+    OFF,
+    SET,
+    Want,
+    allow_unset,
+    between,
+    expect,
+    one_of,
+    require,
+)
 from sightline_eks.infrastructure.names import DISCOVERY
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import STORAGE_CLASS
@@ -14,8 +25,8 @@ from sightline_eks.model.component import STORAGE_CLASS
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
 
 _WEEK_HOURS, _QUARTER_HOURS = 7 * 24, 90 * 24
 

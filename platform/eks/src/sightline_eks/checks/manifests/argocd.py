@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, expect, flag, one_of, require
+from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, expect, flag, one_of, require
 from sightline_eks.checks.manifests.workloads import find_pod
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import AGENT, ARGOCD, NAMESPACE, PRINCIPAL, REDIS, RESOURCE_PROXY
@@ -15,9 +15,9 @@ from sightline_kube.pods import templates
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.summary import Summary
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.summary import Summary
 
 _NEVER = ("pprof-port", "kubeconfig", "namespace-create-enable", "enable-self-cluster-registration", "create-namespace")
 

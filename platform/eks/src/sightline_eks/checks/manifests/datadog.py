@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_datadog.sites import SITES
-from sightline_eks.checks.expecting import (
+from sightline_eks.checks.expectations import (
     EMPTY,
     NOT_OFF,
     OFF,
@@ -21,12 +21,12 @@ from sightline_eks.checks.expecting import (
 from sightline_eks.checks.manifests.settings import list_options
 from sightline_eks.checks.manifests.vault import find_vault
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.injection import KV_MOUNT
+from sightline_eks.model.secret_injection import KV_MOUNT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
 
 _ON = ("apm", "apm.unixDomainSocketConfig", "logCollection", "clusterChecks", "kubeStateMetricsCore")
 

@@ -6,21 +6,21 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, SET, Want, expect, flag, one_of, require
+from sightline_eks.checks.expectations import EMPTY, SET, Want, expect, flag, one_of, require
 from sightline_eks.checks.templates.security_groups import list_group_rules
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.peers import HUB_PORTS
-from sightline_kube.flows.declared import Declared, DeclaredPeer
+from sightline_kube.flows.declarations import Declared, DeclaredPeer
+from sightline_kube.flows.endpoints import read_world
 from sightline_kube.flows.ports import Ports
-from sightline_kube.flows.reach import Graph
-from sightline_kube.flows.world import read_world
+from sightline_kube.flows.reachability import Graph
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.summary import Summary
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.summary import Summary
 
 _NLB, _ALB = "service.beta.kubernetes.io/aws-load-balancer-", "alb.ingress.kubernetes.io/"
 _CONTROL_PLANE = "control-plane"

@@ -7,10 +7,10 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, expect, flag, one_of, require
-from sightline_eks.checks.reading.node import Node
+from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, SET, Want, expect, flag, one_of, require
+from sightline_eks.checks.readers.node import Node
 from sightline_eks.gitops.projects import APPLICATION_KINDS
-from sightline_eks.gitops.root import SOURCES_PATCH
+from sightline_eks.gitops.root_application import SOURCES_PATCH
 from sightline_eks.gitops.sources import DESCRIPTION, PLATFORM
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
@@ -18,8 +18,8 @@ from sightline_eks.model.argocd import IN_CLUSTER, NAMESPACE, PROJECTS, ROOT
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.summary import Part, Summary
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.summary import Part, Summary
 
 _LISTS = ("sourceRepos", "destinations", "clusterResourceWhitelist", "namespaceResourceWhitelist")
 _FILLED_AT_RUN_TIME = re.compile(r'[\w.\[\]?]*\.caBundle|select\(\.type == "kubernetes\.io/tls"\) \| \.data')

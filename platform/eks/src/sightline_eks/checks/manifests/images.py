@@ -6,19 +6,19 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.counts import count_of
 from sightline_core.diagnostics import Severity
+from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
 from sightline_eks.checks.codes import report
-from sightline_eks.checks.expecting import flag
-from sightline_eks.checks.reading.summary import UNRESOLVED
+from sightline_eks.checks.expectations import flag
+from sightline_eks.checks.readers.summary import UNRESOLVED
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
 
 NO_DIGEST = Code(
     "EKS210",

@@ -5,16 +5,16 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, flag, require
-from sightline_eks.checks.reading.node import Node
-from sightline_eks.checks.reading.summary import name_object
+from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, flag, require
+from sightline_eks.checks.readers.node import Node
+from sightline_eks.checks.readers.summary import name_object
 from sightline_eks.components.kyverno.values import NAME, select_namespaces
 from sightline_eks.render.summary import hash_policy
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
 
 _EXCEPTIONS = "excludeGroups excludeUsernames excludeRoles excludeClusterRoles matchConditions resourceFilters"
 _FILTERS = "resourceFiltersInclude resourceFiltersIncludeNamespaces webhooks.objectSelector"

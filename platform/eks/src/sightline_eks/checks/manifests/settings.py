@@ -6,13 +6,13 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import flag
+from sightline_eks.checks.expectations import flag
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
 
 _PRIVILEGES = {
     *("privileged", "allowPrivilegeEscalation", "hostNetwork", "hostPID", "hostIPC", "hostPath", "hostPort"),

@@ -6,19 +6,19 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, OFF, SET, between, expect, flag, one_of, require, unless_unset
+from sightline_eks.checks.expectations import EMPTY, OFF, SET, between, expect, flag, one_of, require, unless_unset
 from sightline_eks.checks.manifests.workloads import find_pod
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.injection import ANNOTATION_PREFIX, KV_MOUNT, VAULT
 from sightline_eks.model.peers import HUB_PORTS
+from sightline_eks.model.secret_injection import ANNOTATION_PREFIX, KV_MOUNT, VAULT
 from sightline_kube.pods import templates
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.summary import Summary
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.summary import Summary
 
 _HARMLESS = re.compile(
     r"agent-inject|agent-init-first|agent-pre-populate-only|agent-service-account-token-volume-name|auth-path|role"

@@ -5,16 +5,16 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, NOT_OFF, SET, between, expect, flag, require, unless_unset
-from sightline_eks.checks.reading.node import Node
+from sightline_eks.checks.expectations import EMPTY, NOT_OFF, SET, between, expect, flag, require, unless_unset
+from sightline_eks.checks.readers.node import Node
 from sightline_eks.model.component import SYSTEM_NODES, SYSTEM_TOLERATION
+from sightline_kube.label_selectors import matches
 from sightline_kube.pods import templates
-from sightline_kube.selecting import matches
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.rendered import Rendered
+    from sightline_eks.checks.readers.environment import Rendered
     from sightline_kube.pods import PodTemplate
 
 _REPLICAS = {

@@ -8,16 +8,16 @@ from typing import TYPE_CHECKING
 import yaml
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, NOT_OFF, OFF, SET, Want, between, expect, flag, one_of, require
-from sightline_eks.checks.reading.node import Node
+from sightline_eks.checks.expectations import EMPTY, NOT_OFF, OFF, SET, Want, between, expect, flag, one_of, require
+from sightline_eks.checks.readers.node import Node
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.addresses import SERVICE_CIDR
+from sightline_eks.model.subnets import SERVICE_CIDR
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.template import Template
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.template import Template
 
 _SKEW = 3
 """The number of minor versions that a kubelet may be behind the API server."""

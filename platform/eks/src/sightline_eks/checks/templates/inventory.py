@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import flag
-from sightline_eks.checks.reading.template import is_function
+from sightline_eks.checks.expectations import flag
+from sightline_eks.checks.readers.template import is_function
 from sightline_eks.checks.templates.cluster import ADDONS
 from sightline_eks.infrastructure.regions import WITHOUT_BUDGETS
 from sightline_eks.model import fixed_settings
@@ -15,8 +15,8 @@ from sightline_eks.model.component import SYSTEM_NODES
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.template import Template
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.template import Template
 
 RENDER = "run `sightline eks render`"
 _TYPES = {

@@ -8,9 +8,20 @@ from importlib.util import find_spec
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, OFF, SET, Want, between, expect, flag, one_of, require, unless_unset
-from sightline_eks.checks.reading.template import refers_to
-from sightline_eks.infrastructure.instances import find_ami_type
+from sightline_eks.checks.expectations import (
+    EMPTY,
+    OFF,
+    SET,
+    Want,
+    between,
+    expect,
+    flag,
+    one_of,
+    require,
+    unless_unset,
+)
+from sightline_eks.checks.readers.template import refers_to
+from sightline_eks.infrastructure.instance_types import find_ami_type
 from sightline_eks.infrastructure.names import DISCOVERY
 from sightline_eks.model import fixed_settings
 from sightline_eks.model.component import SYSTEM_NODES
@@ -18,9 +29,9 @@ from sightline_eks.model.component import SYSTEM_NODES
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.template import Template
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.template import Template
 
 _ZONES = 3
 

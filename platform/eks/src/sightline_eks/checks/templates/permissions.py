@@ -6,17 +6,17 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import flag
-from sightline_eks.checks.reading.template import refers_to
+from sightline_eks.checks.expectations import flag
+from sightline_eks.checks.readers.template import refers_to
 from sightline_eks.checks.templates.statements import has_wildcard, list_grants, list_permissions, read_bindings
 from sightline_eks.model import fixed_settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.template import Template
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.template import Template
 
 # https://docs.aws.amazon.com/service-authorization/latest/reference/reference.html lists the resources of each action.
 _WITHOUT_RESOURCE = re.compile(

@@ -6,18 +6,18 @@ from ipaddress import IPv4Network, collapse_addresses
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, Want, expect, flag, one_of, require
-from sightline_eks.checks.reading.template import refers_to
-from sightline_eks.model.addresses import plan_addresses
+from sightline_eks.checks.expectations import EMPTY, Want, expect, flag, one_of, require
+from sightline_eks.checks.readers.template import refers_to
 from sightline_eks.model.peers import HUB_PORTS
+from sightline_eks.model.subnets import plan_addresses
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.summary import Summary
-    from sightline_eks.checks.reading.template import Template
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.summary import Summary
+    from sightline_eks.checks.readers.template import Template
 
 _ANYWHERE = "0.0.0.0/0"
 _PEERING = "VpcPeeringConnectionId"

@@ -7,16 +7,16 @@ from ipaddress import ip_network
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import EMPTY, expect, flag
-from sightline_eks.checks.reading.template import refers_to
+from sightline_eks.checks.expectations import EMPTY, expect, flag
+from sightline_eks.checks.readers.template import refers_to
 from sightline_eks.infrastructure.names import DISCOVERY
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.template import Template
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.template import Template
 
 _PEERS = ("CidrIp", "CidrIpv6", "SourceSecurityGroupId", "DestinationSecurityGroupId")
 _PROTOCOLS = {"6": "tcp", "17": "udp", "all": "-1"}

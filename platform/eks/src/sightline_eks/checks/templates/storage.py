@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_aws.simulation import Request, Verdict, verdict
 from sightline_core.rules import Finding, rule
-from sightline_eks.checks.expecting import (
+from sightline_eks.checks.expectations import (
     EMPTY,
     NOT_OFF,
     SET,
@@ -24,9 +24,9 @@ from sightline_eks.model import fixed_settings
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_eks.checks.reading.node import Node
-    from sightline_eks.checks.reading.rendered import Rendered
-    from sightline_eks.checks.reading.template import Template
+    from sightline_eks.checks.readers.environment import Rendered
+    from sightline_eks.checks.readers.node import Node
+    from sightline_eks.checks.readers.template import Template
 
 _PUBLIC_ACCESS = ("BlockPublicAcls", "BlockPublicPolicy", "IgnorePublicAcls", "RestrictPublicBuckets")
 _OUTSIDER = "arn:aws:iam::000000000000:role/outsider"

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_datadog.directory import file_name, to_json
+from sightline_datadog.document_files import file_name, to_json
 from sightline_eks.components.datadog import checks, credentials, pods
-from sightline_eks.components.datadog.admission import render_admission
 from sightline_eks.components.datadog.agent import AGENT_IMAGE, CLUSTER_AGENT_IMAGE, build_agent
 from sightline_eks.components.datadog.charts import NAMESPACE, build_driver, build_operator
 from sightline_eks.components.datadog.monitors import list_monitors
-from sightline_eks.components.datadog.slos import list_slos
+from sightline_eks.components.datadog.slos import list_slos, render_admission
 from sightline_eks.model.component import Component, Webhook
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_eks.components.datadog.pods import AGENTS
 from sightline_eks.components.kyverno import values as kyverno
 from sightline_eks.model import argocd
@@ -131,7 +131,7 @@ def list_flows(env: Environment) -> Iterator[Flow]:
 
 def render_node_checks(env: Environment) -> dict[str, str]:
     """Return the files for the folder conf.d of the nodes' agents."""
-    return {f"{check.name}.yaml": yaml_text.dump(_configure(env, check)) for check in list_checks(env)}
+    return {f"{check.name}.yaml": yaml_writer.dump(_configure(env, check)) for check in list_checks(env)}
 
 
 def render_cluster_checks(env: Environment) -> dict[str, str]:
@@ -154,7 +154,7 @@ def render_cluster_checks(env: Environment) -> dict[str, str]:
         "init_config": {},
         "instances": [instance],
     }
-    return {"kube_apiserver_metrics.yaml": yaml_text.dump(config)}
+    return {"kube_apiserver_metrics.yaml": yaml_writer.dump(config)}
 
 
 def _configure(env: Environment, check: Check) -> Json:

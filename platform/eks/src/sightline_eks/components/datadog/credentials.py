@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_eks.components.datadog.pods import ALL_AGENTS, NAME
 from sightline_eks.model.component import Secret, VaultRole
-from sightline_eks.model.injection import (
+from sightline_eks.model.secret_injection import (
     TOKEN_FILE,
     TOKEN_VOLUME,
     auth_path,

@@ -1,6 +1,8 @@
 """The SLOs of an environment: those of its API server, and the shop's from `slo/specs/shop`.
 
 The specs know no environment. They are compiled once, and each environment gets a copy that counts only its events.
+
+@@The monitors and SLOs of admission by Kyverno, with their tests.
 """
 
 from __future__ import annotations
@@ -10,12 +12,15 @@ from dataclasses import replace
 from functools import cache
 from typing import TYPE_CHECKING
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_core.files import read_texts
 from sightline_core.shop import shop_path
-from sightline_eks.components.datadog.runbooks import link_runbook
+from sightline_datadog.document_files import file_name, to_json
+from sightline_eks.components.datadog.runbooks import link_runbook, link_runbooks
+from sightline_signing.monitoring.files import AGENT, SLOS, render_monitoring
+from sightline_signing.monitoring.monitors import Routing
 from sightline_slo.backends.datadog.documents import documents
-from sightline_slo.compile import compile_builtin_specs
+from sightline_slo.compiler import compile_builtin_specs
 from sightline_slo.model import Backend, Events
 
 if TYPE_CHECKING:
@@ -75,7 +80,7 @@ def _count(metric: str, where: str) -> str:
 
 @cache
 def _compile_cluster() -> tuple[Slo, ...]:
-    return compile_builtin_specs({"api-server.yaml": yaml_text.dump(_describe_cluster())}).slos
+    return compile_builtin_specs({"api-server.yaml": yaml_writer.dump(_describe_cluster())}).slos
 
 
 @cache
@@ -102,3 +107,16 @@ def _adapt(env: Environment, slo: Slo, scope: str, runbook: str, labels: Mapping
         traffic_alert=None,  # the shop of a cluster may have no visitors; monitors on its pods page instead
         runbook=link_runbook(shared.repository, runbook),
     )
+
+
+def render_admission(env: Environment) -> dict[str, str]:
+    """Return the files by their path below the environment's folder; none without `signing`."""
+    shared, policy = env.fleet.shared, env.admission
+    routing = Routing(shared.notify, link_runbooks(shared.repository, "signing"), shared.team, env.spec.production)
+    files = render_monitoring(policy, [env.name], routing) if policy else {}
+    if files:
+        # `checks` configures the agents.
+        del files[AGENT]
+        documents = compile_builtin_specs({SLOS: files[SLOS]}).documents
+        files |= {f"datadog/{file_name(document)}": to_json(document) for document in documents}
+    return files

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_eks.components.kyverno.values import NAME
-from sightline_eks.model.injection import VAULT
+from sightline_eks.model.secret_injection import VAULT
 from sightline_eks.model.validation import CONFLICT
 from sightline_eks.model.versions import read_builtin_versions
 from sightline_signing.admission.policies import is_known, render_policies

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core import yaml_text
+from sightline_core import yaml_writer
 from sightline_eks.components.shop import services, stores
 from sightline_eks.components.shop.credentials import build_role
 from sightline_eks.components.shop.overlay import BASE, KUSTOMIZATION, build_overlay, find_image
@@ -50,7 +50,7 @@ def _render_base() -> dict[str, str]:
     objects = {f"{each.name}.yaml": services.build_objects(each) for each in SERVICES}
     objects |= {f"{POSTGRES}.yaml": stores.build_postgres(), f"{REDIS}.yaml": stores.build_redis()}
     objects["kustomization.yaml"] = ({**KUSTOMIZATION, "resources": list(objects)},)
-    return {f"{BASE}/{name}": yaml_text.dump(*documents) for name, documents in objects.items()}
+    return {f"{BASE}/{name}": yaml_writer.dump(*documents) for name, documents in objects.items()}
 
 
 def _list_flows(env: Environment, shop: Shop) -> Iterator[Flow]:

@@ -17,7 +17,7 @@ from sightline_eks.components.shop.topology import (
     select_pods,
 )
 from sightline_eks.model.component import Secret, VaultRole
-from sightline_eks.model.injection import ANNOTATION_PREFIX, build_annotations, secret_path
+from sightline_eks.model.secret_injection import ANNOTATION_PREFIX, build_annotations, secret_path
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment

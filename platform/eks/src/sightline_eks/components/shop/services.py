@@ -8,7 +8,7 @@ from sightline_eks.components.datadog.sockets import SOCKET_MOUNT, SOCKET_VARIAB
 from sightline_eks.components.shop import objects
 from sightline_eks.components.shop.credentials import list_files
 from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, STORE_PORTS, find_port, select_pods
-from sightline_eks.model.injection import SECRETS_FOLDER
+from sightline_eks.model.secret_injection import SECRETS_FOLDER
 from sightline_kube.builders import CONTAINER_SECURITY, HOSTNAME, ZONE, build_spread_constraint
 
 if TYPE_CHECKING:

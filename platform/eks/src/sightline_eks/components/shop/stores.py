@@ -8,7 +8,7 @@ from sightline_eks.components.shop import objects
 from sightline_eks.components.shop.credentials import REDIS_USERS
 from sightline_eks.components.shop.topology import POSTGRES, REDIS, STORE_PORTS, list_clients
 from sightline_eks.model.component import STORAGE_CLASS
-from sightline_eks.model.injection import SECRETS_FOLDER
+from sightline_eks.model.secret_injection import SECRETS_FOLDER
 from sightline_kube.builders import CONTAINER_SECURITY, build_object
 
 if TYPE_CHECKING:

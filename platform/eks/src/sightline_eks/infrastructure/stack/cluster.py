@@ -12,7 +12,7 @@ from sightline_eks.infrastructure.names import CLUSTER, format_arn
 from sightline_eks.infrastructure.stack.base import as_arguments, name_role, trust_service, wait_for
 from sightline_eks.infrastructure.stack.keys import add_log_group, add_secrets_key
 from sightline_eks.model import fixed_settings
-from sightline_eks.model.addresses import SERVICE_CIDR
+from sightline_eks.model.subnets import SERVICE_CIDR
 
 if TYPE_CHECKING:
     from aws_cdk.aws_kms import CfnKey

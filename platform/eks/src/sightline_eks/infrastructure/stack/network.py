@@ -10,7 +10,7 @@ from aws_cdk import aws_ec2 as ec2
 
 from sightline_aws import iam
 from sightline_eks.infrastructure.endpoints import list_endpoints
-from sightline_eks.infrastructure.links import Purpose
+from sightline_eks.infrastructure.hub_links import Purpose
 from sightline_eks.infrastructure.names import DISCOVERY, format_arn, name_resource
 from sightline_eks.infrastructure.ports import ANYWHERE
 from sightline_eks.infrastructure.stack.base import make_tags, name_role, trust_service, wait_for

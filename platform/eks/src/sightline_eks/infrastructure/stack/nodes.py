@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from aws_cdk import aws_ec2 as ec2
 from aws_cdk import aws_eks_v2 as eks
 
-from sightline_eks.infrastructure.instances import find_ami_type
+from sightline_eks.infrastructure.instance_types import find_ami_type
 from sightline_eks.infrastructure.names import list_tags, name_resource
 from sightline_eks.infrastructure.stack.base import as_arguments, make_tags, name_role, trust_service, wait_for
 from sightline_eks.model import fixed_settings

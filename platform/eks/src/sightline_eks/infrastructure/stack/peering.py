@@ -12,7 +12,7 @@ import aws_cdk as cdk
 from aws_cdk import aws_ec2 as ec2
 
 from sightline_aws import iam
-from sightline_eks.infrastructure.links import list_routes
+from sightline_eks.infrastructure.hub_links import list_routes
 from sightline_eks.infrastructure.names import format_arn, name_acceptor, name_resource
 from sightline_eks.infrastructure.parameters import HUB_VPC, name_peering_parameter
 

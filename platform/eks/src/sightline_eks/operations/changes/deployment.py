@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 
 from sightline_core.outputs import shell
 from sightline_core.plan.changes import Action, Plan
-from sightline_core.rendered import compare
+from sightline_core.rendered_folder import compare
 from sightline_eks.infrastructure.parameters import DELEGATED, HUB_VPC, NAME_SERVERS, list_parameters
 from sightline_eks.infrastructure.replicas import render_replicas
 from sightline_eks.operations.changes.conditions import resolve
-from sightline_eks.operations.changes.templates import compare_templates
+from sightline_eks.operations.changes.template_diff import compare_templates
 from sightline_eks.render.files import MANIFEST, TEMPLATE
 
 if TYPE_CHECKING:
@@ -21,8 +21,8 @@ if TYPE_CHECKING:
 
     from sightline_eks.model.component import Json
     from sightline_eks.model.fleet import Environment
-    from sightline_eks.operations.changes.account import Stack
-    from sightline_eks.operations.changes.templates import ObjectChange
+    from sightline_eks.operations.changes.deployed_stack import Stack
+    from sightline_eks.operations.changes.template_diff import ObjectChange
 
 _LARGEST_BODY = 51_200
 """CloudFormation reads a larger template only from S3."""

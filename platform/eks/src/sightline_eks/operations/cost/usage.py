@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_eks.operations.renderings import walk
-from sightline_kube.shapes import dig, items, mapping
+from sightline_kube.typed_values import dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

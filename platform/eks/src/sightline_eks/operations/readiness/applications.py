@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.files import read_texts
-from sightline_kube.reading import read_bundle
+from sightline_kube.reader import read_bundle
 
 if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment

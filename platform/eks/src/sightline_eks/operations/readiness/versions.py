@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 from sightline_eks.assembly import components_of
 from sightline_eks.model.versions import read_builtin_versions
 from sightline_eks.operations.readiness.model import Reason, number_of

@@ -6,14 +6,14 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client.answers import NoAnswerError
+from sightline_core.http_client.responses import NoAnswerError
 from sightline_core.http_client.retry_policy import RetryPolicy
 from sightline_investigation.model import Gap
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from sightline_datadog.wire import Answer, Transport
+    from sightline_datadog.transport_protocol import Answer, Transport
 
 T = TypeVar("T")
 RETRY = RetryPolicy(attempts=2, first_s=0.5, longest_s=1)

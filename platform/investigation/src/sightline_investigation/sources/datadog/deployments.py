@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.naming import normalize_service, normalize_tag_value
+from sightline_datadog.names import normalize_service, normalize_tag_value
 from sightline_investigation.model import Event
 from sightline_investigation.sources.datadog.api import Endpoint
 from sightline_investigation.sources.datadog.examples import build_search, parse_time, select_services

@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode, urlsplit
 
-from sightline_datadog.naming import normalize_tag
+from sightline_datadog.names import normalize_tag
 from sightline_datadog.sites import is_datadog
 from sightline_investigation.model import ExampleLog, ExampleSpan
 from sightline_investigation.sources.datadog.api import Endpoint

@@ -6,8 +6,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.suggest import suggestion
-from sightline_datadog.naming import normalize_service, normalize_tag_value
+from sightline_core.suggestions import suggestion
+from sightline_datadog.names import normalize_service, normalize_tag_value
 from sightline_datadog.settings import resolve
 from sightline_datadog.transport import ClientTransport
 from sightline_investigation.metrics.analysis import BASELINE_MS, abridge, add_events, analyse
@@ -18,9 +18,14 @@ from sightline_investigation.sources.datadog import examples
 from sightline_investigation.sources.datadog.alerts import resolve_alerts
 from sightline_investigation.sources.datadog.api import RETRY, TIMEOUT_S, Api, Endpoint
 from sightline_investigation.sources.datadog.deployments import read_deployments
-from sightline_investigation.sources.datadog.operations import assign_roles
-from sightline_investigation.sources.datadog.trace_metrics import MAX_LISTED, Reader, count_hits, list_metrics
-from sightline_slo.suggesting.discovery import is_production
+from sightline_investigation.sources.datadog.trace_metrics import (
+    MAX_LISTED,
+    Reader,
+    assign_roles,
+    count_hits,
+    list_metrics,
+)
+from sightline_slo.suggestions.discovery import is_production
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping

@@ -1,19 +1,22 @@
-"""Reads trace metrics. The number of requests grows with the names of operations, not with the services."""
+"""Reads trace metrics. The number of requests grows with the names of operations, not with the services.
+
+@@Decides by its name what an operation is to its service.
+"""
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from sightline_datadog.naming import normalize_service
+from sightline_datadog.names import normalize_service
 from sightline_investigation.metrics.series import ENTRIES, RESOURCE, STATUS, GaugeSeries, Series, add_series
+from sightline_investigation.resource_usage import GAUGES
 from sightline_investigation.sources.datadog.api import Endpoint
-from sightline_investigation.sources.datadog.operations import COMMON
-from sightline_investigation.usage import GAUGES
-from sightline_slo.suggesting.discovery import is_health_check, rank_operation
+from sightline_slo.suggestions.discovery import AMBIGUOUS, is_health_check, rank_operation
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -32,6 +35,18 @@ MAX_LISTED = 25
 
 _Line = tuple[int, dict[str, str], list[tuple[int, float]]]
 """The index of a query, the tags of a group, and its points."""
+
+COMMON = (
+    "aspnet_core.request", "django.request", "express.request", "fastapi.request", "flask.request", "grpc.server",
+    "http.request", "http.server.request", "kafka.consume", "rack.request", "servlet.request", "web.request",
+)  # fmt: skip
+"""Tried if the names of metrics cannot be read."""
+_MAX_OTHERS = 5
+_PATTERNS: dict[Role, re.Pattern[str]] = {
+    "consumer": re.compile(r"(process|receive)_.+|.+\.(consumer?|process|receive)"),
+    "producer": re.compile(r"(send|publish)_.+|.+\.(producer?|publish|send)|celery\.apply"),
+    "client": re.compile(r"(.+\.)?client(\.request)?|(http|httpx|okhttp|requests|urllib3|faraday|fetch)\.request"),
+}
 
 
 def list_metrics(api: Api, since_ms: int) -> list[str]:
@@ -164,3 +179,21 @@ def _parse_lines(body: Any) -> list[_Line]:
         )
         for series in body["series"] or ()
     ]
+
+
+def assign_roles(service: str, hits: Mapping[str, float]) -> dict[str, Role]:
+    """Return the operations worth reading. A service without a known entry, such as a database, has its busiest."""
+    roles = {name: _find_role(service, name) for name in sorted(hits, key=lambda name: (-hits[name], name))}
+    if AMBIGUOUS in roles and "server" not in roles.values():
+        roles[AMBIGUOUS] = "server"
+    if not set(roles.values()) & set(ENTRIES):
+        roles[next(iter(roles))] = "server"
+    rare = [name for name, role in roles.items() if role == "other"][_MAX_OTHERS:]
+    return {name: role for name, role in roles.items() if name not in rare}
+
+
+def _find_role(service: str, operation: str) -> Role:
+    rank = rank_operation(service, operation)
+    if rank is not None and operation != AMBIGUOUS:
+        return "consumer" if rank else "server"
+    return next((role for role, pattern in _PATTERNS.items() if pattern.fullmatch(operation)), "other")

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import duckdb
 
 from sightline_core.errors import SightlineError
-from sightline_investigation.sources.files.loading import load
+from sightline_investigation.sources.files.loader import load
 from sightline_investigation.spans import analysis
 from sightline_investigation.spans.database import open_scratch
 

@@ -14,8 +14,8 @@ import sys
 import zlib
 from typing import TYPE_CHECKING
 
-from sightline_core.counts import format_size
 from sightline_core.errors import SightlineError
+from sightline_core.quantities import format_size
 
 if sys.version_info >= (3, 14):
     from compression import zstd

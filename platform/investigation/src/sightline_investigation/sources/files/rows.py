@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from msgspec.json import encode
 
-from sightline_investigation.usage import GAUGES
+from sightline_investigation.resource_usage import GAUGES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding
 from sightline_kube.podsecurity.profiles import Profile, contexts, control
-from sightline_kube.shapes import dig, items, mapping
+from sightline_kube.typed_values import dig, items, mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

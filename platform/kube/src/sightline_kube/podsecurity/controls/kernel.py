@@ -13,7 +13,7 @@ from sightline_kube.podsecurity.profiles import (
     is_windows,
     own_contexts,
 )
-from sightline_kube.shapes import dig, items
+from sightline_kube.typed_values import dig, items
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -14,7 +14,7 @@ from sightline_secops.bench.attacks import additional, basic, mitre_aws, mitre_s
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from sightline_secops.bench.company.stage import Script
+    from sightline_secops.bench.company.script_player import Script
 
 
 def _mix(aws: Sequence[Script], services: Sequence[Script]) -> tuple[Script, ...]:

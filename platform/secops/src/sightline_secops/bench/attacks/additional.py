@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from sightline_secops.bench.company.steps import aws, browse, kube, sign_in, vault
 
 if TYPE_CHECKING:
-    from sightline_secops.bench.company.stage import Script, Stage
+    from sightline_secops.bench.company.script_player import Script, Stage
 
 _SECRET = vault("read secret/data/{}", "secret")
 

@@ -9,7 +9,7 @@ from sightline_secops.bench.company.roster import HOUR
 from sightline_secops.bench.company.steps import aws, browse
 
 if TYPE_CHECKING:
-    from sightline_secops.bench.company.stage import Script, Stage
+    from sightline_secops.bench.company.script_player import Script, Stage
 
 _EVERYTHING = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"}]}
 

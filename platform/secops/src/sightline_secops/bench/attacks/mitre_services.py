@@ -8,7 +8,7 @@ from sightline_secops.bench.company.roster import HOUR
 from sightline_secops.bench.company.steps import aws, kube, sign_in, vault
 
 if TYPE_CHECKING:
-    from sightline_secops.bench.company.stage import Script, Stage
+    from sightline_secops.bench.company.script_player import Script, Stage
 
 
 def _miner_on_every_node(stage: Stage) -> None:

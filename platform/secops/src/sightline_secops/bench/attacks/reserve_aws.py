@@ -10,7 +10,7 @@ from sightline_secops.bench.company.roster import TEAMS
 from sightline_secops.bench.company.steps import aws, browse
 
 if TYPE_CHECKING:
-    from sightline_secops.bench.company.stage import Script, Stage
+    from sightline_secops.bench.company.script_player import Script, Stage
 
 
 def _name_in_iam(team: str, resource: str) -> str:

@@ -11,7 +11,7 @@ from sightline_secops.bench.company.records import build_record
 from sightline_secops.bench.company.resources import MAX_POOL, name_target
 from sightline_secops.bench.company.roster import REGIONS, TEAMS
 from sightline_secops.bench.company.steps import Call
-from sightline_secops.events.parsing import parse_record
+from sightline_secops.events.parser import parse_record
 from sightline_secops.model.events import Event
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.json_text import load
-from sightline_secops.events.parsing import find_source
+from sightline_secops.events.parser import find_source
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -7,7 +7,7 @@ from typing import Any
 
 import orjson
 
-from sightline_core.counts import format_size
+from sightline_core.quantities import format_size
 
 LONGEST = 12 << 20
 """The most bytes of one record. Lists of records may have any size."""

@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol
 
 from sightline_secops.events.counts import Rejected
-from sightline_secops.events.formats.decoding import PIECE, Decoder
+from sightline_secops.events.formats.decoder import PIECE, Decoder
 from sightline_secops.events.formats.envelopes import Record, are_bare, unwrap
-from sightline_secops.events.formats.framing import Broken, Framer
-from sightline_secops.events.formats.window import BEHIND, Position, Window
-from sightline_secops.events.parsing import is_service_log
+from sightline_secops.events.formats.json_splitter import Broken, Framer
+from sightline_secops.events.formats.read_buffer import BEHIND, Position, Window
+from sightline_secops.events.parser import is_service_log
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_secops.events.formats.decoding import PIECE
+from sightline_secops.events.formats.decoder import PIECE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

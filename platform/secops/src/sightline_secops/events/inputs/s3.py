@@ -17,7 +17,7 @@ from botocore.config import Config  # type: ignore[import-untyped]  # botocore s
 from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[import-untyped]  # botocore ships none
 
 from sightline_core.errors import SightlineError
-from sightline_secops.events.formats.decoding import PIECE
+from sightline_secops.events.formats.decoder import PIECE
 from sightline_secops.events.inputs.files import File
 
 if TYPE_CHECKING:

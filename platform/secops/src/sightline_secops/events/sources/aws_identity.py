@@ -19,7 +19,7 @@ from sightline_secops.events.sources.actors import (
     name_workload,
 )
 from sightline_secops.events.sources.fields import find_text
-from sightline_secops.knowledge.shapes import get
+from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT
 
 if TYPE_CHECKING:

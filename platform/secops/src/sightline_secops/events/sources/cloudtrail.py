@@ -15,10 +15,10 @@ from sightline_secops.events.sources import aws_identity
 from sightline_secops.events.sources.aws_identity import Identity
 from sightline_secops.events.sources.fields import convert, derive_id, find_text, read_time
 from sightline_secops.events.sources.parameters import list_parameters
-from sightline_secops.events.sources.parsed import PARTIAL, WHOLE, Parsed, make_event
+from sightline_secops.events.sources.parse_result import PARTIAL, WHOLE, Parsed, make_event
 from sightline_secops.knowledge.actions import name_cloudtrail_action
 from sightline_secops.knowledge.marks import find_marks
-from sightline_secops.knowledge.shapes import get
+from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT, Outcome
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import msgspec
 
-from sightline_secops.knowledge.shapes import get
+from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT
 
 if TYPE_CHECKING:

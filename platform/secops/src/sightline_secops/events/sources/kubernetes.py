@@ -18,7 +18,7 @@ from sightline_secops.events.sources.actors import (
 )
 from sightline_secops.events.sources.fields import convert, derive_id, find_text, read_time
 from sightline_secops.events.sources.parameters import list_parameters
-from sightline_secops.events.sources.parsed import PARTIAL, STARTED, WHOLE, Parsed, make_event
+from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, Parsed, make_event
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.model.events import MAX_TEXT, Outcome
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.policies import parse_policy
-from sightline_secops.knowledge.shapes import get
+from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT
 
 if TYPE_CHECKING:

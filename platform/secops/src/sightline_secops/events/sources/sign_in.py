@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_secops.events.sources.actors import Actor, name_anonymous, name_person
 from sightline_secops.events.sources.fields import derive_id, read_time
-from sightline_secops.events.sources.parsed import Parsed
+from sightline_secops.events.sources.parse_result import Parsed
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.model.events import MAX_TEXT, Event, Outcome
 

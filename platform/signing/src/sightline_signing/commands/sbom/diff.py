@@ -12,8 +12,8 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_signing.commands._options import json_option
 
 
@@ -24,9 +24,9 @@ from sightline_signing.commands._options import json_option
 @json_option
 def command(old: Path, new: Path, form: str, *, as_json: bool) -> int:
     """Print the differences."""
-    from sightline_signing.sbom.comparing import compare_releases, compare_sboms, name_artifact
-    from sightline_signing.sbom.printing import describe_comparisons, describe_in_markdown
-    from sightline_signing.sbom.reading import read_folder, read_sbom
+    from sightline_signing.sbom.diff import compare_releases, compare_sboms, name_artifact
+    from sightline_signing.sbom.printer import describe_comparisons, describe_in_markdown
+    from sightline_signing.sbom.reader import read_folder, read_sbom
 
     console = Console.detect()
     if old.is_dir() != new.is_dir():

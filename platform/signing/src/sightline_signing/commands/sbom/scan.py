@@ -13,9 +13,9 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_core.duration_option import DurationOption
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
+from sightline_core.option_types import DurationOption
 from sightline_signing.commands._options import json_option
 from sightline_signing.commands._output import write_document
 
@@ -52,9 +52,9 @@ def command(
     as_json: bool,
 ) -> int:
     """Print the open and the suppressed vulnerabilities."""
-    from sightline_signing.sbom.printing import describe_vulnerabilities
-    from sightline_signing.sbom.reading import read_sbom
-    from sightline_signing.sbom.scanning import SEVERITIES, apply_vex, describe_result, make_predicate, scan_sbom
+    from sightline_signing.sbom.printer import describe_vulnerabilities
+    from sightline_signing.sbom.reader import read_sbom
+    from sightline_signing.sbom.scanner import SEVERITIES, apply_vex, describe_result, make_predicate, scan_sbom
     from sightline_signing.sbom.vex import read_vex
 
     console, sbom, started = Console.detect(), read_sbom(file), datetime.now(UTC)

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import shell
 from sightline_signing.commands._options import json_option, make_password_prompt, policy_option, require_policy
 from sightline_signing.predicates import name_predicate_type
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from sightline_signing.cosign.artifacts import Artifact
     from sightline_signing.cosign.jobs import Job, Signed
     from sightline_signing.cosign.predicate_files import Predicate
-    from sightline_signing.cosign.signing import Signing
+    from sightline_signing.cosign.workflow import Signing
     from sightline_signing.policy.model import Policy
 
 F = TypeVar("F", bound="Callable[..., Any]")
@@ -70,8 +70,8 @@ def sign_artifacts(
     """Check all artifacts, then sign each; print the results, and return the exit code."""
     from sightline_signing.cosign.codes import RefusalError
     from sightline_signing.cosign.program import find_cosign
-    from sightline_signing.cosign.signing import Signing
     from sightline_signing.cosign.tokens import TokenSource
+    from sightline_signing.cosign.workflow import Signing
 
     console = Console.detect()
     policy = require_policy(options.policy_file, console, as_json=options.as_json)

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_signing.commands._options import json_option, policy_option, require_policy
 
 if TYPE_CHECKING:

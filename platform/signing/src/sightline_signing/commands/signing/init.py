@@ -9,9 +9,9 @@ from typing import Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_signing.commands._options import json_option, policy_option
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
@@ -43,8 +43,8 @@ def command(
 ) -> int:
     """Write the file, unless it exists or the options give an invalid policy."""
     from sightline_signing.files import write_file
-    from sightline_signing.policy.loading import read_policy
-    from sightline_signing.policy.starter import write_starter
+    from sightline_signing.policy.loader import read_policy
+    from sightline_signing.policy.scaffold import write_starter
 
     console, folder = Console.detect(), policy_file.parent
     fields = _describe_signer(signer, folder)

@@ -8,8 +8,8 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
 from sightline_core.exit_codes import ExitCode
+from sightline_core.quantities import count_of
 from sightline_signing.commands._options import json_option, policy_option
 
 MANIFEST = ".sightline-signing.json"
@@ -42,9 +42,9 @@ def _check_clusters(_context: click.Context, _option: click.Parameter, names: tu
 def command(policy_file: Path, out: Path | None, clusters: tuple[str, ...], *, check: bool, as_json: bool) -> int:
     """Write changed files, and delete those of an earlier run that are no longer rendered."""
     from sightline_core.diagnostics import has_errors
-    from sightline_core.envelope import dumps, envelope
-    from sightline_core.rendered import compare, write
-    from sightline_signing.instance.rendering import render_file
+    from sightline_core.json_output import dumps, envelope
+    from sightline_core.rendered_folder import compare, write
+    from sightline_signing.instance.renderer import render_file
 
     console, out = Console.detect(), out or policy_file.parent / "rendered"
     rendering = render_file(policy_file, clusters)

@@ -8,8 +8,8 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_signing.commands._options import json_option
 
 _FILE = click.Path(dir_okay=False, path_type=Path)

@@ -24,11 +24,11 @@ def command(folder: Path, policy_file: Path, *, renew: bool, as_json: bool) -> N
     require_extra("vault", "boto3", what="a key in AWS KMS")
     from datetime import UTC, datetime
 
-    from sightline_core.envelope import dumps, envelope
+    from sightline_core.json_output import dumps, envelope
     from sightline_signing.files import write_file
     from sightline_signing.instance.aws import TUF_ONLINE_KEY, TUF_ROOT_KEY
-    from sightline_signing.publishing import tuf
-    from sightline_signing.publishing.kms import open_key
+    from sightline_signing.trust_repository import tuf
+    from sightline_signing.trust_repository.kms import open_key
 
     console, now = Console.detect(), datetime.now(UTC)
     policy = require_policy(policy_file, console, as_json=as_json)

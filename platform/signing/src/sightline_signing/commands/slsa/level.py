@@ -15,13 +15,13 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_signing.commands._options import json_option, policy_option, require_policy
 
 if TYPE_CHECKING:
-    from sightline_signing.provenance.gathering import Dossier
+    from sightline_signing.provenance.evidence import Dossier
 
 
 @click.command("level", help=__doc__)
@@ -47,7 +47,7 @@ def command(
     as_json: bool,
 ) -> int:
     """Print both tracks."""
-    from sightline_signing.provenance.gathering import Dossier, list_evidence
+    from sightline_signing.provenance.evidence import Dossier, list_evidence
     from sightline_signing.provenance.levels import describe_track, dump_track, find_levels, report_missing
     from sightline_signing.verification.rules import refuse_revoked
 

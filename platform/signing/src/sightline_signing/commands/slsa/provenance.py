@@ -34,7 +34,7 @@ def command(
     """Write the predicate, and warn if the working tree is not the commit."""
     from sightline_signing.provenance.checkout import name_repository, read_checkout
     from sightline_signing.provenance.platforms import describe_other, detect_build
-    from sightline_signing.provenance.writing import describe_dependency, list_differences, make_predicate
+    from sightline_signing.provenance.writer import describe_dependency, list_differences, make_predicate
 
     console, build = Console.detect(), detect_build(os.environ)
     if build and (repository or commit):

@@ -12,9 +12,9 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
 from sightline_signing.commands._options import json_option
 
 
@@ -24,7 +24,7 @@ from sightline_signing.commands._options import json_option
 @json_option
 def command(first: Path, second: Path, *, as_json: bool) -> int:
     """Print the first differences of each kind, and the number of all."""
-    from sightline_signing.release.reproducing import compare_builds
+    from sightline_signing.release.reproducibility import compare_builds
 
     console = Console.detect()
     if first.samefile(second):

@@ -33,7 +33,7 @@ def command(
     """Verify all files, also after one is refused."""
     require_extra("signing", "securesystemslib", "sigstore", what="`sightline verify blob`")
     from sightline_signing.verification.files import verify_file
-    from sightline_signing.verification.printing import print_verdicts
+    from sightline_signing.verification.printer import print_verdicts
 
     console = Console.detect()
     policy, now = require_policy(policy_file, console, as_json=as_json), datetime.now(UTC)

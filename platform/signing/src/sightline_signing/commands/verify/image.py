@@ -29,7 +29,7 @@ def command(names: tuple[str, ...], policy_file: Path, *, offline: bool, as_json
     require_extra("signing", "securesystemslib", "sigstore", what="`sightline verify image`")
     from sightline_signing.registry.references import parse_image
     from sightline_signing.verification.images import verify_image
-    from sightline_signing.verification.printing import print_verdicts
+    from sightline_signing.verification.printer import print_verdicts
 
     console, images = Console.detect(), [parse_image(name) for name in names]
     policy, now = require_policy(policy_file, console, as_json=as_json), datetime.now(UTC)

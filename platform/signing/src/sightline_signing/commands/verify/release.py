@@ -15,14 +15,14 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.counts import count_of
-from sightline_core.envelope import dumps, envelope
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import require_extra
+from sightline_core.json_output import dumps, envelope
+from sightline_core.quantities import count_of
 from sightline_signing.commands._options import json_option, offline_option, policy_option, require_policy
 
 if TYPE_CHECKING:
-    from sightline_signing.release.verifying import ReleaseVerdict
+    from sightline_signing.release.verification import ReleaseVerdict
 
 
 @click.command("release", help=__doc__)
@@ -48,7 +48,7 @@ def command(
     if "" in {version, name}:
         raise click.UsageError("--version and --name cannot be empty.")
     require_extra("signing", "packaging", "securesystemslib", "sigstore", what="`sightline verify release`")
-    from sightline_signing.release.verifying import Wanted, verify_release
+    from sightline_signing.release.verification import Wanted, verify_release
 
     console = Console.detect()
     policy = require_policy(policy_file, console, as_json=as_json)
@@ -62,7 +62,7 @@ def command(
 
 
 def _print_json(result: ReleaseVerdict, console: Console) -> None:
-    from sightline_signing.verification.printing import describe_verdict
+    from sightline_signing.verification.printer import describe_verdict
 
     manifest = result.manifest
     release = manifest and {"name": manifest.name, "version": manifest.release, "commit": manifest.commit}
@@ -74,7 +74,7 @@ def _print_json(result: ReleaseVerdict, console: Console) -> None:
 
 def _print_text(result: ReleaseVerdict, console: Console) -> None:
     from sightline_signing.predicates import SIGNATURE
-    from sightline_signing.verification.printing import print_verdicts
+    from sightline_signing.verification.printer import print_verdicts
 
     # Only the refused ones: a refused release must not look like a list of successes.
     print_verdicts([each for each in result.verdicts if not each.verified], console)

@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import rule
-from sightline_core.suggest import suggestion
+from sightline_core.suggestions import suggestion
 from sightline_vault.auth.evidence import Reason
 
 if TYPE_CHECKING:

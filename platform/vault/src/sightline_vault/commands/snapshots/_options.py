@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import require_extra
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import shell
-from sightline_vault.model.naming import SIGNER_FILE, SPEC_FILE, Naming
+from sightline_vault.model.derived_names import SIGNER_FILE, SPEC_FILE, Naming
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from sightline_signing.key_files import FileSigner, FileVerifier
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import VaultClusterSpec
-    from sightline_vault.snapshots.sealed import Kms
+    from sightline_vault.snapshots.sealed_data import Kms
     from sightline_vault.snapshots.store import Store
 
 _FILE = click.Path(dir_okay=False, path_type=Path)

@@ -11,12 +11,12 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_vault.commands._options import json_option, model_of, spec_argument, statsd_option
 from sightline_vault.commands.snapshots import _options as options
-from sightline_vault.model.naming import PROGRAMS_FOLDER
+from sightline_vault.model.derived_names import PROGRAMS_FOLDER
 
 
 @click.command("drill", help=__doc__)
@@ -52,9 +52,9 @@ def command(
     """Run the drill, and report its outcome."""
     import json
 
-    from sightline_core import atomic
+    from sightline_core import atomic_files
     from sightline_datadog.clock import utc_now
-    from sightline_vault.snapshots import reporting
+    from sightline_vault.snapshots import reports
     from sightline_vault.snapshots.catalogue import NEWEST, find_entry
     from sightline_vault.snapshots.drill import DrillContext, drill
     from sightline_vault.snapshots.temporary_server import find_server_program
@@ -70,31 +70,31 @@ def command(
         entry = find_entry(store, model.snapshots.prefix, snapshot or NEWEST, verifiers)
         if entry is None or entry.manifest is None or not entry.whole:
             why = entry.why if entry else options.describe_missing(store, model, snapshot or NEWEST)
-            reporting.report_drill_failure(why, metrics)
+            reports.report_drill_failure(why, metrics)
             return options.report_nothing(why, console, as_json=as_json)
         found = find_server_program(program, name, Path(PROGRAMS_FOLDER))
         means = DrillContext(found, folder, access.open_kms(), os.environ, utc_now, tell=console.note)
         console.step(f"restoring {entry.key} into a temporary server")
         outcome = drill(store, entry, entry.manifest, model, means)
-        signed = reporting.sign(outcome, [signer])
+        signed = reports.sign(outcome, [signer])
         if report is not None:
-            atomic.write_bytes(report, signed)
+            atomic_files.write_bytes(report, signed)
     except OSError as error:
-        reporting.report_drill_failure(str(error), metrics)
+        reports.report_drill_failure(str(error), metrics)
         raise SightlineError("cannot write the report", where=str(error.filename), why=str(error.strerror)) from error
     except SightlineError as error:
-        reporting.report_drill_failure(error.message, metrics)
+        reports.report_drill_failure(error.message, metrics)
         raise
     # A snapshot that was chosen for its age says nothing about the recovery point, so nobody is paged for it.
     only_old = outcome.rpo_s > model.snapshots.recovery_point_minutes * 60 and len(outcome.findings) == 1
     if not (only_old and snapshot not in {None, "", NEWEST}):
-        reporting.report_drill(outcome, signed, metrics)
+        reports.report_drill(outcome, signed, metrics)
     options.log_signed("report", signed, console)
     console.findings(outcome.findings, {})
     if as_json:
-        data = {**reporting.plain(outcome), "report": json.loads(signed)}
+        data = {**reports.plain(outcome), "report": json.loads(signed)}
         console.out(dumps(envelope(data, outcome.findings)), end="")
     else:
-        console.out_lines("\n".join(reporting.describe(outcome)))
+        console.out_lines("\n".join(reports.describe(outcome)))
         console.note("the drill passed" if outcome.ok else "the drill failed")
     return ExitCode.OK if outcome.ok else ExitCode.NO

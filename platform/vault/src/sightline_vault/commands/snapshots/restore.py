@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import shell
 from sightline_vault.client.options import client_options, connect, open_client
 from sightline_vault.commands._options import json_option, model_of, spec_argument
 from sightline_vault.commands.snapshots import _options as options
-from sightline_vault.model.naming import Naming
+from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -55,9 +55,9 @@ def command(
     from sightline_vault.snapshots import restore as restoring
     from sightline_vault.snapshots import structure
     from sightline_vault.snapshots.catalogue import find_entry
-    from sightline_vault.snapshots.checking import check_reading
     from sightline_vault.snapshots.source import VaultTarget, require_initialised
     from sightline_vault.snapshots.take import open_unnamed_file
+    from sightline_vault.snapshots.verification import check_reading
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)

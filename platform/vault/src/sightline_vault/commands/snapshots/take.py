@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options, connect, open_client
 from sightline_vault.commands._options import json_option, model_of, spec_argument, statsd_option
 from sightline_vault.commands.snapshots import _options as options
-from sightline_vault.model.naming import Naming
+from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
     from sightline_vault.model.cluster import Snapshots
@@ -56,8 +56,8 @@ def command(
 ) -> int:
     """Take, sign and store a snapshot."""
     from sightline_datadog.clock import utc_now
-    from sightline_vault.snapshots import catalogue, manifest, reporting
-    from sightline_vault.snapshots.faults import SnapshotError
+    from sightline_vault.snapshots import catalogue, manifest, reports
+    from sightline_vault.snapshots.errors import SnapshotError
     from sightline_vault.snapshots.source import VaultSource, require_initialised
     from sightline_vault.snapshots.take import Job, take
 
@@ -92,15 +92,15 @@ def command(
                 stored.append(_upload(store, taken, signed, wanted))
                 console.note(f"stored and verified {stored[-1]}")
     except SnapshotError as error:
-        reporting.report_failure(error.message, metrics)
+        reports.report_failure(error.message, metrics)
         if as_json:
             console.out(dumps(envelope(None, [error.finding(wanted.bucket)])), end="")
         console.findings([error.finding(wanted.bucket)], {})
         return ExitCode.NO
     except SightlineError as error:
-        reporting.report_failure(error.message, metrics)
+        reports.report_failure(error.message, metrics)
         raise
-    reporting.report_taken(taken.manifest, metrics)
+    reports.report_taken(taken.manifest, metrics)
     options.log_signed("manifest", signed, console)
     if prune and out is None:
         store = access.open_store(bucket, region)
@@ -138,7 +138,7 @@ def _upload(store: Store, taken: TakenSnapshot, signed: bytes, wanted: Snapshots
 
 
 def _save_file(taken: TakenSnapshot, signed: bytes, out: Path) -> str:
-    from sightline_core.atomic import write_bytes
+    from sightline_core.atomic_files import write_bytes
     from sightline_vault.snapshots.manifest import SUFFIX
     from sightline_vault.snapshots.take import link_file
 

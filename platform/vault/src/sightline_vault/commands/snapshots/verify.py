@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 import click
 
 from sightline_core.console import Console
-from sightline_core.envelope import dumps, envelope
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_bytes
+from sightline_core.json_output import dumps, envelope
 from sightline_vault.commands._options import json_option, model_of, spec_argument
 from sightline_vault.commands.snapshots import _options as options
 
@@ -45,8 +45,8 @@ def command(
     """Verify each snapshot."""
     from sightline_vault.snapshots import manifest as manifests
     from sightline_vault.snapshots.catalogue import NEWEST, newest
-    from sightline_vault.snapshots.checking import check
-    from sightline_vault.snapshots.faults import SnapshotError
+    from sightline_vault.snapshots.errors import SnapshotError
+    from sightline_vault.snapshots.verification import check
 
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json)
@@ -90,8 +90,8 @@ def command(
 
 def _read_file(path: Path) -> tuple[Iterator[bytes], bytes]:
     """Return the content of a file, and the manifest beside it."""
-    from sightline_vault.snapshots.checking import read_pieces
     from sightline_vault.snapshots.manifest import SUFFIX
+    from sightline_vault.snapshots.verification import read_pieces
 
     beside = path.with_name(f"{path.name}{SUFFIX}")
     try:

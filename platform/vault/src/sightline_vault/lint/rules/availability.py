@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
+from sightline_kube.label_selectors import matches
 from sightline_kube.rules.availability import count_pods
-from sightline_kube.selecting import matches
-from sightline_kube.shapes import dig, items
+from sightline_kube.typed_values import dig, items
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.lint.estate import Estate
+    from sightline_vault.lint.lint_input import Estate
     from sightline_vault.lint.servers import Server
 
 

@@ -6,10 +6,10 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_kube.shapes import items, mapping
-from sightline_vault.lint.asking import commands
+from sightline_kube.typed_values import items, mapping
 from sightline_vault.lint.configurations import is_true
-from sightline_vault.lint.estate import Wanted
+from sightline_vault.lint.lint_input import Wanted
+from sightline_vault.lint.queries import commands
 from sightline_vault.render.server import configuration
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Span
     from sightline_vault.lint.configurations import Configuration
-    from sightline_vault.lint.estate import Estate
+    from sightline_vault.lint.lint_input import Estate
 
 
 @rule(

@@ -6,15 +6,15 @@ import re
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
-from sightline_kube.shapes import items
-from sightline_vault.lint.asking import commands, containers
+from sightline_kube.typed_values import items
+from sightline_vault.lint.queries import commands, containers
 from sightline_vault.lint.servers import find_release, parse_release, variables
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_kube.pods import Container
-    from sightline_vault.lint.estate import Estate
+    from sightline_vault.lint.lint_input import Estate
 
 _PROGRAM = re.compile(r"(?:^|[\s;&|(`\"'])(?P<folder>/(?:usr/)?(?:local/)?bin/)?vault(?:\s+-?[a-z]|$)")
 _SETCAP = (2, 0, 0)

@@ -5,13 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
+from sightline_kube.flows.endpoints import NAME_LABEL
 from sightline_kube.flows.networks import network
 from sightline_kube.flows.policies import directions
-from sightline_kube.flows.world import NAME_LABEL
+from sightline_kube.label_selectors import PodIndex, matches
 from sightline_kube.pods import PodTemplate, templates
-from sightline_kube.selecting import PodIndex, matches
-from sightline_kube.shapes import Path, dig, items, mapping
-from sightline_vault.model.naming import API_PORT, CLUSTER_PORT
+from sightline_kube.typed_values import Path, dig, items, mapping
+from sightline_vault.model.derived_names import API_PORT, CLUSTER_PORT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Span
     from sightline_kube.manifests import Manifest
-    from sightline_vault.lint.estate import Estate, Selected
+    from sightline_vault.lint.lint_input import Estate, Selected
 
 _PEERS = {"ingress": "from", "egress": "to"}
 

@@ -11,16 +11,16 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qsl
 
 from sightline_core.rules import Finding, rule
-from sightline_kube.shapes import items
-from sightline_vault.lint.asking import find_services, is_headless
+from sightline_kube.typed_values import items
 from sightline_vault.lint.configurations import is_true
+from sightline_vault.lint.queries import find_services, is_headless
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_kube.pods import Container
     from sightline_vault.lint.configurations import Block
-    from sightline_vault.lint.estate import Estate
+    from sightline_vault.lint.lint_input import Estate
     from sightline_vault.lint.servers import Server
 
 _HEALTH = re.compile(r"v1/sys/health\b/?(?:\?(?P<query>[^\s\"']*))?")

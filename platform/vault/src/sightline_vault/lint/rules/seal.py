@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 from sightline_aws.simulation import Request, Verdict, statements, texts, verdict
 from sightline_core.diagnostics import Related
 from sightline_core.rules import Finding, rule
-from sightline_kube.shapes import mapping
+from sightline_kube.typed_values import mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.lint.estate import Estate
+    from sightline_vault.lint.lint_input import Estate
 
 
 @rule(

@@ -7,17 +7,17 @@ from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_kube.shapes import dig, items
-from sightline_vault.lint.asking import STATE_LABELS, find_services, is_headless
-from sightline_vault.lint.estate import Wanted
-from sightline_vault.model.naming import Naming
+from sightline_kube.typed_values import dig, items
+from sightline_vault.lint.lint_input import Wanted
+from sightline_vault.lint.queries import STATE_LABELS, find_services, is_headless
+from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.diagnostics import Span
     from sightline_kube.manifests import Manifest
-    from sightline_vault.lint.estate import Estate
+    from sightline_vault.lint.lint_input import Estate
     from sightline_vault.lint.servers import Server
 
 

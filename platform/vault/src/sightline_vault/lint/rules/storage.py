@@ -5,15 +5,15 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_core.counts import count_of
+from sightline_core.quantities import count_of
 from sightline_core.rules import Finding, rule
-from sightline_kube.shapes import dig
+from sightline_kube.typed_values import dig
 from sightline_vault.lint.configurations import is_true
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.lint.estate import Estate
+    from sightline_vault.lint.lint_input import Estate
 
 _LEAST = 512 * 2**20
 _UNITS = {"": 1, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40, "k": 10**3, "M": 10**6, "G": 10**9, "T": 10**12}

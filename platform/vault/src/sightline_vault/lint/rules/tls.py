@@ -9,15 +9,15 @@ from sightline_aws.simulation import texts
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_kube.flows.networks import network
-from sightline_kube.shapes import Path, dig, items, mapping
-from sightline_vault.lint.asking import commands, containers
+from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.configurations import is_true
+from sightline_vault.lint.queries import commands, containers
 from sightline_vault.lint.servers import variables
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.lint.estate import Estate
+    from sightline_vault.lint.lint_input import Estate
 
 
 @rule(

@@ -6,7 +6,7 @@ import json
 import os
 from typing import TYPE_CHECKING, Any, BinaryIO, Protocol
 
-from sightline_core import atomic
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
@@ -43,7 +43,7 @@ class Lines:
             self._write(text)
             return
         try:
-            if atomic.write_through(self._path, text.encode()):
+            if atomic_files.write_through(self._path, text.encode()):
                 return
             with self._path.open("a+b") as file:
                 file.write(_missing_newline(file) + text.encode())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
-from sightline_vault.model.naming import Naming
+from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability.monitors.data import watch_audit, watch_leases, watch_snapshots
 from sightline_vault.observability.monitors.servers import watch_keys, watch_raft, watch_servers
 

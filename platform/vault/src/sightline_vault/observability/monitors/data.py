@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_datadog.monitors import RunbookMonitor, build_check_query
-from sightline_vault.observability.audit.ship import BEHIND, DENIED, RAW, USED
-from sightline_vault.observability.collect import METRICS
+from sightline_vault.observability.audit.shipper import BEHIND, DENIED, RAW, USED
+from sightline_vault.observability.collector import METRICS
 from sightline_vault.observability.metric_map import (
     DRILL_FAILED,
     DRILL_PASSED,

@@ -1,0 +1,89 @@
+"""Limits a plan to the valid dashboards of one source. All others are neither changed nor deleted."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
+from sightline_dashboards.source_marks import read_source
+from sightline_datadog.documents import Kind
+from sightline_datadog.ownership import Mark
+from sightline_datadog.planner import select_documents
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from sightline_datadog.documents import Document
+    from sightline_datadog.push_request import Compare, PushRequest
+    from sightline_datadog.sync.plan import Plan
+    from sightline_datadog.sync.remote import RemoteObject
+
+OTHER_SOURCE = Code(
+    "DASH005",
+    "key belongs to another directory",
+    "The project has a dashboard with this key that was pushed from another directory. A push would overwrite it.",
+    fix="Use another `KEY` or `--project`. If the file or its directory has moved, push once with `--adopt`.",
+)
+
+
+def plan_source(source: str, request: PushRequest, remote: Sequence[RemoteObject], compare: Compare) -> Plan:
+    """Plan by `compare`, without the documents that would block the plan, such as one that shows an unknown SLO."""
+    known = len(request.findings)
+    errors = find_conflicts(request, remote, [source])
+    while True:
+        rejected = {error.span for error in errors}
+        documents = [document for document in request.documents if document.span not in rejected]
+        request = replace(request, documents=documents, findings=[*request.findings, *errors])
+        planned = compare(request, protect_others(remote, request, {source}))
+        spans = {document.span for document in documents}
+        errors = [problem for problem in planned.problems if problem.is_error and problem.span in spans]
+        if not errors:
+            return replace(planned, skipped=tuple(request.findings[known:]))
+
+
+def find_conflicts(request: PushRequest, remote: Sequence[RemoteObject], sources: Sequence[str]) -> list[Diagnostic]:
+    """Find the dashboards that would overwrite one which was pushed from none of these sources."""
+    owners = {key: read_source(found) for found in remote if (key := _read_key(found, request.project))}
+    return [
+        _report_conflict(document, owners[document.key], sources[0])
+        for document in select_documents(request)
+        if document.kind is Kind.DASHBOARD and owners.get(document.key, sources[0]) not in sources and not request.adopt
+    ]
+
+
+def protect_others(
+    remote: Sequence[RemoteObject], request: PushRequest, sources: Collection[str]
+) -> list[RemoteObject]:
+    """Return the objects, with the dashboards that must be left alone as those of another project.
+
+    While there is an error, these are all without a valid document: the key of a file that is not imported is unknown.
+    """
+    declared = {document.key for document in request.documents if document.kind is Kind.DASHBOARD}
+    complete = not has_errors(request.findings)
+
+    def disown(found: RemoteObject) -> RemoteObject:
+        key = _read_key(found, request.project)
+        if not key or key in declared or (complete and read_source(found) in sources):
+            return found
+        return replace(found, mark=Mark(f"{request.project}/{read_source(found)}", found.kind, key))
+
+    return [disown(found) for found in remote]
+
+
+def _read_key(found: RemoteObject, project: str) -> str:
+    """Return the key of a dashboard of the project; empty for any other object."""
+    return found.mark.key if found.kind is Kind.DASHBOARD and found.mark and found.mark.project == project else ""
+
+
+def _report_conflict(document: Document, owner: str, source: str) -> Diagnostic:
+    origin = f"`{owner}`" if owner else "another directory"
+    return Diagnostic(
+        OTHER_SOURCE,
+        Severity.ERROR,
+        f"{document.name} was pushed from {origin}" + (f", not from `{source}`" if source else ""),
+        document.span,
+        help="use another `KEY` or --project; if the file has moved, take the dashboard over with --adopt",
+        url=page(OTHER_SOURCE),
+    )

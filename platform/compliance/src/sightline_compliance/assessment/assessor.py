@@ -1,0 +1,263 @@
+"""Finds the latest evidence of each check in the history, and assesses all controls with it.
+
+@@What the records of all runs say about the audited period. No observation is read for it.
+
+@@Decides the status of a control.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import pairwise
+from typing import TYPE_CHECKING
+
+from sightline_compliance.assessment.model import (
+    ADVERSE,
+    Assessment,
+    Chain,
+    Evidence,
+    State,
+    Status,
+    Track,
+    Verdict,
+    spell,
+)
+from sightline_compliance.discovery import find_checks
+from sightline_compliance.evidence.history import CLOCK_SKEW, find_problems, load_observation
+from sightline_compliance.evidence.model import Outcome, Scope
+from sightline_compliance.evidence.writer import define_checks
+from sightline_compliance.frameworks import load_controls, load_frameworks
+from sightline_core.durations import format_duration
+from sightline_core.errors import SightlineError
+from sightline_core.outputs.times import format_timestamp
+from sightline_core.quantities import count_of
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+    from datetime import date, datetime
+
+    from sightline_compliance.evidence.history import Entry
+    from sightline_compliance.evidence.model import Declared, Definition, Run
+    from sightline_compliance.frameworks import Control
+    from sightline_compliance.project.loader import Configuration
+
+_MOST_WARNINGS = 5
+
+
+def assess(
+    configuration: Configuration,
+    history: Sequence[Entry],
+    time: datetime,
+    *,
+    past: bool = False,
+    thorough: bool = False,
+    current: bool = False,
+) -> Assessment:
+    """Assess the system at a time. With `past`, later runs are left out; without, a clock may be a little ahead.
+
+    Checks, declarations and exclusions are those that the latest run signed, not those in the files. With `thorough`,
+    the observations of all runs are verified, not only those that count. With `current`, a declaration ends as soon as
+    the file of a bound document changes; without, only when a run has seen that.
+    """
+    spec = configuration.spec
+    later = [index for index, each in enumerate(history) if each.run and not each.problem and each.run.time > time]
+    entries = history[later[-1] + 1 :] if later and past else history
+    latest = entries[0] if entries and not entries[0].problem else None
+    run = latest.run if latest else None
+    scope = run.scope if run else Scope("", (), {}, {}, {})
+    runs = [each.run for each in entries if each.run and not each.problem]
+    controls = {name: each for name, each in load_controls().items() if each.framework in spec.frameworks}
+    evidence = {
+        each.check.id: each
+        for each in _list_evidence(configuration, entries, runs, scope, time)
+        if not controls.keys().isdisjoint(each.check.controls)
+    }
+    problems = list(find_problems(configuration, history) if thorough else filter(None, (e.problem for e in history)))
+    warnings, altered = problems.copy(), find_altered(runs)
+    if len(warnings) > _MOST_WARNINGS:
+        warnings[_MOST_WARNINGS:] = ["there are more problems: `sightline compliance verify` lists all"]
+    present = configuration.digests if current else {}
+    changed = [(each, name) for each in scope.declarations for name in each.list_changed(present)]
+    told = {name for _, name in changed}
+    if run and latest is history[0]:
+        warnings += _find_changes(configuration, run, evidence.values(), told)
+    warnings += [
+        f"the declaration of {each.owner} for {', '.join(each.controls)} does not count: it is about another version "
+        f"of {name}"
+        for each, name in changed
+    ]
+    warnings += [
+        f"{name} has changed since it was declared (run {number} signed the original); the owner must renew `date`"
+        for name, number in altered.items()
+        if name not in told
+    ]
+    return Assessment(
+        system=spec.system,
+        time=time,
+        frameworks=tuple(each for each in load_frameworks().values() if each.id in spec.frameworks),
+        verdicts={
+            name: judge(control, evidence.values(), scope, time.date(), present) for name, control in controls.items()
+        },
+        evidence=evidence,
+        scope=scope,
+        run=run,
+        record=latest.file if latest else None,
+        warnings=tuple(warnings),
+        chain=describe_chain(entries, runs, problems, thorough=thorough),
+        altered=altered,
+        present=present,
+    )
+
+
+def _list_evidence(
+    configuration: Configuration, entries: Sequence[Entry], runs: Sequence[Run], scope: Scope, time: datetime
+) -> Iterator[Evidence]:
+    present = {check.id: check for check in _list_checks(configuration, entries)}
+    for check in (*present.values(), *list_removed(runs)):
+        track = track_check(runs, check.id)
+        if check.id not in present and not track.failing:
+            continue
+        if why := scope.switched_off.get(check.id):
+            yield Evidence(check, State.SWITCHED_OFF, why, track=track)
+        elif check.id in present:
+            yield replace(_find_evidence(configuration, entries, check, time), track=track)
+        else:
+            yield Evidence(check, State.NOT_CONFIGURED, "the check was removed while it failed", track=track)
+
+
+def _list_checks(configuration: Configuration, entries: Sequence[Entry]) -> Iterator[Definition]:
+    spec = configuration.spec
+    signed = next((each.run.checks for each in entries if each.run), None)
+    for check in define_checks(find_checks().values(), spec) if signed is None else signed:
+        # A shorter max_age applies at once; a longer one must be signed by a run.
+        yield replace(check, max_age=min(check.max_age, spec.find_settings(check.id).max_age or check.max_age))
+
+
+def _find_evidence(
+    configuration: Configuration, entries: Sequence[Entry], check: Definition, time: datetime
+) -> Evidence:
+    for entry in entries:
+        # A run that cannot be read may have had a failing observation, so older ones do not count.
+        if entry.run is None or (entry.problem and check.id in entry.run.observations):
+            return Evidence(check, State.UNTRUSTED, entry.problem)
+        if check.id in entry.run.observations:
+            try:
+                observation, file = load_observation(configuration, entry.run, check.id)
+            except SightlineError as error:
+                return Evidence(check, State.UNTRUSTED, error.message)
+            if observation.time - entry.run.time > CLOCK_SKEW:
+                return Evidence(check, State.UNTRUSTED, f"{file.path}: dated later than its run")
+            return _check_age(Evidence(check, State(observation.outcome), observation.summary, observation, file), time)
+    return Evidence(check, State.NOT_RUN, "no run has included it")
+
+
+def _check_age(evidence: Evidence, time: datetime) -> Evidence:
+    seen, expires = evidence.observation, evidence.expires
+    if seen is None or expires is None or time <= expires or evidence.state is not State.PASSED:
+        return evidence
+    detail = (
+        f"{spell(seen.outcome)} at {format_timestamp(seen.time)}, "
+        f"which counts for {format_duration(evidence.check.max_age)}"
+    )
+    return replace(evidence, state=State.STALE, detail=detail)
+
+
+def _find_changes(
+    configuration: Configuration, run: Run, evidence: Iterable[Evidence], told: Collection[str]
+) -> Iterator[str]:
+    if older := sum(each.observation.configuration != run.configuration for each in evidence if each.observation):
+        yield f"{count_of(older, 'check')} last ran with another compliance.yaml than run {run.number}"
+    if run.configuration != configuration.digest:
+        yield f"compliance.yaml has changed since run {run.number}; changes count when a run has signed them"
+    signed = {name: digest for each in run.scope.declarations for name, digest in each.documents.items()}
+    present = configuration.digests
+    for name, digest in signed.items():
+        if present.get(name, digest) != digest and name not in told:
+            yield f"{name} is no longer the document that run {run.number} signed"
+
+
+def track_check(runs: Sequence[Run], check: str) -> Track:
+    """Return the history of a check. Here and below, the newest run is the first."""
+    judged = [run for run in runs if run.outcomes.get(check, Outcome.NOT_CONFIGURED) is not Outcome.NOT_CONFIGURED]
+    failed = [run for run in judged if run.outcomes[check] is not Outcome.PASSED]
+    if not failed:
+        return Track(len(judged))
+    return Track(len(judged), len(failed), failed[0].number, failed[0].time, failing=failed[0] is judged[0])
+
+
+def list_removed(runs: Sequence[Run]) -> Iterator[Definition]:
+    """Yield the checks that earlier runs had, and the latest does not."""
+    known = {each.id for run in runs[:1] for each in run.checks}
+    for run in runs[1:]:
+        yield from (each for each in run.checks if each.id not in known)
+        known.update(each.id for each in run.checks)
+
+
+def describe_chain(entries: Sequence[Entry], runs: Sequence[Run], problems: Sequence[str], *, thorough: bool) -> Chain:
+    """Return the state of the history, of which `runs` are trusted."""
+    pause = max(((later.time - earlier.time).total_seconds() for later, earlier in pairwise(runs)), default=0)
+    removed = max(entries[-1].number - 1, 0) if entries else 0
+    return Chain(len(runs), runs[-1].time if runs else None, int(pause), removed, tuple(problems), thorough)
+
+
+def find_altered(runs: Sequence[Run]) -> dict[str, int]:
+    """Return the documents that changed after their declaration, each with a run that signed the original."""
+    altered = {}
+    for declared in runs[0].scope.declarations if runs else ():
+        for name, digest in declared.documents.items():
+            signed = [
+                (run, each.documents[name])
+                for run in runs
+                for each in run.scope.declarations
+                if each.date == declared.date and name in each.documents
+            ]
+            run, original = next((each for each in signed if each[0].time.date() <= declared.date), signed[-1])
+            if original != digest:
+                altered[name] = run.number
+    return altered
+
+
+def judge(
+    control: Control, evidence: Iterable[Evidence], scope: Scope, day: date, present: Mapping[str, str]
+) -> Verdict:
+    """Return the verdict on a day, from the evidence of all checks and the `present` digests of documents."""
+    own = tuple(each for each in evidence if control.id in each.check.controls)
+    stated = [each for each in scope.declarations if control.id in each.controls]
+    in_force = tuple(each for each in stated if each.is_in_force(day, present))
+    adverse = _describe(each for each in own if each.state in ADVERSE)
+    states = {each.state for each in own}
+    if control.id in scope.exclusions:
+        status, reasons = Status.NOT_APPLICABLE, [f"excluded, although {adverse}" if adverse else "excluded"]
+    elif adverse:
+        status, reasons = Status.NOT_SATISFIED, [adverse]
+    elif State.PASSED in states:
+        # A check that is not configured or never ran might fail.
+        status = Status.PROVEN if states <= {State.PASSED, State.SWITCHED_OFF} else Status.PARTLY_PROVEN
+        reasons = ["only for the parts that checks show", _describe(own)]
+    elif in_force:
+        status, reasons = (
+            Status.DECLARED,
+            [*(f"by {each.owner} until {each.expires}" for each in in_force), _describe(own)],
+        )
+    else:
+        status, reasons = Status.NO_EVIDENCE, [_describe(own), _explain_lapse(stated, day, present)]
+    justification = scope.exclusions.get(control.id) or scope.inclusions.get(control.id, "")
+    return Verdict(control, status, "; ".join(filter(None, reasons)), own, in_force, justification)
+
+
+def _describe(evidence: Iterable[Evidence]) -> str:
+    names: dict[State, list[str]] = {}
+    for each in evidence:
+        name = f"{each.check.id} (failed before)" if each.withdrawn else each.check.id
+        names.setdefault(each.state, []).append(name)
+    return "; ".join(f"{spell(state)}: {', '.join(found)}" for state, found in names.items())
+
+
+def _explain_lapse(stated: Sequence[Declared], day: date, present: Mapping[str, str]) -> str:
+    if not stated:
+        return "no declaration"
+    for each in stated:
+        if each.date <= day <= each.expires:
+            return f"the declaration is about another version of {', '.join(each.list_changed(present))}"
+    last = max(stated, key=lambda each: each.expires)
+    return f"the declaration expired on {last.expires}" if last.expires < day else f"declared only from {last.date}"

@@ -1,0 +1,95 @@
+"""Compares two assessments."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import TYPE_CHECKING
+
+from sightline_compliance.assessment.model import ADVERSE, State, Status
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sightline_compliance.assessment.model import Assessment
+
+_RANK = {Status.NOT_SATISFIED: 0, Status.NO_EVIDENCE: 1, Status.DECLARED: 2, Status.PARTLY_PROVEN: 3, Status.PROVEN: 4}
+
+
+class Direction(StrEnum):
+    """What a change means."""
+
+    REGRESSION = "regression"
+    IMPROVEMENT = "improvement"
+    OTHER = "other"
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """A change of a status, a state or a digest; `kind` is `control`, `check` or `document`."""
+
+    kind: str
+    id: str
+    before: str
+    after: str
+    direction: Direction
+    reason: str
+
+
+def compare(old: Assessment, new: Assessment) -> list[Change]:
+    """Return the changes of checks, then those of documents and of controls.
+
+    It is a regression to switch off a check that gave evidence, and to exclude a control that was not satisfied.
+    """
+    return [*_compare_checks(old, new), *_compare_documents(old, new), *_compare_controls(old, new)]
+
+
+def _compare_checks(old: Assessment, new: Assessment) -> Iterator[Change]:
+    for name in sorted({*old.evidence, *new.evidence}):
+        before = old.evidence[name].state if name in old.evidence else State.NOT_RUN
+        after = new.evidence[name].state if name in new.evidence else State.NOT_RUN
+        if before is after or {before, after} == {State.NOT_RUN, State.NOT_CONFIGURED}:
+            continue
+        found = new.evidence.get(name)
+        if after is State.PASSED:
+            direction = Direction.IMPROVEMENT
+        elif before is State.PASSED or (before in ADVERSE) != (after in ADVERSE) or (found and found.withdrawn):
+            direction = Direction.REGRESSION
+        else:
+            direction = Direction.OTHER
+        reason = (found.problems or (found.detail,))[0] if found else "the check was removed"
+        yield Change("check", name, before, after, direction, reason)
+
+
+def _compare_documents(old: Assessment, new: Assessment) -> Iterator[Change]:
+    before, after = (
+        {name: digest for each in side.scope.declarations for name, digest in each.documents.items()}
+        for side in (old, new)
+    )
+    unrenewed = {*new.altered, *(name for each in new.scope.declarations for name in each.list_changed({}))}
+    for name, digest in after.items():
+        if before.get(name, digest) != digest:
+            direction = Direction.REGRESSION if name in unrenewed else Direction.OTHER
+            reason = "its declaration was not renewed" if name in unrenewed else "its declaration covers the change"
+            yield Change("document", name, before[name][:12], digest[:12], direction, reason)
+
+
+def _compare_controls(old: Assessment, new: Assessment) -> Iterator[Change]:
+    for name, verdict in new.verdicts.items():
+        before, after = old.verdicts[name].status, verdict.status
+        if before is after:
+            continue
+        if Status.NOT_APPLICABLE in {before, after}:
+            direction = Direction.REGRESSION if Status.NOT_SATISFIED in {before, after} else Direction.OTHER
+        elif _RANK[after] < _RANK[before]:
+            direction = Direction.REGRESSION
+        else:
+            # It is no improvement that a check is no longer asked.
+            states = {each.check.id: each.state for each in verdict.evidence}
+            withdrawn = any(
+                (each.state in ADVERSE and states.get(each.check.id) is not State.PASSED)
+                or (each.state is not State.SWITCHED_OFF and states.get(each.check.id) is State.SWITCHED_OFF)
+                for each in old.verdicts[name].evidence
+            )
+            direction = Direction.OTHER if withdrawn else Direction.IMPROVEMENT
+        yield Change("control", name, before, after, direction, verdict.reason)

@@ -1,0 +1,220 @@
+"""An assessment: the state of each check and the status of each control at one time."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass, field
+from datetime import timedelta
+from enum import StrEnum
+from typing import TYPE_CHECKING
+
+from sightline_core.quantities import count_of
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from datetime import datetime
+
+    from sightline_compliance.evidence.model import Declared, Definition, Observation, Run, Scope, SignedFile
+    from sightline_compliance.frameworks import Control, Framework
+
+
+class Status(StrEnum):
+    """The status of a control."""
+
+    PROVEN = "proven"
+    PARTLY_PROVEN = "partly-proven"
+    DECLARED = "declared"
+    NOT_SATISFIED = "not-satisfied"
+    NO_EVIDENCE = "no-evidence"
+    NOT_APPLICABLE = "not-applicable"
+
+
+class State(StrEnum):
+    """The state of a check's evidence: its outcome, or why that does not count."""
+
+    PASSED = "passed"
+    FAILED = "failed"
+    ERROR = "could-not-run"
+    STALE = "stale"
+    UNTRUSTED = "untrusted"
+    NOT_CONFIGURED = "not-configured"
+    NOT_RUN = "not-run"
+    SWITCHED_OFF = "switched-off"
+
+
+ADVERSE = frozenset({State.FAILED, State.ERROR, State.STALE, State.UNTRUSTED})
+"""The states that make a control not satisfied."""
+SILENT = frozenset({State.NOT_CONFIGURED, State.NOT_RUN, State.SWITCHED_OFF})
+"""The states that are no evidence, for or against."""
+
+
+def spell(value: str) -> str:
+    """Return a status or a state in words."""
+    return value.replace("-", " ")
+
+
+@dataclass(frozen=True, slots=True)
+class Track:
+    """The history of a check over the trusted runs.
+
+    Attributes:
+        runs: In how many it was configured and ran.
+        failures: In how many of those it failed or could not run.
+        last_failed_run: The number of the last such run.
+        last_failed_at: Its time.
+        failing: Whether it has not passed since.
+    """
+
+    runs: int = 0
+    failures: int = 0
+    last_failed_run: int | None = None
+    last_failed_at: datetime | None = None
+    failing: bool = False
+
+    def __str__(self) -> str:
+        if not self.last_failed_at:
+            return f"{count_of(self.runs, 'run')}, no failure"
+        last = f"the last in run {self.last_failed_run} on {self.last_failed_at.date()}"
+        return f"{count_of(self.runs, 'run')}, {count_of(self.failures, 'failure')}, {last}"
+
+
+@dataclass(frozen=True, slots=True)
+class Chain:
+    """The state of the whole history.
+
+    Attributes:
+        runs: The number of trusted runs.
+        since: The time of the first.
+        longest_pause: The most seconds between two of them.
+        removed: How many runs before the first are gone.
+        problems: What is damaged.
+        thorough: Whether all observations were verified, rather than the records and the latest observations.
+    """
+
+    runs: int
+    since: datetime | None
+    longest_pause: int
+    removed: int
+    problems: tuple[str, ...]
+    thorough: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Evidence:
+    """The latest evidence of a check; `detail` says in one line what was found, or why it does not count."""
+
+    check: Definition
+    state: State
+    detail: str
+    observation: Observation | None = None
+    file: SignedFile | None = None
+    track: Track = field(default_factory=Track)
+
+    @property
+    def withdrawn(self) -> bool:
+        """Whether it stopped giving evidence while it failed."""
+        return self.state in SILENT and self.track.failing
+
+    @property
+    def expires(self) -> datetime | None:
+        """After this time the observation is stale."""
+        if self.observation is None:
+            return None
+        time = self.observation.time
+        return time + min(timedelta(seconds=self.check.max_age), time.replace(year=9999, month=1, day=1) - time)
+
+    @property
+    def problems(self) -> tuple[str, ...]:
+        """What the check found wrong."""
+        return self.observation.problems if self.observation else ()
+
+    @property
+    def remedy(self) -> str:
+        """What to do if the state is adverse."""
+        if self.state is State.FAILED:
+            return self.check.fix or "Correct the problems, and run the check again."
+        return {
+            State.ERROR: "Remove the cause, and run the check again.",
+            State.UNTRUSTED: "Find out how the evidence was changed. Restore it, or run the check again.",
+        }.get(self.state, "Run the check again.")
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    """The status of a control.
+
+    Attributes:
+        control: The control.
+        status: Its status.
+        reason: Why, in one line.
+        evidence: That of all checks that are mapped to it.
+        declarations: Those that are in force.
+        justification: Why it is excluded or included, if the project says so.
+    """
+
+    control: Control
+    status: Status
+    reason: str
+    evidence: tuple[Evidence, ...]
+    declarations: tuple[Declared, ...]
+    justification: str
+
+    @property
+    def remains(self) -> str:
+        """What people must show, whatever the checks found."""
+        return self.control.declare or "That the checked parts are all that the control asks of this organisation."
+
+
+@dataclass(frozen=True, slots=True)
+class Assessment:
+    """The status of a system at one time.
+
+    Attributes:
+        system: Its name.
+        time: The time for which the evidence was judged.
+        frameworks: Those in scope.
+        verdicts: By control, in the order of the catalogues.
+        evidence: By check.
+        scope: What people stated, as the latest run signed it.
+        run: The latest run, if it can be trusted.
+        record: The file of that run.
+        warnings: What is wrong with the history, and what has changed since that run.
+        chain: The state of the history.
+        altered: The documents that changed after their declaration, each with a run that signed the original.
+        present: The SHA-256 of the documents as they are now; empty for a past time.
+    """
+
+    system: str
+    time: datetime
+    frameworks: tuple[Framework, ...]
+    verdicts: Mapping[str, Verdict]
+    evidence: Mapping[str, Evidence]
+    scope: Scope
+    run: Run | None
+    record: SignedFile | None
+    warnings: tuple[str, ...]
+    chain: Chain
+    altered: Mapping[str, int]
+    present: Mapping[str, str]
+
+    def select(self, framework: str) -> list[Verdict]:
+        """Return the verdicts of a framework."""
+        return [each for each in self.verdicts.values() if each.control.framework == framework]
+
+    def count(self, framework: str) -> dict[Status, int]:
+        """Return the number of a framework's controls with each status."""
+        counts = Counter(each.status for each in self.select(framework))
+        return {status: counts[status] for status in Status}
+
+    def list_affected(self, check: str) -> list[str]:
+        """Return the applicable controls in scope that a check is mapped to."""
+        mapped = self.evidence[check].check.controls
+        return [name for name, each in self.verdicts.items() if name in mapped and each.status != Status.NOT_APPLICABLE]
+
+    def list_withdrawn(self) -> list[Evidence]:
+        """Return the checks that were switched off, removed or no longer configured while they failed."""
+        return [each for each in self.evidence.values() if each.withdrawn]
+
+    def list_adverse(self) -> list[Evidence]:
+        """Return the evidence that makes controls not satisfied."""
+        return [each for name, each in self.evidence.items() if each.state in ADVERSE and self.list_affected(name)]

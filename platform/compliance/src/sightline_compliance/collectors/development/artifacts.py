@@ -1,0 +1,121 @@
+"""Verifies the released files and images by the signing policy."""
+
+from __future__ import annotations
+
+import os
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from sightline_compliance.collectors.development.inputs import expand, read_content
+from sightline_compliance.project.model import require
+from sightline_core.errors import SightlineError
+from sightline_core.installation import require_extra
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from sightline_compliance.project.model import Project
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_signing.policy.model import Policy
+    from sightline_signing.provenance.requirements import Track
+    from sightline_signing.verification.results import Verdict
+
+_EVIDENCE = (".sigstore.json", ".sigstore", ".bundle", ".jsonl")
+
+
+@dataclass(frozen=True, slots=True)
+class Artifact:
+    """A file or an image, with its verdict and its SLSA Build track."""
+
+    name: str
+    verdict: Verdict
+    build: Track
+
+
+def read_policy(project: Project) -> Policy:
+    """Return the signing policy; call it through `Project.once`.
+
+    Raises:
+        SightlineError: It is missing or invalid, or the extra `signing` is not installed.
+    """
+    require_extra("signing", "securesystemslib", "sigstore", what="checking releases")
+    from sightline_signing.policy.loader import load_policy
+
+    name = project.development.releases.policy
+    read_content(project, name)
+    reading = load_policy(project.root / name)
+    if reading.policy is None:
+        why = "; ".join(list_errors(reading.findings)[:3])
+        raise SightlineError("invalid signing policy", where=name, why=why, help="run `sightline signing check`")
+    return reading.policy
+
+
+def list_errors(findings: Iterable[Diagnostic]) -> list[str]:
+    """Return the reasons for a refusal, with their codes."""
+    return [f"{each.message} ({each.code})" for each in findings if each.is_error]
+
+
+def list_files(project: Project) -> list[str]:
+    """Return the released files, without their bundles.
+
+    Raises:
+        SightlineError: A pattern matches no file, or only bundles.
+    """
+    found: dict[str, None] = {}
+    for pattern in project.development.releases.files:
+        names = [name for name in expand(project, [pattern]) if not name.endswith(_EVIDENCE)]
+        if not names:
+            raise SightlineError("only bundles match", where=pattern, help="name the released files")
+        found |= dict.fromkeys(names)
+    return list(found)
+
+
+def verify_artifacts(project: Project) -> list[Artifact]:
+    """Verify all released files and images; call it through `Project.once`.
+
+    Raises:
+        SightlineError: None is configured, or a file, a registry or the policy cannot be read.
+    """
+    settings = project.development.releases
+    require(settings.files or settings.images, "development.releases.files")
+    policy = project.once(read_policy)
+    found = [_verify_file(project, name, policy) for name in list_files(project)]
+    found += [_verify_image(project, name, policy) for name in settings.images]
+    project.inputs.update({each.name: each.verdict.digest[-64:] for each in found if each.verdict.digest})
+    return found
+
+
+def _verify_file(project: Project, name: str, policy: Policy) -> Artifact:
+    from sightline_signing.files import hash_file
+    from sightline_signing.provenance.evidence import Dossier
+    from sightline_signing.provenance.levels import find_levels
+    from sightline_signing.verification.files import find_bundles, verify_file
+
+    file, offline = project.root / name, project.development.releases.offline
+    verdict = verify_file(file, policy, now=project.now, offline=offline)
+    bundles = list(filter(Path.is_file, find_bundles(file, verdict.digest)))
+    project.inputs.update({os.path.relpath(each, project.root): hash_file(each)[-64:] for each in bundles})
+    dossier = Dossier(policy, project.now, offline)
+    dossier.add_files(() if verdict.digest in policy.spec.revoked else bundles)
+    return Artifact(name, verdict, find_levels(verdict.digest, dossier).build)
+
+
+def _verify_image(project: Project, name: str, policy: Policy) -> Artifact:
+    from sightline_signing.provenance.evidence import Dossier
+    from sightline_signing.provenance.levels import find_levels
+    from sightline_signing.registry.evidence import fetch_evidence
+    from sightline_signing.registry.references import parse_image
+    from sightline_signing.verification.images import verify_evidence, verify_image
+
+    image, offline = parse_image(name), project.development.releases.offline
+    dossier = Dossier(policy, project.now, offline)
+    if policy.find_image_rules(image.repository):
+        evidence = fetch_evidence(image, project.environ)
+        verdict = verify_evidence(image.repository, evidence, policy, now=project.now, offline=offline)
+        for bundle in () if verdict.digest in policy.spec.revoked else evidence.bundles:
+            dossier.add_text(bundle.content.decode(errors="replace"), bundle.where)
+    else:
+        # This refuses it without asking its registry.
+        verdict = verify_image(image, policy, now=project.now, environ=project.environ, offline=offline)
+    return Artifact(verdict.artifact, verdict, find_levels(verdict.digest, dossier, image.repository).build)

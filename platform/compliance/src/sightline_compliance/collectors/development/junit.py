@@ -1,0 +1,93 @@
+"""Reads test reports in JUnit's XML."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal
+
+from sightline_compliance.collectors.development.freshness import check_report
+from sightline_compliance.collectors.development.inputs import expand, parse_time, parse_xml, read_content
+from sightline_compliance.project.model import require
+from sightline_core.errors import SightlineError
+
+if TYPE_CHECKING:
+    from datetime import datetime
+    from xml.etree.ElementTree import Element
+
+    from sightline_compliance.project.model import Project
+
+_COMMIT = re.compile(r"(env\.)?(git[._-]?)?(commit([._-]?(id|sha))?|sha)|(env\.)?(github_sha|ci_commit_sha)")
+_ZONE = re.compile(r":[0-9.]+(Z|[+-][0-9:]+)$")
+_NOT_RUN = frozenset({"notrun", "disabled", "skipped", "suppressed", "pending"})
+_PARAMETERS = re.compile(r"\[.*|\(.+", re.DOTALL)
+
+
+@dataclass(frozen=True, slots=True)
+class Case:
+    """A test. `name` is `CLASSNAME.NAME`."""
+
+    name: str
+    outcome: Literal["passed", "failed", "skipped"]
+
+    @property
+    def label(self) -> str:
+        """The name without parameters, which can be secrets."""
+        return _PARAMETERS.sub("", self.name).strip()[:200] or "a test"
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """A report. `problems` say why it is not evidence about the present code."""
+
+    name: str
+    time: datetime | None
+    cases: tuple[Case, ...]
+    problems: tuple[str, ...]
+
+
+def read_reports(project: Project) -> list[Report]:
+    """Return all reports; call it through `Project.once`.
+
+    Raises:
+        SightlineError: None is configured, or one is missing or invalid.
+    """
+    patterns = require(project.development.tests.reports, "development.tests.reports")
+    return [_read_report(project, name) for name in expand(project, patterns)]
+
+
+def _read_report(project: Project, name: str) -> Report:
+    root = parse_xml(read_content(project, name), name)
+    for each in root.iter():
+        each.tag = each.tag.rpartition("}")[2]
+    if root.tag not in {"testsuites", "testsuite"}:
+        raise SightlineError("not a JUnit report", where=name, why="its root is not <testsuites> or <testsuite>")
+    suites = [*root.iter("testsuites"), *root.iter("testsuite")]
+    time = min(filter(None, (parse_time(each.get("timestamp")) for each in suites)), default=None)
+    commits = [
+        each.get("value", "")
+        for suite in suites
+        for each in suite.iterfind("properties/property")
+        if _COMMIT.fullmatch(each.get("name", "").lower())
+    ]
+    cases = tuple(_read_case(case, suite) for suite in suites for case in suite.iterfind("testcase"))
+    zoned = any(_ZONE.search(each.get("timestamp", "").strip()) for each in suites)
+    problems = list(check_report(project, name, time, commits, zoned=zoned))
+    # A suite that cannot be loaded may have an error, but no test case.
+    stated = any(
+        each.get(kind, "").strip().strip("0") or each.find(kind[:-1]) is not None
+        for each in suites
+        for kind in ("failures", "errors")
+    )
+    if stated and not any(each.outcome == "failed" for each in cases):
+        problems.append(f"{name} counts failures or errors that belong to no test")
+    return Report(name, time, cases, tuple(problems))
+
+
+def _read_case(case: Element, suite: Element) -> Case:
+    name = ".".join(filter(None, [case.get("classname") or suite.get("name"), case.get("name")]))
+    parts = {each.tag for each in case}
+    states = {case.get("status", "").lower(), case.get("result", "").lower()}
+    if parts & {"failure", "error"} or states & {"fail", "failed", "error"}:
+        return Case(name, "failed")
+    return Case(name, "skipped" if "skipped" in parts or states & _NOT_RUN else "passed")

@@ -1,0 +1,168 @@
+"""Reads vulnerability scans by `sightline sbom scan`, grype and trivy, and finds the age of each result."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING, Any
+
+from sightline_compliance.collectors.development.inputs import expand, parse_time, read_content, read_json
+from sightline_compliance.project.model import require
+from sightline_core.errors import SightlineError
+from sightline_signing.unverified_json import pick, pick_list, pick_text, unwrap
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sightline_compliance.project.model import Project
+    from sightline_signing.sbom.vex import VexStatement
+
+_SEVERITIES = frozenset({"critical", "high", "medium", "low", "negligible"})
+_CVE = re.compile(r"CVE-(1999|2[0-9]{3})-")
+_FORMATS = "use `sightline sbom scan -o`, `grype -o json` or `trivy --format json`"
+
+
+@dataclass(frozen=True, slots=True)
+class Match:
+    """A vulnerability in a package.
+
+    Attributes:
+        names: Its id, and then its aliases.
+        package: The name of the package.
+        purl: The package URL.
+        severity: In lower case, or `unknown`.
+        since: The earliest time at which it can have been known here; None if nothing limits that.
+        status: That of VEX; empty if nobody has assessed it.
+    """
+
+    names: tuple[str, ...]
+    package: str
+    purl: str
+    severity: str
+    since: datetime | None = None
+    status: str = ""
+
+    @property
+    def is_open(self) -> bool:
+        """Whether it may affect the product."""
+        return self.status not in {"not_affected", "fixed"}
+
+
+@dataclass(frozen=True, slots=True)
+class Scan:
+    """A report. `database` is when the scanner's data was built, if it says so."""
+
+    file: str
+    scanner: str
+    time: datetime
+    database: datetime | None
+    matches: tuple[Match, ...]
+
+
+def read_scans(project: Project) -> dict[str, Scan]:
+    """Return the latest scan of each product, dated by the earlier ones and with VEX; call it through `Project.once`.
+
+    Raises:
+        SightlineError: None is configured, or a file is missing or invalid.
+    """
+    settings = project.development.vulnerabilities
+    products = require(settings.scans, "development.vulnerabilities.scans")
+    from sightline_signing.sbom.vex import read_vex
+
+    statements: list[VexStatement] = []
+    for name in expand(project, settings.vex):
+        read_content(project, name)
+        statements += [each for each in read_vex(project.root / name) if each.time <= project.now]
+    found = {}
+    for product, pattern in products.items():
+        *earlier, latest = sorted(
+            (_read(project, name) for name in expand(project, [pattern])), key=lambda one: one.time
+        )
+        known = [
+            (scan.time, {(name, each.package) for each in scan.matches for name in each.names}) for scan in earlier
+        ]
+        matches = (_apply_vex(_date(each, known), product, statements) for each in latest.matches)
+        found[product] = replace(latest, matches=tuple(matches))
+    return found
+
+
+def _date(match: Match, known: Sequence[tuple[datetime, set[tuple[str, str]]]]) -> Match:
+    """Start the clock at the last scan before the first that shows it, so that deleting scans never gains time."""
+    years = [int(found[1]) for name in match.names if (found := _CVE.match(name))]
+    # A CVE's id has the year in which it was reserved or became public, so nobody knew of it earlier.
+    published = match.since or (datetime(min(years), 1, 1, tzinfo=UTC) if years else None)
+    clean = None
+    for time, listed in known:
+        if any((name, match.package) in listed for name in match.names):
+            published = published and min(published, time)
+            break
+        clean = time
+    return replace(match, since=max(filter(None, [clean, published]), default=None))
+
+
+def _apply_vex(match: Match, product: str, statements: Sequence[VexStatement]) -> Match:
+    from sightline_signing.sbom.reader import Component
+    from sightline_signing.sbom.vex import choose_statement
+
+    root = Component(product, "", product if product.startswith("pkg:") else "")
+    chosen = choose_statement([each for each in statements if each.concerns(match.names, match.purl, root)])
+    return replace(match, status=chosen.status) if chosen else match
+
+
+def _read(project: Project, name: str) -> Scan:
+    document = unwrap(read_json(project, name), name)
+    document = pick(document, "predicate") or document
+    # Trivy puts its own report into cosign's predicate.
+    inner = pick(document, "scanner", "result")
+    document = inner if pick(inner, "SchemaVersion") else document
+    if pick(document, "scanner", "result", "checked") and isinstance(pick(inner, "vulnerabilities"), list):
+        scanner, time = pick_text(document, "scanner", "uri"), pick(document, "metadata", "scanStartedOn")
+        database = pick(document, "scanner", "db", "version")
+        matches = [_read_ours(each) for each in (*inner["vulnerabilities"], *pick_list(inner, "suppressed"))]
+    elif pick(document, "descriptor", "name") == "grype" and isinstance(pick(document, "matches"), list):
+        about = document["descriptor"]
+        scanner, time = f"grype {pick_text(about, 'version')}", pick(about, "timestamp")
+        database = pick(about, "db", "status", "built") or pick(about, "db", "built")
+        hidden = [each for each in pick_list(document, "ignoredMatches") if not _is_explained(each)]
+        matches = [_read_grype(each) for each in (*document["matches"], *hidden)]
+    elif pick(document, "SchemaVersion") == 2 and (targets := _list_trivy_targets(document)):
+        scanner, time, database = "trivy", pick(document, "CreatedAt"), None
+        matches = [_read_trivy(each) for target in targets for each in pick_list(target, "Vulnerabilities")]
+    else:
+        raise SightlineError("not a vulnerability scan, or one of no packages", where=name, help=_FORMATS)
+    if not (parsed := parse_time(time)) or not all(each.names[0] for each in matches):
+        raise SightlineError("invalid scan", where=name, why="it has no time, or a result has no id", help=_FORMATS)
+    return Scan(name, scanner, parsed, parse_time(database), tuple(dict.fromkeys(matches)))
+
+
+def _rate(text: str) -> str:
+    return text.lower() if text.lower() in _SEVERITIES else "unknown"
+
+
+def _read_ours(each: Any) -> Match:
+    names = (pick_text(each, "id"), *map(pick_text, pick_list(each, "aliases")))
+    severity, status = _rate(pick_text(each, "severity")), pick_text(each, "status")
+    return Match(names, pick_text(each, "package"), pick_text(each, "purl"), severity, status=status)
+
+
+def _is_explained(ignored: Any) -> bool:
+    """Whether grype left it out by VEX or by its own rule on indirect matches, and not by a filter."""
+    rules = pick_list(ignored, "appliedIgnoreRules")
+    return any(pick(rule, "vex-status") or pick(rule, "match-type") for rule in rules)
+
+
+def _read_grype(each: Any) -> Match:
+    aliases = (pick_text(one, "id") for one in pick_list(each, "relatedVulnerabilities"))
+    names, severity = (pick_text(each, "vulnerability", "id"), *aliases), pick_text(each, "vulnerability", "severity")
+    return Match(names, pick_text(each, "artifact", "name"), pick_text(each, "artifact", "purl"), _rate(severity))
+
+
+def _list_trivy_targets(document: Any) -> list[Any]:
+    return [each for each in pick_list(document, "Results") if pick_text(each, "Class") in {"os-pkgs", "lang-pkgs"}]
+
+
+def _read_trivy(each: Any) -> Match:
+    names = (pick_text(each, "VulnerabilityID"), *map(pick_text, pick_list(each, "VendorIDs")))
+    purl, severity = pick_text(each, "PkgIdentifier", "PURL"), _rate(pick_text(each, "Severity"))
+    return Match(names, pick_text(each, "PkgName"), purl, severity, parse_time(pick(each, "PublishedDate")))

@@ -1,0 +1,124 @@
+"""Reads the running system from Datadog's API or the local backend. Nothing is changed there."""
+
+from __future__ import annotations
+
+import json
+import math
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_compliance.project.model import require
+from sightline_core.errors import SightlineError
+from sightline_core.installation import require_extra
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from sightline_compliance.project.model import Project
+    from sightline_compliance.project.operations import Datadog
+    from sightline_datadog.transport_protocol import Answer, Transport
+
+
+@dataclass(frozen=True, slots=True)
+class _Recording:
+    """A transport that records each response as an input."""
+
+    project: Project
+    transport: Transport
+
+    def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
+        answer = self.transport.request(method, path, query=query, body=body)
+        asked = "?" + "&".join(f"{key}={value}" for key, value in query) if query else ""
+        self.project.record(f"{method} {answer.where}{asked}", json.dumps(answer.body, sort_keys=True).encode())
+        return answer
+
+
+@dataclass(frozen=True, slots=True)
+class _WithDowntimes:
+    """A transport that asks for the monitors' downtimes. Their own list needs the permission to change them."""
+
+    transport: Transport
+
+    def request(self, method: str, path: str, *, query: Sequence[tuple[str, str]] = (), body: object = None) -> Answer:
+        return self.transport.request(method, path, query=(*query, ("with_downtimes", "true")), body=body)
+
+
+def find_settings(project: Project) -> Datadog:
+    """Return the section `operations.datadog`, or raise `NotConfiguredError`."""
+    return require(project.operations.datadog, "operations.datadog")
+
+
+def connect(project: Project) -> Transport:
+    """Return a transport to the address of the project.
+
+    Raises:
+        SightlineError: It is not named, or the keys are missing.
+    """
+    return _Recording(project, project.once(_open_transport))
+
+
+def is_in_scope(project: Project, tags: Iterable[object]) -> bool:
+    """Whether an object has the tag of the assessed environment, or of none."""
+    named = {str(tag).lower() for tag in tags if str(tag).startswith("env:")}
+    return not named or f"env:{find_settings(project).env.lower()}" in named
+
+
+def list_monitors(project: Project) -> list[Mapping[str, Any]]:
+    """Return the published monitors of the environment, with their active downtimes.
+
+    Raises:
+        SightlineError: They cannot be read, or there is none.
+    """
+    return project.once(_collect_monitors)
+
+
+def query_metric(project: Project, query: str, seconds: int) -> dict[str, list[float]]:
+    """Return the values of the last seconds, oldest first, by the scope of their series. Empty series are left out.
+
+    Raises:
+        SightlineError: The query is refused.
+    """
+    from sightline_datadog.sync.responses import extract
+
+    end = int(project.now.timestamp())
+    asked = (("query", query), ("from", str(end - seconds)), ("to", str(end)))
+    answer = connect(project).request("GET", "/api/v1/query", query=asked)
+    # Datadog answers some invalid queries with status 200.
+    if isinstance(answer.body, dict) and answer.body.get("status") == "error":
+        raise SightlineError(f"cannot query {query}", where=answer.where, why=str(answer.body.get("error")))
+    return extract(answer, _read_series, f"query {query}")
+
+
+def _read_series(body: Any) -> dict[str, list[float]]:
+    found: dict[str, list[float]] = {}
+    for series in body["series"]:
+        if values := [each[1] for each in series["pointlist"] if each[1] is not None and math.isfinite(each[1])]:
+            found.setdefault(str(series["scope"]), []).extend(values)
+    return found
+
+
+def _open_transport(project: Project) -> Transport:
+    address = find_settings(project).address
+    require_extra("datadog", "datadog_api_client", what="a check of Datadog")
+
+    from sightline_datadog.settings import resolve
+    from sightline_datadog.transport import ClientTransport
+
+    return ClientTransport(resolve({**project.environ, "DD_HOST": address}))
+
+
+def _collect_monitors(project: Project) -> list[Mapping[str, Any]]:
+    transport = _WithDowntimes(connect(project))
+
+    from sightline_datadog.documents import Kind
+    from sightline_datadog.sync.remote import list_entries
+
+    monitors: list[Mapping[str, Any]] = [
+        each
+        for each in list_entries(transport, Kind.MONITOR)
+        if each.get("draft_status") != "draft" and is_in_scope(project, each.get("tags") or ())
+    ]
+    if not monitors:
+        settings = find_settings(project)
+        raise SightlineError(f"no monitor found for env:{settings.env}", where=settings.address)
+    return monitors

@@ -1,0 +1,121 @@
+"""Reads Vault's configuration as `sightline vault lint` judges it, and gives each finding to exactly one check."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any
+
+from sightline_compliance.checking import NotConfiguredError, Result
+from sightline_compliance.collectors.operations.files import read_files
+from sightline_compliance.collectors.operations.findings import describe, find_code, list_suppressions, require_readable
+from sightline_compliance.project.model import require
+from sightline_core.errors import SightlineError
+from sightline_core.quantities import count_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from datetime import date
+
+    from sightline_compliance.collectors.operations.files import Texts
+    from sightline_compliance.project.model import Project
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_vault.lint import Judgement
+    from sightline_vault.model import VaultClusterSpec
+
+SUBJECTS = {
+    "vault-tls": (1, 2, 3),
+    "vault-seal": (6, 7),
+    "vault-audit": (5,),
+    "vault-policies": (14,),
+    "vault-token-lifetimes": (),
+    "vault-availability": (8, 9, 11, 15, 16, 18),
+    "vault-network": (12, 13),
+    "vault-storage": (19,),
+    "vault-hardening": (4, 10, 17, 20),
+}
+"""The points of the hardening checklist that each check has."""
+_OF_SPECS = frozenset({"vault-audit", "vault-policies", "vault-token-lifetimes", "vault-storage"})
+"""Manifests show neither audit devices, policies, roles nor buckets, so these checks cannot pass without a spec."""
+_MOVED = {"VLT147": "vault-hardening", "VLT152": "vault-token-lifetimes"}
+"""Rules that are about another control than the rest of their point."""
+_AUTOPILOT = 18
+"""The one point that only a spec shows. Without one, the other points of its check still count."""
+
+
+def judge_vault(project: Project) -> Judgement:
+    """Return what the linter says of the spec and the manifests.
+
+    Raises:
+        NotConfiguredError: The project names neither.
+        SightlineError: They cannot be examined completely, or describe no Vault.
+    """
+    vault = project.operations.vault
+    if not (vault.spec or vault.manifests):
+        raise NotConfiguredError("neither `operations.vault.spec` nor `operations.vault.manifests` is set")
+    return project.once(_collect)
+
+
+def list_specs(project: Project) -> list[VaultClusterSpec]:
+    """Return the specs: the one that is named, and those in the manifests. See `judge_vault` for the errors."""
+    return [each.spec for each in judge_vault(project).estate.models]
+
+
+def report_subject(name: str, project: Project, further: Iterable[str] = (), **facts: Any) -> Result:
+    """Return the result of a check from its findings and further problems.
+
+    Raises:
+        NotConfiguredError: Nothing is wrong, but the input does not show all that the check claims.
+    """
+    judged = judge_vault(project)
+    results = [each for each in judged.score.results if each.point.number in SUBJECTS[name]]
+    problems = [*(describe(each) for each in judged.findings if _counts(each, judged, name)), *further]
+    unseen = [each.point for each in results if each.state == "unseen" and each.point.number != _AUTOPILOT]
+    if unseen and not problems:
+        raise NotConfiguredError(f"`operations.vault` does not name {unseen[0].evidence}")
+    if name in _OF_SPECS and not problems:
+        require(judged.estate.models, "operations.vault.spec")
+    wanted = [code for each in judged.score.results for code in each.wanted]
+    exceptions = [*list_suppressions(judged.estate.bundle, lambda code: _find_subject(code) == name)]
+    exceptions += [f"{code}, as the spec asks: {code.summary}" for code in wanted if _find_subject(code) == name]
+    facts |= {"examined": [each.point.title for each in results if each.state != "unseen"]} if results else {}
+    facts |= {"suppressed": exceptions} if exceptions else {}
+    estate = judged.estate
+    summary = f"{count_of(len(estate.models), 'spec')}, {count_of(len(estate.bundle.manifests), 'object')}"
+    if exceptions:
+        summary += f"; {count_of(len(exceptions), 'suppression')}"
+    return Result(summary, problems, facts)
+
+
+def _collect(project: Project) -> Judgement:
+    vault = project.operations.vault
+    return _judge(read_files(project, [*filter(None, [vault.spec]), *vault.manifests]), project.now.date())
+
+
+@lru_cache(maxsize=4)
+def _judge(texts: Texts, today: date) -> Judgement:
+    from sightline_vault.lint import lint
+
+    judged = lint(dict(texts), today)
+    require_readable(judged.findings, "Vault's configuration")
+    if judged.invalid_specs:
+        why = describe(next(each for each in judged.findings if each.is_error))
+        raise SightlineError("Vault's spec has errors", why=why, help="run `sightline vault lint`")
+    if judged.is_empty:
+        raise SightlineError("no Vault cluster found", where=", ".join(name for name, _ in texts[:3]))
+    return judged
+
+
+def _find_subject(code: str) -> str:
+    from sightline_vault.lint.checklist import POINTS
+
+    if code in _MOVED:
+        return _MOVED[code]
+    number = next((each.number for each in POINTS if code.startswith((*each.rules, *each.others))), None)
+    return next((name for name, numbers in SUBJECTS.items() if number in numbers), "vault-hardening")
+
+
+def _counts(finding: Diagnostic, judged: Judgement, name: str) -> bool:
+    """Whether a finding is a problem of a check: if it fails a point, is an error, or its suppression has lapsed."""
+    code = find_code(finding)
+    fails_point = any(code in each.codes for each in judged.score.results)
+    return _find_subject(code) == name and (fails_point or finding.is_error or code != finding.code)

@@ -1,0 +1,135 @@
+"""Runs checks, so that whatever one of them does ends as an observation that can be signed."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import sys
+import traceback
+from collections.abc import Mapping
+from contextlib import redirect_stdout
+from dataclasses import replace
+from datetime import date
+from pathlib import Path, PurePath
+from typing import TYPE_CHECKING, Any
+
+from sightline_compliance.checking import NotConfiguredError, Result
+from sightline_compliance.evidence.model import Observation, Outcome
+from sightline_compliance.project.model import Project
+from sightline_core.errors import SightlineError
+from sightline_core.installation import extra_of
+from sightline_core.outputs.urls import mask_logins
+from sightline_signing.canonical import canonical
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator, Sequence
+    from datetime import datetime
+
+    from sightline_compliance.checking import Check
+    from sightline_compliance.project.loader import Configuration
+
+# With these limits, a signed observation is always smaller than the largest file that is read.
+_MOST_PROBLEMS = 200
+_MOST_INPUTS = 2000
+_LONGEST_TEXT = 2000
+_LONGEST_NAME = 300
+_LARGEST_FACTS = 256 * 1024
+
+_SECRET_NAME = re.compile("TOKEN|SECRET|PASSW(?:OR)?D|PASSPHRASE|APIKEY|_(?:KEY|PASS|PAT)$", re.IGNORECASE)
+"""Up to the last `@`, since a password can have one."""
+_SURROGATE = re.compile("[\ud800-\udfff]")
+
+
+def observe(
+    configuration: Configuration, checks: Iterable[Check], clock: Callable[[], datetime], environ: Mapping[str, str]
+) -> Iterator[Observation]:
+    """Run the checks. The values of secret environment variables and logins in URLs are removed from what they say."""
+    spec = configuration.spec
+    shared = Project(configuration.root, clock(), environ, spec.development, spec.operations, evidence=spec.evidence)
+    secrets = [value for name, value in environ.items() if _SECRET_NAME.search(name) and len(value) >= 8]
+    # If one secret is a part of another, the rest of the longer one must not remain.
+    secrets.sort(key=len, reverse=True)
+    for check in checks:
+        project, time = replace(shared, inputs={}), clock()
+        outcome, result = _run(check, project, secrets)
+        problems = [_shorten(each, _LONGEST_TEXT) for each in result.problems[:_MOST_PROBLEMS]]
+        if len(result.problems) > _MOST_PROBLEMS:
+            problems.append(f"and {len(result.problems) - _MOST_PROBLEMS} more")
+        yield Observation(
+            system=spec.system,
+            check=check.id,
+            title=check.title,
+            time=time,
+            outcome=outcome,
+            summary=_shorten(result.summary, _LONGEST_TEXT),
+            problems=tuple(problems),
+            facts=result.facts,
+            inputs=_limit_inputs(project.inputs, secrets),
+            configuration=configuration.digest,
+        )
+
+
+def _run(check: Check, project: Project, secrets: Sequence[str]) -> tuple[Outcome, Result]:
+    outcome = Outcome.ERROR
+    try:
+        with redirect_stdout(sys.stderr):
+            result = _clean_result(check.run(project), secrets)
+    except NotConfiguredError as error:
+        outcome, why = Outcome.NOT_CONFIGURED, error.message
+    except (Exception, SystemExit) as error:  # noqa: BLE001 - a crash is this check's outcome, and harms no other
+        why = _explain(error)
+    else:
+        return Outcome.FAILED if result.problems else Outcome.PASSED, result
+    return outcome, Result(_clean(why.replace(f"{project.root}/", ""), secrets))
+
+
+def _explain(error: BaseException) -> str:
+    if isinstance(error, ModuleNotFoundError) and (extra := extra_of(error.name or "")):
+        return f"the check needs the extra `{extra}`"
+    if isinstance(error, SightlineError):
+        text = ": ".join(filter(None, (error.message, error.where, error.why)))
+        return f"{text} ({error.help})" if error.help else text
+    if isinstance(error, OSError) and error.filename:
+        return f"cannot read {error.filename}: {error.strerror}"
+    place = traceback.extract_tb(error.__traceback__)[-1]
+    return f"the check crashed at {Path(place.filename).name}:{place.lineno}: {type(error).__name__}: {error}"
+
+
+def _clean_result(result: object, secrets: Sequence[str]) -> Result:
+    if not isinstance(result, Result):
+        raise SightlineError(f"the check returned {type(result).__name__}", help="return a Result")
+    problems = [result.problems] if isinstance(result.problems, str) and result.problems else result.problems
+    facts = _clean(dict(result.facts), secrets)
+    try:
+        content = canonical(facts)
+    except ValueError as error:
+        raise SightlineError("the facts of the check are not JSON", why=str(error)) from error
+    if len(content) > _LARGEST_FACTS:
+        facts = {"left_out": f"{len(content)} bytes", "sha256": hashlib.sha256(content).hexdigest()}
+    return Result(_clean(str(result.summary), secrets), [_clean(str(each), secrets) for each in problems], facts)
+
+
+def _clean(value: Any, secrets: Sequence[str]) -> Any:
+    if isinstance(value, Mapping):
+        return {_clean(str(key), secrets): _clean(each, secrets) for key, each in value.items()}
+    if isinstance(value, list | tuple | set | frozenset):
+        return [_clean(each, secrets) for each in (value if isinstance(value, list | tuple) else sorted(value))]
+    if not isinstance(value, str | date | PurePath):
+        return value
+    text = str(value)
+    for secret in secrets:
+        text = text.replace(secret, "***")
+    return _SURROGATE.sub("\ufffd", mask_logins(text))
+
+
+def _limit_inputs(inputs: Mapping[str, str], secrets: Sequence[str]) -> dict[str, str]:
+    pairs = sorted((_shorten(_clean(str(name), secrets), _LONGEST_NAME), digest) for name, digest in inputs.items())
+    kept, rest = dict(pairs[:_MOST_INPUTS]), pairs[_MOST_INPUTS:]
+    if rest:
+        kept[f"({len(rest)} more inputs)"] = hashlib.sha256(json.dumps(rest).encode()).hexdigest()
+    return kept
+
+
+def _shorten(text: str, longest: int) -> str:
+    return text if len(text) <= longest else f"{text[: longest // 2]}…{text[1 - longest // 2 :]}"

@@ -1,0 +1,123 @@
+"""Signs a run, and appends it to the evidence folder completely or not at all."""
+
+from __future__ import annotations
+
+import errno
+import shutil
+import uuid
+from typing import TYPE_CHECKING
+
+from sightline_compliance.evidence import folder
+from sightline_compliance.evidence.model import Declared, Definition, Run, Scope
+from sightline_compliance.evidence.statements import state_observation, state_run
+from sightline_compliance.project.control_selection import select_controls
+from sightline_compliance.project.plugins import CHECK_ID
+from sightline_compliance.project.values import parse_age
+from sightline_core.errors import SightlineError
+from sightline_core.installation import version
+from sightline_signing.canonical import LARGEST
+from sightline_signing.files import write_file
+from sightline_signing.intoto import attest
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping
+    from datetime import datetime
+    from pathlib import Path
+
+    from sightline_compliance.checking import Check
+    from sightline_compliance.evidence.model import Observation, Outcome
+    from sightline_compliance.project.loader import Configuration
+    from sightline_compliance.project.spec import ComplianceSpec, Declaration, Justification
+    from sightline_signing.signer import Signer
+
+
+def record_run(
+    configuration: Configuration, observations: Iterable[Observation], signer: Signer, clock: Callable[[], datetime]
+) -> tuple[Run, str]:
+    """Append a run; return its record and that record's digest. Concurrent runs get different numbers.
+
+    Raises:
+        SightlineError: The key cannot be used, or the folder cannot be written.
+    """
+    unfinished = configuration.evidence / f".unfinished-{uuid.uuid4().hex}"
+    try:
+        digests, outcomes = {}, {}
+        for observation in observations:
+            envelope = attest(state_observation(observation), [signer])
+            write_file(unfinished / folder.name_observation(observation.check), envelope.dump())
+            digests[observation.check] = folder.hash_statement(envelope)
+            outcomes[observation.check] = observation.outcome
+        while True:
+            run = _describe_run(configuration, digests, outcomes, clock)
+            envelope = attest(state_run(run), [signer])
+            write_file(unfinished / folder.RECORD, envelope.dump())
+            if _publish(unfinished, configuration.evidence / folder.name_run(run.number)):
+                return run, folder.hash_statement(envelope)
+    finally:
+        shutil.rmtree(unfinished, ignore_errors=True)
+
+
+def define_checks(checks: Iterable[Check], spec: ComplianceSpec) -> tuple[Definition, ...]:
+    """Return the definitions of checks, with the project's `max_age`."""
+    return tuple(
+        Definition(
+            each.id,
+            each.title,
+            dict(each.controls),
+            each.fix,
+            spec.find_settings(each.id).max_age or parse_age(each.max_age),
+            each.plugin,
+        )
+        for each in checks
+    )
+
+
+def _describe_run(
+    configuration: Configuration,
+    digests: Mapping[str, str],
+    outcomes: Mapping[str, Outcome],
+    clock: Callable[[], datetime],
+) -> Run:
+    spec, last = configuration.spec, max(folder.list_runs(configuration.evidence), default=0)
+    if last >= LARGEST:
+        where = str(configuration.evidence / folder.name_run(last))
+        raise SightlineError("the run number is too large", where=where, help="move it out of the evidence folder")
+    try:
+        _, envelope = folder.read_envelope(configuration.evidence / folder.name_run(last) / folder.RECORD)
+        previous = folder.hash_statement(envelope)
+    except SightlineError:
+        previous = ""  # A damaged history must not prevent new evidence; it is reported when it is read.
+    declarations = tuple(_describe_declaration(each, configuration) for each in spec.declarations)
+    names = [*configuration.checks, *filter(CHECK_ID.fullmatch, spec.checks)]
+    off = {name: why for name in names if (why := spec.find_settings(name).not_applicable)}
+    scope = Scope(spec.description.strip(), declarations, _expand(spec.exclusions), _expand(spec.inclusions), off)
+    checks = define_checks(configuration.checks.values(), spec)
+    return Run(
+        spec.system, last + 1, clock(), previous, configuration.digest, version(), checks, digests, outcomes, scope
+    )
+
+
+def _describe_declaration(given: Declaration, configuration: Configuration) -> Declared:
+    documents = [configuration.documents[entry] for entry in given.documents]
+    digests = {each.name: each.digest for each in documents}
+    # If a document is listed twice, a digest that does not fit wins.
+    bound = {each.name: each.bound for each in documents if each.bound == each.digest}
+    bound |= {each.name: each.bound for each in documents if each.bound not in {"", each.digest}}
+    return Declared(given.controls, given.owner, given.statement.strip(), given.date, given.expires, digests, bound)
+
+
+def _expand(entries: Iterable[Justification]) -> dict[str, str]:
+    """Return the justifications by control; a later entry replaces an earlier one."""
+    pairs = ((pattern, entry.justification.strip()) for entry in entries for pattern in entry.controls)
+    return {name: text for pattern, text in pairs for name in select_controls(pattern)}
+
+
+def _publish(unfinished: Path, target: Path) -> bool:
+    """Rename the folder; return False if another run has taken the name."""
+    try:
+        unfinished.rename(target)
+    except OSError as error:
+        if error.errno in {errno.ENOTEMPTY, errno.EEXIST}:
+            return False
+        raise SightlineError("cannot write the evidence", where=str(target), why=error.strerror or "") from error
+    return True

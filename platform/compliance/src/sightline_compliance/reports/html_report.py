@@ -1,0 +1,103 @@
+"""The report for an auditor: one HTML file without scripts and requests."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+import jinja2
+from markupsafe import Markup
+
+from sightline_compliance.assessment.model import ADVERSE, SILENT, State, Status, spell
+from sightline_compliance.assessment.notices import list_notices
+from sightline_core.durations import format_duration
+from sightline_core.outputs.log import lines
+from sightline_core.outputs.times import format_elapsed, format_time
+from sightline_core.quantities import count_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_compliance.assessment.model import Assessment, Verdict
+    from sightline_compliance.project.loader import TrustedKey
+
+VERIFY = """\
+jq -r .payload "$FILE" | base64 -d > statement.json
+jq -r '.signatures[0].sig' "$FILE" | base64 -d > signature
+printf 'DSSEv1 28 application/vnd.in-toto+json %d ' $(wc -c < statement.json) | cat - statement.json > message
+openssl pkeyutl -verify -rawin -pubin -inkey "$KEY" -in message -sigfile signature
+sha256sum statement.json
+"""
+"""Verifies the signed `FILE` with the public `KEY`, without Sightline."""
+HASH_FILES = "find . -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum -z | sha256sum"
+"""Gives the digest of source code that no commit has."""
+
+
+@dataclass(frozen=True, slots=True)
+class Practice:
+    """A practice of SAMM, with the activities of each level."""
+
+    id: str
+    title: str
+    levels: tuple[tuple[Verdict, ...], ...]
+
+    @property
+    def proven_level(self) -> int:
+        """The level up to which all applicable activities are proven; each level needs one."""
+        for index, level in enumerate(self.levels):
+            if {each.status for each in level} - {Status.NOT_APPLICABLE} != {Status.PROVEN}:
+                return index
+        return len(self.levels)
+
+
+def render_page(assessment: Assessment, keys: Sequence[TrustedKey]) -> str:
+    """Return the report. It contains the signed files that it relies on."""
+    environment = jinja2.Environment(
+        loader=jinja2.PackageLoader("sightline_compliance.reports"),
+        autoescape=True,
+        undefined=jinja2.StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+        # Characters that reverse or hide text would let a log or a file name mislead the reader.
+        finalize=lambda value: lines(value) if type(value) is str else value,
+    )
+    environment.filters |= {
+        "spell": spell,
+        "prose": _mark_code,
+        "adverse_first": lambda evidence: sorted(evidence, key=lambda each: each.state not in ADVERSE),
+        "count_of": count_of,
+        "duration": format_duration,
+        "span": lambda seconds: format_elapsed(seconds, precise=True),
+        "time": format_time,
+        "anchor": lambda name: name.replace(":", "-"),
+        "embed": lambda content: f"data:application/octet-stream;base64,{base64.b64encode(content).decode()}",
+        "pretty": lambda value: json.dumps(value, indent=1, ensure_ascii=False),
+    }
+    environment.globals |= {
+        "Status": Status,
+        "State": State,
+        "SILENT": SILENT,
+        "notices": list(list_notices(assessment)),
+    }
+    environment.globals |= {"verify": VERIFY, "hash_files": HASH_FILES}
+    template = environment.get_template("report.html")
+    return template.render(a=assessment, keys=keys, practices=list(list_practices(assessment))) + "\n"
+
+
+def list_practices(assessment: Assessment) -> Iterator[Practice]:
+    """Yield the practices of SAMM, if that is in scope. An activity's ID ends with its level and its stream."""
+    verdicts = sorted(assessment.select("samm"), key=lambda each: each.control.number)
+    groups = next((each.groups for each in assessment.frameworks if each.id == "samm"), {})
+    for group, title in groups.items():
+        own = [each for each in verdicts if each.control.group == group]
+        levels = (tuple(each for each in own if each.control.number.split("-")[-2] == level) for level in "123")
+        yield Practice(group, title, tuple(levels))
+
+
+def _mark_code(text: str) -> Markup:
+    """Return a text as HTML, in which what is between backticks is code."""
+    parts = enumerate(re.split("`([^`]+)`", lines(text)))
+    return Markup().join(Markup("<code>{}</code>").format(part) if index % 2 else part for index, part in parts)

@@ -1,0 +1,226 @@
+"""The assessment results and the plan of action and milestones."""
+
+from __future__ import annotations
+
+import hashlib
+from datetime import UTC, datetime, time
+from typing import TYPE_CHECKING
+
+from sightline_compliance.assessment.model import State, Status, spell
+from sightline_compliance.assessment.notices import list_notices
+from sightline_compliance.reports.oscal import common
+from sightline_compliance.reports.oscal.base_documents import select_controls
+from sightline_compliance.reports.oscal.common import escape, identify, list_properties, refer
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sightline_compliance.assessment.model import Assessment, Evidence, Verdict
+    from sightline_compliance.evidence.model import Declared, SignedFile
+    from sightline_compliance.reports.oscal.common import Json
+
+_OPEN = (Status.NOT_SATISFIED, Status.PARTLY_PROVEN, Status.NO_EVIDENCE)
+_TO_DO = {
+    Status.PARTLY_PROVEN: "Configure and run its other checks, or switch them off with a justification.",
+    Status.NO_EVIDENCE: "Configure and run its checks, or declare it.",
+}
+_RESULTS = (
+    (
+        "Checked",
+        "What is open, and what signed evidence proves: the checked parts, not what remains for people.",
+        (Status.PROVEN, *_OPEN),
+    ),
+    ("Declared", "What people state. Nothing checked it; do not add it to what is proven.", (Status.DECLARED,)),
+)
+
+
+def describe_results(assessment: Assessment) -> Json:
+    """Return the results: one for checked and open controls, and another for the declared ones."""
+    results: list[Json] = []
+    files = []
+    for title, description, statuses in _RESULTS:
+        verdicts = [each for each in assessment.verdicts.values() if each.status in statuses]
+        if verdicts or not results:
+            content, used = _describe_findings(assessment, verdicts, declared=Status.DECLARED in statuses)
+            files += used
+            result = {
+                "uuid": common.identify_revision(assessment, f"result {title}"),
+                "title": title,
+                "description": description,
+                "start": assessment.time,
+                "reviewed-controls": select_controls([each.control.id for each in verdicts] or assessment.verdicts),
+                "remarks": "\n\n".join(map(escape, [*assessment.warnings, *list_notices(assessment)])) or None,
+            }
+            results.append(result | content)
+    return common.begin_document(assessment, "Assessment results") | {
+        "import-ap": {"href": refer(common.PLAN)},
+        "results": results,
+        "back-matter": _describe_files(assessment, files),
+    }
+
+
+def describe_poam(assessment: Assessment) -> Json | None:
+    """Return an item for each adverse check and each control that lacks evidence; None if there is none."""
+    verdicts = [each for each in assessment.verdicts.values() if each.status in _OPEN]
+    if not verdicts:
+        return None
+    items = [
+        {
+            "uuid": identify(assessment, "item", each.check.id),
+            "title": escape(f"{each.check.id}: {spell(each.state)}"),
+            "description": escape(each.remedy),
+            "related-findings": _refer_to_findings(assessment, assessment.list_affected(each.check.id)),
+            "related-observations": [{"observation-uuid": _identify_observation(assessment, each)}],
+            "related-risks": [{"risk-uuid": identify(assessment, "risk", each.check.id)}],
+        }
+        for each in assessment.list_adverse()
+    ]
+    items += [
+        {
+            "uuid": identify(assessment, "item", each.control.id),
+            "title": escape(f"{each.control.id}: {spell(each.status)}"),
+            "description": escape(f"{_TO_DO[each.status]} Remains for people: {each.remains}"),
+            "related-findings": _refer_to_findings(assessment, [each.control.id]),
+        }
+        for each in verdicts
+        if each.status in _TO_DO
+    ]
+    content, files = _describe_findings(assessment, verdicts, declared=False)
+    return common.begin_document(assessment, "Plan of action and milestones") | {
+        "import-ssp": {"href": refer(common.SECURITY_PLAN)},
+        **content,
+        "poam-items": items,
+        "back-matter": _describe_files(assessment, files),
+    }
+
+
+def _describe_findings(
+    assessment: Assessment, verdicts: Sequence[Verdict], *, declared: bool
+) -> tuple[Json, list[SignedFile]]:
+    """Return findings with their observations and risks, and the signed files that those refer to."""
+    observations: dict[str, Json] = {}
+    files, findings = [], []
+    adverse = [] if declared else assessment.list_adverse()
+    for verdict in verdicts:
+        if declared:
+            own = [_describe_declaration(assessment, each) for each in verdict.declarations]
+            files += [assessment.record] if assessment.record else []
+        else:
+            evidence = [each for each in verdict.evidence if each.state is not State.NOT_RUN]
+            own = [_describe_observation(assessment, each) for each in evidence]
+            files += [each.file for each in evidence if each.file]
+        observations |= {each["uuid"]: each for each in own}
+        risks = [identify(assessment, "risk", each.check.id) for each in adverse if each in verdict.evidence]
+        related = {
+            "related-observations": [{"observation-uuid": each["uuid"]} for each in own],
+            "related-risks": [{"risk-uuid": each} for each in risks],
+        }
+        findings.append(_describe_finding(assessment, verdict) | related)
+    described = [_describe_risk(assessment, each) for each in adverse]
+    return {"observations": list(observations.values()), "risks": described, "findings": findings}, files
+
+
+def _describe_finding(assessment: Assessment, verdict: Verdict) -> Json:
+    control = verdict.control
+    reason = {Status.PROVEN: "pass", Status.NOT_SATISFIED: "fail"}.get(verdict.status, "other")
+    status = {"state": "not-satisfied" if verdict.status in _OPEN else "satisfied", "reason": reason}
+    remarks = [
+        *(
+            f"{each.check.id} ({spell(each.state)}) is about: {each.check.controls[control.id]}"
+            for each in verdict.evidence
+        ),
+        f"Remains for people: {verdict.remains}",
+        *(
+            f"Declared by {each.owner} until {each.expires}, and not checked: {each.statement}"
+            for each in verdict.declarations
+        ),
+    ]
+    return {
+        "uuid": identify(assessment, "finding", control.id),
+        "title": escape(f"{control.id}: {spell(verdict.status)}"),
+        "description": escape(verdict.reason),
+        "props": list_properties(status=verdict.status),
+        "target": {"type": "statement-id", "target-id": common.name_statement(control.id), "status": status},
+        "remarks": "\n\n".join(map(escape, remarks)),
+    }
+
+
+def _describe_observation(assessment: Assessment, evidence: Evidence) -> Json:
+    origin = f"plug-in {evidence.check.plugin}" if evidence.check.plugin else "built in"
+    return {
+        "uuid": _identify_observation(assessment, evidence),
+        "title": escape(evidence.check.title),
+        "description": _describe_problems(evidence),
+        "props": list_properties(
+            check=evidence.check.id, state=evidence.state, origin=origin, history=str(evidence.track)
+        ),
+        "methods": ["UNKNOWN" if evidence.state is State.SWITCHED_OFF else "TEST"],
+        "subjects": [{"subject-uuid": identify(assessment, "system"), "type": "component"}],
+        "relevant-evidence": _refer_to_file(assessment, evidence.file),
+        "collected": evidence.observation.time if evidence.observation else assessment.time,
+        "expires": evidence.expires,
+    }
+
+
+def _describe_declaration(assessment: Assessment, declared: Declared) -> Json:
+    documents = [{"description": escape(f"{name}, sha256:{digest}")} for name, digest in declared.documents.items()]
+    return {
+        "uuid": identify(assessment, "declaration", repr(declared)),
+        "title": escape(f"Declaration of {declared.owner}"),
+        "description": escape(declared.statement),
+        "methods": ["UNKNOWN"],
+        "relevant-evidence": _refer_to_file(assessment, assessment.record) + documents,
+        "collected": datetime.combine(declared.date, time.min, UTC),
+        "expires": datetime.combine(declared.expires, time(23, 59, 59), UTC),
+    }
+
+
+def _describe_risk(assessment: Assessment, evidence: Evidence) -> Json:
+    name = evidence.check.id
+    remedy = {"lifecycle": "recommendation", "title": "To do", "description": escape(evidence.remedy)}
+    return {
+        "uuid": identify(assessment, "risk", name),
+        "title": escape(f"{name}: {spell(evidence.state)}"),
+        "description": _describe_problems(evidence),
+        "statement": escape(f"Not satisfied: {', '.join(assessment.list_affected(name))}"),
+        "status": "open",
+        "remediations": [{"uuid": identify(assessment, "remedy", name), **remedy}],
+        "related-observations": [{"observation-uuid": _identify_observation(assessment, evidence)}],
+    }
+
+
+def _describe_problems(evidence: Evidence) -> str:
+    return "\n".join([escape(evidence.detail), "", *(f"- {escape(each)}" for each in evidence.problems)]).strip()
+
+
+def _describe_files(assessment: Assessment, files: Sequence[SignedFile]) -> Json:
+    resources = [
+        {
+            "uuid": identify(assessment, "file", each.digest),
+            "title": each.path,
+            "props": list_properties(statement_sha256=each.digest, key=each.keyid),
+            "rlinks": [
+                {
+                    "href": f"../../../signed/{each.path}",
+                    "media-type": "application/vnd.dsse.envelope.v1+json",
+                    "hashes": [{"algorithm": "SHA-256", "value": hashlib.sha256(each.content).hexdigest()}],
+                }
+            ],
+        }
+        for each in dict.fromkeys(files)
+    ]
+    return {"resources": resources}
+
+
+def _identify_observation(assessment: Assessment, evidence: Evidence) -> str:
+    return identify(assessment, "observation", evidence.check.id, evidence.file.digest if evidence.file else "")
+
+
+def _refer_to_file(assessment: Assessment, file: SignedFile | None) -> list[Json]:
+    if file is None:
+        return []
+    return [{"href": f"#{identify(assessment, 'file', file.digest)}", "description": "The signed in-toto statement."}]
+
+
+def _refer_to_findings(assessment: Assessment, controls: Sequence[str]) -> list[Json]:
+    return [{"finding-uuid": identify(assessment, "finding", name)} for name in controls]

@@ -1,0 +1,134 @@
+"""Responses, and the error for requests without one.
+
+@@Reads the body of a response in chunks.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.errors import SightlineError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from urllib3 import BaseHTTPResponse
+
+
+_PIECE = 64 * 1024
+
+
+@dataclass(frozen=True, slots=True)
+class Response:
+    """A complete response; the names of `headers` are in lower case."""
+
+    status: int
+    headers: Mapping[str, str]
+    data: bytes
+
+    @property
+    def ok(self) -> bool:
+        """Whether the status is 2xx."""
+        return 200 <= self.status < 300
+
+    @property
+    def text(self) -> str:
+        """The body as text."""
+        return self.data.decode("utf-8", "replace")
+
+    def json(self) -> Any:
+        """Return the body as JSON; raise ValueError if it is not valid."""
+        try:
+            return json.loads(self.data)
+        except RecursionError:
+            raise ValueError("the JSON is nested too deeply") from None
+
+
+class NoAnswerError(SightlineError):
+    """There was no complete response.
+
+    `maybe_done` is False if the server cannot have received the request; `timeout` is whether it was a timeout.
+    """
+
+    def __init__(
+        self,
+        message: str,
+        *,
+        maybe_done: bool,
+        timeout: bool = False,
+        where: str = "",
+        why: str = "",
+        help: str = "",  # noqa: A002 - as in `SightlineError`
+    ) -> None:
+        super().__init__(message, where=where, why=why, help=help)
+        self.maybe_done = maybe_done
+        self.timeout = timeout
+
+
+def convert_error(error: Exception, message: str, *, where: str, timeout_s: float, help: str) -> NoAnswerError:  # noqa: A002 - as in `SightlineError`
+    """Convert an error of urllib3, whose text may have URLs and headers."""
+    import ssl
+
+    from urllib3 import exceptions
+
+    root = _root(error)
+    # In urllib3, refused connections are timeouts, too.
+    refused = isinstance(error, exceptions.NewConnectionError | exceptions.ProxyError)
+    late = isinstance(error, exceptions.TimeoutError) and not refused
+    # A connection can end after the request was sent; other TLS errors come before it.
+    untrusted = isinstance(root, ssl.SSLError) and not isinstance(root, ssl.SSLEOFError | ssl.SSLZeroReturnError)
+    unsent = refused or untrusted or isinstance(error, exceptions.ConnectTimeoutError)
+    why = f"timeout after {timeout_s:g} s" if late else _describe(root)
+    if isinstance(error, exceptions.ProxyError):
+        why = f"proxy: {why}"
+    return NoAnswerError(message, maybe_done=not unsent, timeout=late, where=where, why=why, help=help)
+
+
+def _root(error: BaseException) -> BaseException:
+    """Return the original error of Python or the operating system."""
+    behind = next((part for part in reversed(error.args) if isinstance(part, Exception)), error.__cause__)
+    return _root(behind) if behind is not None else error
+
+
+def _describe(error: BaseException) -> str:
+    import ssl
+    from http.client import IncompleteRead
+
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return f"certificate verify failed: {error.verify_message}"
+    if isinstance(error, OSError):
+        return str(error.strerror or error)
+    if isinstance(error, IncompleteRead):
+        return "incomplete response"
+    return "invalid HTTP response"
+
+
+class Pieces(Iterator[bytes]):
+    """The chunks of a body, as they arrive.
+
+    If it is not read to its end, it must be closed. `failed` converts errors of urllib3.
+    """
+
+    def __init__(self, response: BaseHTTPResponse, failed: Callable[[Exception], NoAnswerError]) -> None:
+        self._response = response
+        self._failed = failed
+
+    def __next__(self) -> bytes:
+        from urllib3.exceptions import HTTPError
+
+        try:
+            piece = self._response.read1(_PIECE)
+        except HTTPError as error:
+            self.close()
+            raise self._failed(error) from error
+        if not piece:
+            self._response.release_conn()
+            raise StopIteration
+        return piece
+
+    def close(self) -> None:
+        """Close the connection without reading the rest."""
+        self._response.close()

@@ -1,0 +1,144 @@
+"""Reads the text of a project file."""
+
+from __future__ import annotations
+
+import os
+import re
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import has_errors, ordered
+from sightline_core.project import codes
+from sightline_core.project.model import Environment, Part, Project
+from sightline_core.project.spec import (
+    NAME,
+    NAME_HELP,
+    VERSION,
+    DashboardsSpec,
+    EnvironmentSpec,
+    JourneysSpec,
+    PartSpec,
+    PlatformSpec,
+    ProjectSpec,
+    SlosSpec,
+)
+from sightline_core.spec import Codes, field_names, read_spec_text
+from sightline_core.suggestions import suggestion
+from sightline_core.variables import VARIABLE, substitute
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_core.diagnostics import Diagnostic, Span
+    from sightline_core.project.spec import GateSpec
+    from sightline_core.spec import Spec
+
+_AREAS = {"slos": SlosSpec, "monitors": PartSpec, "dashboards": DashboardsSpec, "journeys": JourneysSpec}
+
+
+def read_project(text: str, file: Path) -> tuple[Project | None, list[Diagnostic]]:
+    """Return the project, None if it has errors, and the findings. The paths that it names are not opened."""
+    spec, findings = read_spec_text(ProjectSpec, text, str(file), Codes(codes.INVALID), version=VERSION)
+    if spec is None:
+        return None, ordered(findings)
+    reader, root = _Reader(spec, file.parent), spec.value
+    declared = root.environments or {"": EnvironmentSpec(project=root.name)}
+    environments = tuple(reader.read_environment(name, env) for name, env in declared.items())
+    unmanaged = [*reader.read_parts(root, "external")]
+    unmanaged += [part for area in field_names(PlatformSpec) for part in reader.read_parts(root.platform, area)]
+    findings += _find_shared_names(environments)
+    project = Project(root.name, file, text, environments, tuple(unmanaged))
+    return None if has_errors(findings) else project, ordered(findings)
+
+
+class _Reader:
+    def __init__(self, spec: Spec[ProjectSpec], folder: Path) -> None:
+        self._spec, self._root, self._folder = spec, spec.value, folder
+
+    def read_environment(self, name: str, env: EnvironmentSpec) -> Environment:
+        root = self._root
+        if root.environments and not re.fullmatch(NAME, name):
+            span = self._spec.key_span(env)
+            self._spec.report(codes.INVALID, f"invalid name of an environment `{name}`", span, help=NAME_HELP)
+        variables = {**root.vars, **({"env": name} if name else {}), **env.vars}
+        parts = [
+            self._resolve(part, variables, env.project or f"{root.name}-{name}")
+            for area in _AREAS
+            for part in self.read_parts(root, area)
+            if self._applies(part.spec, name)
+        ]
+        gates = [
+            (replace(gate, env=self._fill_name(gate.env, variables, span)), span)
+            for gate, span in self._list_entries(root, "gates")
+            if self._applies(gate, name)
+        ]
+        values = frozenset(other.vars.get("env", key) for key, other in root.environments.items())
+        if name and "env" in root.vars:
+            span, fix = self._spec.key_span(root, "vars", "env"), "move it to the `vars:` of an environment"
+            self._spec.report(codes.INVALID, "each environment has its own `env`", span, help=fix)
+        return Environment(name, variables, tuple(parts), tuple(gates), frozenset() if "env" in env.vars else values)
+
+    def read_parts(self, parent: object, area: str) -> Iterator[Part]:
+        for entry, span in self._list_entries(parent, area):
+            options = _AREAS.get(area, PartSpec)(entry) if isinstance(entry, str) else entry
+            place = span if isinstance(entry, str) else self._spec.span(entry, "path")
+            yield Part(area, self._locate(options.path), options, place)
+
+    def _locate(self, path: str) -> Path:
+        return Path(os.path.relpath(self._folder / path))
+
+    def _list_entries(self, parent: object, area: str) -> list[tuple[Any, Span]]:
+        value = getattr(parent, area)
+        if not isinstance(value, tuple):
+            return [(value, self._spec.span(parent, area))]
+        return [(entry, self._spec.span(parent, area, index)) for index, entry in enumerate(value)]
+
+    def _applies(self, entry: PartSpec | GateSpec, env: str) -> bool:
+        for index, name in enumerate(entry.environments):
+            if name not in self._root.environments:
+                fix = suggestion(name, self._root.environments, "add it under `environments:`")
+                span = self._spec.span(entry, "environments", index)
+                self._spec.report(codes.INVALID, f"unknown environment `{name}`", span, help=fix)
+        return not entry.environments or env in entry.environments
+
+    def _resolve(self, part: Part, variables: Mapping[str, str], owner: str) -> Part:
+        options = part.spec
+        if options.project:
+            owner = self._fill_name(options.project, variables, self._spec.span(options, "project"))
+        if isinstance(options, JourneysSpec):
+            options = replace(
+                options,
+                env=self._fill(options.env, variables, part.span),
+                notify=tuple(self._fill(handle, variables, part.span) for handle in options.notify),
+                locations=tuple(self._fill(location, variables, part.span) for location in options.locations),
+            )
+        path = self._locate(self._fill(options.path, variables, part.span))
+        return replace(part, path=path, spec=options, owner=owner)
+
+    def _fill(self, text: str, variables: Mapping[str, str], span: Span) -> str:
+        for name in VARIABLE.findall(text):
+            if name not in variables:
+                fix = "add `environments:`, or `vars: {env: …}`" if name == "env" else suggestion(name, variables, "")
+                self._spec.findings.append(codes.report(codes.UNDEFINED, f"undefined variable `{name}`", span, fix))
+        return str(substitute(text, variables))
+
+    def _fill_name(self, text: str, variables: Mapping[str, str], span: Span) -> str:
+        name = self._fill(text, variables, span)
+        if not re.fullmatch(NAME, name) and variables.keys() >= set(VARIABLE.findall(text)):
+            self._spec.report(codes.INVALID, f"invalid name `{name}`", span, help=NAME_HELP)
+        return name
+
+
+def _find_shared_names(environments: Sequence[Environment]) -> Iterator[Diagnostic]:
+    first: dict[str, str] = {}
+    gated: dict[tuple[str, str], str] = {}
+    for env in environments:
+        for part in env.parts:
+            if (other := first.setdefault(part.owner, env.name)) != env.name:
+                message = f"`{other}` and `{env.name}` both use the project name `{part.owner}`"
+                yield codes.report(codes.SHARED_NAME, message, part.span)
+        for gate, span in env.gates:
+            if (other := gated.setdefault((gate.env, gate.identifier), env.name)) != env.name:
+                message = f"the SLOs of both `{other}` and `{env.name}` would gate deployments to `{gate.env}`"
+                yield codes.report(codes.SHARED_NAME, message, span, "limit the gates with `environments:`")

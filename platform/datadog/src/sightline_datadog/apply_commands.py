@@ -1,0 +1,125 @@
+"""The commands `apply` and `destroy`, and how they and `push` apply a plan."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from sightline_core.exit_codes import ExitCode
+from sightline_core.files import read_text
+from sightline_core.json_output import dumps, envelope
+from sightline_core.plan.apply import Result, apply_and_report
+from sightline_core.plan.changes import Action
+from sightline_core.plan.confirmation import confirm
+from sightline_core.plan.printer import print_plan
+from sightline_datadog.settings import LOCAL
+from sightline_datadog.sync import plan_file
+from sightline_datadog.sync.apply import apply
+from sightline_datadog.sync.combined_plan import apply_parts
+from sightline_datadog.sync.plan import Change, Plan, plan
+from sightline_datadog.sync.printer import PLANNED, as_data
+from sightline_datadog.sync.stale_plans import documents_of, refresh
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from pathlib import Path
+
+    from sightline_core.console import Console
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_datadog.documents import Kind
+    from sightline_datadog.session import Session
+
+
+def run_apply(path: Path, console: Console, *, yes: bool, as_json: bool) -> int:
+    """Apply a saved plan, unless it was edited or is stale; exit codes as `run_push`."""
+    text = read_text(path, help="use a file written by `sightline datadog plan --out`")
+    session = connect(console, project="", cache=False)
+    saved = plan_file.from_text(text, str(path), session.target.host)
+    if not isinstance(saved, plan_file.Saved):
+        return _print_findings(None, [saved], console, as_json=as_json)
+    planned = saved.plan
+    console.note(f"project: {planned.project}, planned at {saved.made_at}")
+    kinds = tuple(dict.fromkeys(change.kind for change in planned.pending))
+    left = refresh(planned, session.read(documents_of(planned), kinds, planned.project))
+    if left.blocked:
+        return _print_findings(as_data(left), left.problems, console, as_json=as_json)
+    if not as_json:
+        print_plan(left, console, PLANNED)
+    if not yes and needs_confirmation(left, session):
+        confirm(left, session.target.host, console, PLANNED, printed=not as_json)
+    return apply_plan(left, session, console, as_json=as_json)
+
+
+def run_destroy(project: str, kinds: tuple[Kind, ...], console: Console, *, yes: bool, as_json: bool) -> int:
+    """Delete a project's objects of some kinds; exit 3 if there are none, else as `run_push`."""
+    session = connect(console, project=project, cache=True)
+    planned = plan([], session.read([], kinds, project), project=project, kinds=kinds)
+    if planned.empty:
+        console.note(f"{project} has no managed objects")
+        if as_json:
+            console.out(dumps(envelope({**as_data(planned), "outcomes": []})), end="")
+        return ExitCode.NOTHING
+    if not as_json:
+        print_plan(planned, console, PLANNED)
+    if not yes:
+        confirm(planned, session.target.host, console, PLANNED, printed=not as_json)
+    return apply_plan(planned, session, console, as_json=as_json)
+
+
+def needs_confirmation(planned: Plan, session: Session) -> bool:
+    """Whether to ask before a plan is applied.
+
+    A port of this machine may be a tunnel to Datadog, so deletions are confirmed unless it is the local backend.
+    """
+    if not session.target.local:
+        return not planned.empty
+    if not planned.of(Action.DELETE) or session.target.host == LOCAL:
+        return False
+    return not session.transport.request("GET", "/api/local/v1/status").ok
+
+
+def apply_plan(
+    planned: Plan, session: Session, console: Console, *, findings: Sequence[Diagnostic] = (), as_json: bool
+) -> int:
+    """Apply a confirmed plan and print the result; exit codes as `run_push`."""
+
+    def report(result: Result[Change]) -> None:
+        if as_json:
+            data = {**as_data(planned), "outcomes": [outcome.to_data(id=outcome.id) for outcome in result.outcomes]}
+            failure = [result.failure.diagnostic()] if result.failure else []
+            console.out(dumps(envelope(data, [*findings, *failure])), end="")
+
+    result = apply_and_report(
+        planned,
+        lambda observe: (apply_parts if planned.parts else apply)(planned, session.transport, observe),
+        report,
+        console,
+        tell=session.tell,
+        command="push",
+    )
+    for part in planned.parts or (planned,):
+        done = [change for change in result.done if change.project in {"", part.project}]
+        created, deleted = (
+            [change.kind for change in done if change.action is action] for action in (Action.CREATE, Action.DELETE)
+        )
+        session.cache.update_counts(part.project, created, deleted)
+    if result.failure:
+        click.echo(result.failure.frame(), err=True)
+    return result.exit_code
+
+
+def connect(console: Console, *, project: str, cache: bool) -> Session:
+    """Connect to the target."""
+    # Datadog's client takes a quarter of a second to import, and a plan against a snapshot does not need it.
+    from sightline_datadog.session import open_session
+
+    return open_session(console, project=project, cache=cache)
+
+
+def _print_findings(data: Any, findings: Sequence[Diagnostic], console: Console, *, as_json: bool) -> int:
+    if as_json:
+        console.out(dumps(envelope(data, findings)), end="")
+    else:
+        console.findings(findings, {})
+    return ExitCode.NO

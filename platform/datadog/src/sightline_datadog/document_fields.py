@@ -1,0 +1,74 @@
+"""Reads the parts of a document that several rules need: queries, options, widgets and texts."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.documents import Document, Kind, list_contents
+from sightline_datadog.query import read_monitor_query, tree
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_core.yaml_document import Path
+    from sightline_datadog.query import Problem
+    from sightline_datadog.query.alerts import AnyMonitorQuery
+
+Among = dict[tuple[Kind, str], Document]
+"""The documents that are checked together, by kind and key."""
+
+
+@lru_cache(maxsize=16)
+def read_query(monitor_type: str, text: str) -> tuple[AnyMonitorQuery | None, tuple[Problem, ...]]:
+    """Parse a monitor's query. Cached, because several rules read the same one."""
+    return read_monitor_query(monitor_type, text)
+
+
+def monitor_query(document: Document) -> AnyMonitorQuery | None:
+    """Return the parsed query of a monitor; None if it is invalid, or if the document is not a monitor."""
+    if document.kind is not Kind.MONITOR:
+        return None
+    return read_query(str(document.body.get("type")), str(document.body.get("query") or ""))[0]
+
+
+def options(document: Document) -> Mapping[str, Any]:
+    """Return a monitor's options."""
+    return document.body.get("options") or {}
+
+
+def groups(query: AnyMonitorQuery | None) -> frozenset[str] | None:
+    """Return the tags that a monitor's query is grouped by; None if the query does not show them."""
+    expression = getattr(query, "expression", None)
+    if expression is not None and isinstance(query, tree.MetricAlert):
+        return frozenset(tag for each in tree.queries(expression) for tag in each.by)
+    calls: Sequence[tree.Call] = getattr(query, "calls", ())
+    by = [call for call in calls if call.name == "by"]
+    if not by:
+        return frozenset() if calls and expression is None else None
+    return frozenset(text.strip("\"' ") for call in by for argument in call.arguments for text in argument.split(","))
+
+
+def widgets(document: Document) -> Iterator[tuple[Path, dict[str, Any]]]:
+    """Yield every widget of a dashboard or powerpack with its path; a group comes before its widgets."""
+    if document.kind is Kind.POWERPACK and isinstance(group := document.body.get("group_widget"), dict):
+        yield from _with_inner(group, ("group_widget",))
+    if document.kind is Kind.DASHBOARD:
+        for index, each in enumerate(document.body.get("widgets") or []):
+            yield from _with_inner(each, ("widgets", index))
+
+
+def _with_inner(widget: Any, path: Path) -> Iterator[tuple[Path, dict[str, Any]]]:
+    # A widget of an unknown type may have anything under `widgets`.
+    definition = widget.get("definition") or {} if isinstance(widget, dict) else None
+    if not isinstance(definition, dict):
+        return
+    yield path, widget
+    inner = definition.get("widgets")
+    for index, each in enumerate(inner if isinstance(inner, list) else []):
+        yield from _with_inner(each, (*path, "definition", "widgets", index))
+
+
+def texts(value: Any, path: Path = ()) -> list[tuple[Path, str]]:
+    """Return every string in a part of a body with its path; `Document.contents` has those of the whole."""
+    return list_contents(value, path).texts

@@ -1,0 +1,80 @@
+"""Computes formulas with `as_count`: each query is summed over the window first, then the formula is applied."""
+
+from __future__ import annotations
+
+import math
+from typing import TYPE_CHECKING
+
+from sightline_datadog.evaluate import interpolation, pointwise_formulas
+from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.formula import compute_on_sums
+from sightline_datadog.evaluate.series_arithmetic import match_groups, split_shift
+from sightline_datadog.evaluate.source import SumRequest
+from sightline_datadog.query import tree
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_datadog.evaluate.interface import Group
+    from sightline_datadog.evaluate.pointwise_formulas import Span
+    from sightline_datadog.evaluate.source import MetricSource
+
+    Sums = Mapping[tree.MetricQuery, Mapping[Group, float]]
+
+# Sums do not depend on the interval. Other aggregators over series are applied to each point.
+_COARSE_S = 86400
+
+
+def sums(expression: tree.Expression, span: Span, source: MetricSource) -> dict[Group, float]:
+    """Compute an expression returned by `resolve_shifts`, for each group that has a value.
+
+    Raises:
+        NotEvaluatedError: it contains something that is not supported on sums.
+    """
+    leaves = list(dict.fromkeys(tree.queries(expression)))
+    for leaf in leaves:
+        fill = interpolation.fill_of(leaf)
+        if fill is not None and fill.method in {"last", "linear"}:
+            raise NotEvaluatedError(f"unsupported `.fill({fill.method})` with `as_count`")
+    whole = [leaf for leaf in leaves if not leaf.by and not pointwise_formulas.rollup_s(leaf)]
+    requests = [_request(leaf, span) for leaf in whole]
+    alone = dict(zip(whole, source.sums(requests), strict=True)) if requests else {}
+    found: dict[tree.MetricQuery, dict[Group, float]] = {}
+    for leaf in leaves:
+        if leaf in alone:
+            value = alone[leaf]
+            found[leaf] = {} if value is None else {(): value}
+        else:
+            found[leaf] = _folded(leaf, span, source)
+    table = _join(found, _list_finest_groups(found) if pointwise_formulas.grouped(expression) else [()])
+    values = {group: compute_on_sums(expression, row) for group, row in table.items()}
+    return {group: value for group, value in values.items() if value is not None}
+
+
+def _list_finest_groups(found: Sums) -> list[Group]:
+    groups = [group for by_group in found.values() for group in by_group]
+    most_tags = max(map(len, groups), default=0)
+    return [group for group in groups if len(group) == most_tags]
+
+
+def _join(found: Sums, groups: list[Group]) -> dict[Group, dict[tree.MetricQuery, float | None]]:
+    """Return the sum of each query for each group, which may have more tags than the query's own groups."""
+    table: dict[Group, dict[tree.MetricQuery, float | None]] = {group: dict.fromkeys(found) for group in groups}
+    for query, by_group in found.items():
+        for larger, group, own in match_groups(table, by_group):
+            if larger == group and table[group][query] is None:
+                table[group][query] = by_group[own]
+    return table
+
+
+def _request(leaf: tree.MetricQuery, span: Span) -> SumRequest:
+    query, shift = split_shift(leaf)
+    return SumRequest(query, span.start - shift, span.end - shift)
+
+
+def _folded(leaf: tree.MetricQuery, span: Span, source: MetricSource) -> dict[Group, float]:
+    query, shift = split_shift(leaf)
+    start, end = pointwise_formulas.bucketed(leaf, span)
+    interval = _COARSE_S if query.aggregator == "sum" else span.interval
+    found = source.series(query, start - shift, end - shift, interval)
+    return {tuple(sorted(each.tags)): math.fsum(value for _, value in each.points) for each in found if each.points}

@@ -1,0 +1,183 @@
+"""Applies formulas to each point of a window. Datadog calls this `classic_eval_path`.
+
+https://docs.datadoghq.com/monitors/guide/as-count-in-monitor-evaluations/
+"""
+
+from __future__ import annotations
+
+import sys
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_datadog.evaluate import functions, interpolation
+from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interpolation import Fill
+from sightline_datadog.evaluate.series_arithmetic import Line, Lines, Value, combine, split_shift
+from sightline_datadog.query import tree
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from sightline_datadog.evaluate.interface import Group
+    from sightline_datadog.evaluate.source import MetricSource, Series
+
+
+@dataclass(frozen=True, slots=True)
+class Span:
+    """A window from `start` up to but not including `end`, with a point every `interval` seconds; `known` is now."""
+
+    start: int
+    end: int
+    interval: int
+    known: int
+
+
+def default_interval(window_s: int) -> int:
+    """Return the interval of points for a window, in seconds, if the query has no `.rollup(…)`.
+
+    Datadog documents that longer windows have longer intervals, but not their values for monitors. These divide the
+    evaluation interval, so that an evaluation never sees an incomplete point.
+    """
+    if window_s <= 3600:
+        return 10
+    if window_s < 24 * 3600:
+        return 60
+    return 300 if window_s < 48 * 3600 else 600
+
+
+def rollup_s(query: tree.MetricQuery) -> int:
+    """Return the seconds of `.rollup(…)` after a query; 0 if there are none."""
+    for call in query.calls:
+        if call.name == "rollup":
+            texts = (text.strip("\"' ") for text in call.arguments)
+            # `"²".isdigit()` is true, but `int("²")` fails.
+            return next((int(each) for each in texts if each.isascii() and each.isdigit()), 0)
+    return 0
+
+
+def bucketed(query: tree.MetricQuery, span: Span) -> tuple[int, int]:
+    """Return the start and end to request for a query, extended to whole buckets of its rollup.
+
+    Buckets start at multiples of their length in Unix time. The last one may be incomplete.
+    """
+    width = rollup_s(query)
+    if not width:
+        return span.start, span.end
+    return span.start - span.start % width, max(span.end, min(span.end + -span.end % width, span.known))
+
+
+def lines(expression: tree.Expression, span: Span, source: MetricSource) -> Lines:
+    """Compute an expression returned by `resolve_shifts`, for each group.
+
+    Raises:
+        NotEvaluatedError: it contains something that is not supported, or no query.
+    """
+    leaves = list(dict.fromkeys(tree.queries(expression)))
+    # Many metrics report once a minute, whatever interval is requested.
+    lookback = functions.lookback_s(expression, max(60, span.interval, *map(rollup_s, leaves)))
+    asked = {leaf: _ask(leaf, span, source, lookback, alone=len(leaves) == 1) for leaf in leaves}
+    starts = {leaf: bucketed(leaf, span)[0] for leaf in leaves}
+    start = min(starts.values(), default=span.start)
+    moments = _moments(asked, expression, start - lookback, span)
+    union = sorted({moment for found in asked.values() for line in _tagged(found).values() for moment in line})
+    values: dict[tree.MetricQuery, Lines] = {}
+    for leaf, found in asked.items():
+        fill = interpolation.fill_of(leaf)
+        ready = {}
+        for group, line in _tagged(found).items():
+            if fill is not None:
+                line = interpolation.fill_gaps(line, moments, fill)  # noqa: PLW2901 - the same line, without its gaps
+            elif len(leaves) > 1 and _bridged(leaf, found):
+                line = interpolation.fill_gaps(line, union, Fill("linear"))  # noqa: PLW2901 - as above
+            ready[group] = line if lookback else interpolation.crop(line, starts[leaf], _end(leaf, span))
+        values[leaf] = ready
+    result = compute(expression, values, moments, start)
+    if not isinstance(result, dict):
+        raise NotEvaluatedError("the formula has no query")
+    return {group: interpolation.crop(line, start, max(span.end, span.known)) for group, line in result.items()}
+
+
+def _end(leaf: tree.MetricQuery, span: Span) -> int:
+    return bucketed(leaf, span)[1]
+
+
+def _ask(leaf: tree.MetricQuery, span: Span, source: MetricSource, lookback: int, *, alone: bool) -> list[Series]:
+    query, shift = split_shift(leaf)
+    fill = interpolation.fill_of(leaf)
+    before = lookback + (fill.limit_s if fill else 0 if alone else interpolation.DEFAULT_LIMIT_S)
+    start, end = bucketed(leaf, span)
+    width = rollup_s(leaf)
+    start -= before + (-before % width if width else 0)
+    found = source.series(query, start - shift, end - shift, span.interval)
+    if not shift:
+        return found
+    return [
+        type(each)(each.tags, tuple((moment + shift, value) for moment, value in each.points), each.kind, each.step)
+        for each in found
+    ]
+
+
+def _tagged(found: Sequence[Series]) -> Lines:
+    return {tuple(sorted(each.tags)): dict(each.points) for each in found}
+
+
+def _bridged(leaf: tree.MetricQuery, found: Sequence[Series]) -> bool:
+    return any(each.kind == "gauge" for each in found) and not leaf.has("as_count") and not leaf.has("as_rate")
+
+
+def _moments(
+    asked: Mapping[tree.MetricQuery, Sequence[Series]], expression: tree.Expression, start: int, span: Span
+) -> list[int]:
+    if not any(interpolation.fill_of(leaf) for leaf in asked) and not fills(expression):
+        return []
+    interval = max((rollup_s(leaf) for leaf in asked), default=0) or span.interval
+    points: list[tuple[Line, int]] = [(dict(each.points), each.step) for found in asked.values() for each in found]
+    return interpolation.expected_times(points, start, span.end, interval)
+
+
+def fills(expression: tree.Expression) -> bool:
+    """Whether an expression contains a function that fills gaps."""
+    match expression:
+        case tree.Arithmetic(left=left, right=right):
+            return fills(left) or fills(right)
+        case tree.Function(name=name, arguments=arguments):
+            return name in functions.FILLING or any(fills(each) for each in arguments)
+        case _:
+            return False
+
+
+def compute(
+    node: tree.Expression, values: Mapping[tree.MetricQuery, Lines], moments: Sequence[int], start: int
+) -> Value:
+    """Compute an expression from the lines of its queries. Gaps are filled at `moments`; `cumsum` begins at `start`."""
+    match node:
+        case tree.Number(value=value):
+            return value
+        case tree.MetricQuery():
+            return values[tree.queries(node)[0]]
+        case tree.Arithmetic(operator=operator, left=left, right=right):
+            return combine(operator, compute(left, values, moments, start), compute(right, values, moments, start))
+        case tree.Function(name=name, arguments=arguments):
+            inner = [compute(each, values, moments, start) for each in arguments if not isinstance(each, tree.Text)]
+            texts = [each.value for each in arguments if isinstance(each, tree.Text)]
+            if name in functions.FILLING and inner and inner[0] == {} and not grouped(arguments[0]):
+                empty: Group = ()
+                inner[0] = {empty: {}}
+            if name == "cumsum" and inner and isinstance(inner[0], dict):
+                inner[0] = {group: interpolation.crop(line, start, sys.maxsize) for group, line in inner[0].items()}
+            return functions.apply(name, inner, texts, moments)
+        case _:
+            raise NotEvaluatedError("unexpected string in a formula")
+
+
+def grouped(expression: tree.Expression) -> bool:
+    """Whether the result of an expression has groups."""
+    match expression:
+        case tree.MetricQuery(by=by):
+            return bool(by)
+        case tree.Arithmetic(left=left, right=right):
+            return grouped(left) or grouped(right)
+        case tree.Function(name=name, arguments=arguments):
+            return name not in functions.COUNTS and any(grouped(each) for each in arguments)
+        case _:
+            return False

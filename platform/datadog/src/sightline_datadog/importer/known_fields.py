@@ -1,0 +1,70 @@
+"""Drops fields that Datadog returns but does not accept, and converts values to the types that it expects."""
+
+from __future__ import annotations
+
+import re
+from copy import deepcopy
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.checks import find_issues
+from sightline_datadog.documents import Document, Kind
+from sightline_datadog.importer.terraform_blocks import parse_number
+from sightline_datadog.schema.issues import Wrong
+from sightline_datadog.schema.loader import schema
+from sightline_datadog.schema.root_schemas import root
+from sightline_datadog.sync.endpoints import ENDPOINTS
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+_UNFILTERED = frozenset({"widgets", "group_widget"})
+"""Widgets are kept as they are, because Datadog's specification of them is incomplete."""
+
+
+def convert_types(kind: Kind, body: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a body without quotes around its numbers and booleans, and with quotes where a string is expected."""
+    converted = deepcopy(dict(body))
+    for issue in find_issues(Document(kind, "", body)):
+        if issue.wrong is Wrong.TYPE:
+            parent: Any = converted
+            for step in issue.path[:-1]:
+                parent = parent[step]
+            parent[issue.path[-1]] = _convert(parent[issue.path[-1]], issue.expected)
+    return converted
+
+
+def _convert(value: Any, expected: str) -> Any:
+    if not isinstance(value, str):
+        return str(value) if expected == "a string" and type(value) in {int, float} else value
+    if expected == "true or false":
+        return {"true": True, "false": False, "": None}.get(value.lower(), value)
+    return parse_number(value, expected.rsplit(maxsplit=1)[-1]) if value else None
+
+
+def drop_read_only(kind: Kind, body: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
+    """Return the writable fields of a body, and the paths of the dropped ones."""
+    name = root(kind, body)
+    if name is None:
+        return dict(body), []
+    within = set(re.findall(r"{(\w+)}", ENDPOINTS[kind].path))
+    dropped: list[str] = []
+    kept = _drop_unknown(name, {key: value for key, value in body.items() if key not in within}, "", dropped)
+    return {**kept, **{key: body[key] for key in within if key in body}}, dropped
+
+
+def _drop_unknown(given: Any, value: Any, path: str, dropped: list[str]) -> Any:
+    shape = schema().walker.shape(given, value) if given is not None else None
+    if shape is None:
+        return value
+    if isinstance(value, list):
+        return [_drop_unknown(shape.get("of"), each, f"{path}[]", dropped) for each in value]
+    if not isinstance(value, dict):
+        return value
+    fields, rest, kept = shape.get("has", {}), shape.get("rest"), {}
+    for key, each in value.items():
+        where = f"{path}.{key}" if path else key
+        if key not in fields and rest is None:
+            dropped.append(where)
+        else:
+            kept[key] = each if key in _UNFILTERED else _drop_unknown(fields.get(key), each, where, dropped)
+    return kept

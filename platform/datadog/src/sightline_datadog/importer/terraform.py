@@ -1,0 +1,193 @@
+"""Converts the resources of a Terraform plan or state to what Datadog's provider sends."""
+
+from __future__ import annotations
+
+import json
+from copy import deepcopy
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.documents import Kind
+from sightline_datadog.external_tools import MARKER
+from sightline_datadog.importer.documents import slug
+from sightline_datadog.importer.imported_object import ImportedObject
+from sightline_datadog.importer.resources import Resource
+from sightline_datadog.importer.terraform_blocks import blocks, first_block, list_remaining, take
+from sightline_datadog.importer.terraform_files import MODULE, find_resources
+from sightline_datadog.importer.terraform_synthetics import test_body
+from sightline_datadog.normalise.common import without
+from sightline_datadog.schema.issues import Issue, Wrong
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from sightline_core.yaml_document import Path
+
+    Attributes = dict[str, Any]
+
+_VARIABLES = {
+    "event_query": "Event",
+    "cloud_cost_query": "Cost",
+    "data_quality_query": "DataQuality",
+    "aggregate_augmented_query": "AggregateAugmented",
+    "aggregate_filtered_query": "AggregateFiltered",
+    "data_jobs_query": "DataJobs",
+}
+"""The blocks of a monitor's `variables` in the order in which the provider sends them, and their schemas."""
+_UNSUPPORTED = {
+    "datadog_dashboard": (Kind.DASHBOARD, "its widget blocks are not converted, unlike datadog_dashboard_json"),
+    "datadog_dashboard_v2": (Kind.DASHBOARD, "its widget blocks are not converted, unlike datadog_dashboard_json"),
+    "datadog_powerpack": (Kind.POWERPACK, "its widget blocks are not converted"),
+    "datadog_synthetics_test": (Kind.SYNTHETICS, "only HTTP tests are converted"),
+    "datadog_slo_correction": (Kind.SLO_CORRECTION, "this type is not converted"),
+    "datadog_monitor_notification_rule": (Kind.NOTIFICATION_RULE, "this type is not converted"),
+}
+"""The resources that can be imported from Datadog instead, and why."""
+
+
+def read_resources(content: Mapping[str, Any], *, hide: bool) -> list[Resource]:
+    """Return the Datadog resources of a plan or state; with `hide`, their objects have no sensitive values.
+
+    Raises:
+        ValueError: the plan failed, or the content is not what Terraform writes.
+    """
+    if content.get("errored"):
+        raise ValueError("`terraform plan` failed, so the plan is incomplete")
+    resources = []
+    try:
+        for entry, module, resource in find_resources(content):
+            # A deposed object is the old one of a replacement.
+            if entry.get("mode") == "data" or entry.get("deposed") or entry.get("deposed_key"):
+                continue
+            if entry["type"].startswith("datadog_"):
+                index = "" if entry.get("index") is None else entry["index"]
+                key = slug("-".join([*map("".join, MODULE.findall(module)), entry["name"], str(index)]))
+                resources.append(resource if resource.reason else _convert(resource, entry["type"], key, hide=hide))
+            elif entry["type"].endswith("_manifest") and MARKER.search(str(resource.values)):
+                resources.append(Resource(resource.address, resource.path, reason="use the manifest's own file"))
+    except (AttributeError, KeyError, TypeError) as error:
+        raise ValueError(f"not a plan or state as Terraform writes it ({error!r})") from error
+    return resources
+
+
+def _convert(resource: Resource, resource_type: str, key: str, *, hide: bool) -> Resource:
+    attributes = deepcopy(dict(resource.values))
+    identity = str(attributes.pop("id", None) or "")
+    hidden = [*resource.unknown, *(resource.sensitive if hide else ())]
+    for path in hidden:
+        _remove(attributes, path)
+    convert = _CONVERTERS.get(resource_type)
+    if converted := convert and convert(attributes):
+        found = ImportedObject(converted[0], {**converted[1], "id": identity}, key)
+        return replace(resource, converted=found, omitted=list(dict.fromkeys(list_remaining(attributes))))
+    if resource_type in _UNSUPPORTED:
+        kind, why = _UNSUPPORTED[resource_type]
+        reason = f"{why}; `sightline datadog import {kind}:{identity or 'ID'} --out DIR` reads it from Datadog"
+        return Resource(resource.address, resource.path, reason=reason)
+    if convert is None:
+        return Resource(resource.address, resource.path, reason="unsupported type", harmless=True)
+    invalid = Issue(Wrong.TYPE, "must be a JSON object", "use `jsonencode`", (resource_type.split("_")[1],))
+    return resource if hidden else replace(resource, issues=[invalid])
+
+
+def _remove(block: Any, path: Path) -> None:
+    """Remove an attribute; for an element of a list, the whole list."""
+    if not any(isinstance(step, str) for step in path):
+        block.clear()
+    elif isinstance(block, list):
+        for inner in blocks(block):  # from all blocks, because those of a set have no index
+            _remove(inner, path[1:])
+    elif len(path) > 1 and isinstance(block.get(path[0]), dict | list):
+        _remove(block[path[0]], path[1:])
+    else:
+        block.pop(path[0], None)
+
+
+def _monitor(given: Attributes) -> tuple[Kind, dict[str, Any]]:
+    # Unlike elsewhere, `false` is what the provider sends for these.
+    options: dict[str, Any] = {
+        name: False for name in ("require_full_window", "enable_logs_sample") if given.get(name) is False
+    }
+    window = first_block(first_block(given.get("scheduling_options")).get("evaluation_window"))
+    on_the_hour = window.get("hour_starts") == 0 and not window.get("day_starts") and not window.get("month_starts")
+    options |= take(given, "v1.MonitorOptions", skip=("variables",))
+    # The provider has defaults for these, which it does not send in these cases.
+    if options.get("on_missing_data"):
+        options.pop("no_data_timeframe", None)
+    if "custom_schedule" in options.get("scheduling_options", {}):
+        options = without(options, ("no_data_timeframe", "notify_no_data")) | {"require_full_window": False}
+    if on_the_hour:
+        options.setdefault("scheduling_options", {}).setdefault("evaluation_window", {})["hour_starts"] = 0
+    variables = [
+        take(query, f"v1.MonitorFormulaAndFunction{name}QueryDefinition")
+        for attribute, name in _VARIABLES.items()
+        for query in blocks(first_block(given.get("variables")).get(attribute))
+    ]
+    if variables:
+        options["variables"] = variables
+    return Kind.MONITOR, {**take(given, "v1.Monitor"), "options": options}
+
+
+def _slo(given: Attributes) -> tuple[Kind, dict[str, Any]]:
+    body = take(given, "v1.ServiceLevelObjectiveRequest", skip=("sli_specification",))
+    specification = first_block(given.get("sli_specification"))
+    if slices := first_block(specification.get("time_slice")):
+        body["sli_specification"] = {"time_slice": _time_slice(slices)}
+    elif count := first_block(specification.get("count")):
+        names = [f"{events}_events_formula" for events in ("good", "bad", "total")]
+        formulas = {name: {"formula": count.pop(name)} for name in names if count.get(name)}
+        body["sli_specification"] = {"count": {**formulas, "queries": _metric_queries(count.get("queries"))}}
+    return Kind.SLO, body
+
+
+def _time_slice(given: Attributes) -> dict[str, Any]:
+    query = first_block(given.get("query"))
+    formulas = [take(formula, "v1.SLOFormula") for formula in blocks(query.get("formula"))]
+    condition = take(given, "v1.SLOTimeSliceCondition", skip=("query",))
+    return {"query": {"formulas": formulas, "queries": _metric_queries(query.get("query"))}, **condition}
+
+
+def _metric_queries(given: Any) -> list[dict[str, Any]]:
+    metrics = [metric for block in blocks(given) for metric in blocks(block.get("metric_query"))]
+    return [take(metric, "v1.FormulaAndFunctionMetricQueryDefinition") for metric in metrics]
+
+
+def _downtime(given: Attributes) -> tuple[Kind, dict[str, Any]]:
+    # Unlike older resources, this one has its single blocks as mappings.
+    given.update({name: [value] for name, value in given.items() if isinstance(value, dict)})
+    body = take(given, "v2.DowntimeCreateRequestAttributes", skip=("monitor_identifier",))
+    for attribute, field, name in (
+        ("monitor_identifier", "monitor_identifier", "MonitorIdentifierTags"),
+        ("monitor_identifier", "monitor_identifier", "MonitorIdentifierId"),
+        ("one_time_schedule", "schedule", "ScheduleOneTimeCreateUpdateRequest"),
+        ("recurring_schedule", "schedule", "ScheduleRecurrencesCreateRequest"),
+    ):
+        if taken := take(first_block(given.get(attribute)), f"v2.Downtime{name}"):
+            body[field] = taken
+    return Kind.DOWNTIME, body
+
+
+def _json(kind: Kind, attribute: str) -> Callable[[Attributes], tuple[Kind, dict[str, Any]] | None]:
+    def convert(given: Attributes) -> tuple[Kind, dict[str, Any]] | None:
+        try:
+            body = json.loads(given.pop(attribute))
+        except (KeyError, TypeError, ValueError):
+            return None
+        return (kind, body) if isinstance(body, dict) else None
+
+    return convert
+
+
+def _synthetics(given: Attributes) -> tuple[Kind, dict[str, Any]] | None:
+    body = test_body(given)
+    return (Kind.SYNTHETICS, body) if body else None
+
+
+_CONVERTERS: dict[str, Callable[[Attributes], tuple[Kind, dict[str, Any]] | None]] = {
+    "datadog_monitor": _monitor,
+    "datadog_monitor_json": _json(Kind.MONITOR, "monitor"),
+    "datadog_service_level_objective": _slo,
+    "datadog_dashboard_json": _json(Kind.DASHBOARD, "dashboard"),
+    "datadog_downtime_schedule": _downtime,
+    "datadog_synthetics_test": _synthetics,
+}

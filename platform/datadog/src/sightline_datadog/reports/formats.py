@@ -1,0 +1,159 @@
+"""Prints the result of `plan`, `drift` and `push` in the format of `--format`."""
+
+from __future__ import annotations
+
+import os
+import re
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import Severity
+from sightline_core.errors import SightlineError
+from sightline_core.exit_codes import ExitCode
+from sightline_core.formats.option import resolve_format
+from sightline_core.json_output import dumps, envelope
+from sightline_core.outputs.markdown import code, flat
+from sightline_core.plan.changes import Action
+from sightline_core.plan.printer import print_plan
+from sightline_core.quantities import count_of
+from sightline_datadog.documents import Kind
+from sightline_datadog.options import command_path
+from sightline_datadog.reports.titles import DRIFT, PLAN, About
+from sightline_datadog.sync.plan import NOT_IN_FILES
+from sightline_datadog.sync.printer import as_data, unknown_fields
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_core.console import Console
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_datadog.reports.titles import Wording
+    from sightline_datadog.sync.plan import Plan
+
+_RUN = re.compile(r"https?://[\w.:-]+/[\w./-]+")
+
+
+def describe_report(
+    command: str, project: str, wording: Wording = PLAN, against: str = "", environ: Mapping[str, str] | None = None
+) -> About:
+    """Return the description of a report.
+
+    Its marker has the command and the project, so that each combination has its own comment. In GitHub Actions, the
+    description links to the log of the run.
+    """
+    env = os.environ if environ is None else environ
+    run = f"{env.get('GITHUB_SERVER_URL')}/{env.get('GITHUB_REPOSITORY')}/actions/runs/{env.get('GITHUB_RUN_ID')}"
+    known = env.get("GITHUB_RUN_ID") and _RUN.fullmatch(run)
+    marker = f"<!-- {command}: {project} -->"
+    title = f"Datadog {wording.noun} of {code(project)}"
+    return About(command, title, marker, against, f"[the log of this run]({run})" if known else "", wording)
+
+
+@dataclass(frozen=True, slots=True)
+class PlanReport:
+    """The result of `plan`, `drift` or `push`.
+
+    Args:
+        plan: the plan; None if there is none.
+        findings: everything that was found, also in the documents.
+        sources: the text of each file that findings point to.
+        exit_code: the exit code of the command.
+        error: why there is no plan, if no finding says so.
+        help: how to fix `error`.
+        new: the findings that have not been printed to stderr yet; None for all.
+    """
+
+    plan: Plan | None
+    findings: Sequence[Diagnostic]
+    sources: Mapping[str, str] = field(default_factory=dict)
+    exit_code: int = ExitCode.NO
+    error: str = ""
+    help: str = ""
+    new: Sequence[Diagnostic] | None = None
+
+
+def _print_changes(plan: Plan, console: Console, about: About, findings: Sequence[Diagnostic]) -> None:
+    if plan.empty and any(each.severity is Severity.ERROR for each in findings):
+        # Counts of 0 would look as if there was nothing to do.
+        kept = len(plan.of(Action.KEEP))
+        console.out(
+            f"{kept} unchanged; no plan for the rest, because of errors" if kept else "no plan, because of errors"
+        )
+        return
+    if about.wording.introduction and not plan.empty:
+        console.out(about.wording.introduction)
+    print_plan(plan, console, about.wording.counts, reasons=about.wording.reasons)
+    if about.wording is PLAN:
+        _explain_deletions(plan, console)
+
+
+def print_report(form: str, console: Console, about: About, report: PlanReport) -> None:
+    """Print a report in a format. New findings are printed to stderr as well, except with JSON."""
+    if report.error:
+        console.error(report.error)
+        if report.help:
+            console.note(report.help)
+    document = _render(form, about, report)
+    if document is not None:
+        console.out(document, end="")
+    if form in {"text", "github"} and report.plan is not None:
+        _print_changes(report.plan, console, about, report.findings)
+        for kind, fields in unknown_fields(report.plan).items():
+            names = flat(", ".join(fields))
+            console.note(f"unknown fields of remote {Kind(kind).plural}: {names}")
+    if form == "github":
+        from sightline_core.formats import formats
+        from sightline_core.formats.report import Report
+
+        console.out(formats()["github"].render(Report(report.findings, report.sources)), end="")
+    if form != "json":
+        console.findings(report.findings if report.new is None else report.new, report.sources)
+
+
+def _explain_deletions(plan: Plan, console: Console) -> None:
+    lacking = sum(each.reason == NOT_IN_FILES for each in plan.of(Action.DELETE))
+    if lacking:
+        console.note(
+            f"these files lack {count_of(lacking, 'object')} of {plan.project}, to be deleted; --no-delete leaves "
+            "them. If another folder has them, use another --project for it"
+        )
+
+
+def reject_documents(
+    findings: Sequence[Diagnostic], sources: Mapping[str, str], project: str, flags: Mapping[str, Any], console: Console
+) -> int:
+    """Print the findings of invalid documents in the format that the flags choose; exit 1."""
+    command = command_path()
+    form = "json" if flags["as_json"] else resolve_format(flags.get("form", "text"))
+    wording = DRIFT if command.endswith(" drift") else PLAN
+    print_report(form, console, describe_report(command, project, wording), PlanReport(None, findings, sources))
+    return ExitCode.NO
+
+
+@contextmanager
+def reporting_errors(form: str, console: Console, about: About, *, silent: bool) -> Iterator[None]:
+    """If the command fails, print the error in its output format, too; `silent` turns this off."""
+    try:
+        yield
+    except SightlineError as error:
+        document = _render(form, about, PlanReport(None, [error.diagnostic()], exit_code=ExitCode.UNANSWERED))
+        if document is not None and not silent:
+            console.out(document, end="")
+        raise
+
+
+def _render(form: str, about: About, report: PlanReport) -> str | None:
+    """Return the report as one document; None for formats that are printed line by line."""
+    if form == "json":
+        data: Any = None if report.plan is None else as_data(report.plan)
+        return dumps(envelope(data, report.findings))
+    if form == "markdown":
+        from sightline_datadog.reports.comment import comment
+
+        return comment(report.plan, about, report.findings)
+    if form == "junit":
+        from sightline_datadog.reports.junit import junit
+
+        return junit(report.plan, about, report.findings, report.sources, report.exit_code)
+    return None

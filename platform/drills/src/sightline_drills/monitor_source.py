@@ -1,0 +1,57 @@
+"""Where a drill gets the states of monitors, and its time."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_datadog.documents import Kind
+from sightline_datadog.sync.remote import list_entries
+from sightline_datadog.sync.responses import extract
+from sightline_datadog.transport import ClientTransport
+
+if TYPE_CHECKING:
+    from sightline_datadog.settings import Target
+    from sightline_demo.interrupt import Interrupt
+    from sightline_drills.monitors import Monitor
+
+TIMEOUT_S = 15.0
+"""Short, because Ctrl-C ends the fault only after the current request."""
+
+
+class MonitorSource:
+    """Reads monitors from Datadog or the local backend, in real time. It never writes.
+
+    Its methods raise `SightlineError` if the API does not answer, and `DemoInterruptedError` after Ctrl-C.
+    """
+
+    def __init__(self, target: Target, interrupt: Interrupt) -> None:
+        self.interrupt = interrupt
+        self.simulated = False
+        self._transport = ClientTransport(target, sleep=interrupt.pause, timeout_s=TIMEOUT_S)
+        self._interval_s = 1.0 if target.local else 10.0
+        self._started = interrupt.clock()
+
+    def list_monitors(self) -> list[Monitor]:
+        """Return all monitors, without their groups."""
+        return list(list_entries(self._transport, Kind.MONITOR))
+
+    def read(self, monitor_id: int) -> Monitor:
+        """Return a monitor with its groups and downtimes."""
+        self.interrupt.check()
+        query = [("group_states", "all"), ("with_downtimes", "true")]
+        answer = self._transport.request("GET", f"/api/v1/monitor/{monitor_id}", query=query)
+        return extract(
+            answer, lambda body: {**body, "id": body["id"], "name": body["name"]}, f"read monitor {monitor_id}"
+        )
+
+    def reset_clock(self) -> None:
+        """Count the time from now."""
+        self._started = self.interrupt.clock()
+
+    def elapsed_s(self) -> float:
+        """Return the seconds since `reset_clock`."""
+        return self.interrupt.clock() - self._started
+
+    def wait(self, deadline_s: float) -> None:
+        """Wait for the next poll, at most until so many seconds have elapsed."""
+        self.interrupt.pause(max(min(self._interval_s, deadline_s - self.elapsed_s()), 0))

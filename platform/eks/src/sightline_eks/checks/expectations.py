@@ -1,0 +1,84 @@
+"""Compares settings with tables of what they must be."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.rules import Finding
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+
+    from sightline_eks.checks.readers.node import Node
+
+_LONGEST = 80
+
+
+@dataclass(frozen=True, slots=True)
+class Want:
+    """A condition for a value; `text` follows "must be"."""
+
+    text: str
+    holds: Callable[[Node], bool]
+
+
+def _equals(node: Node, value: Any) -> bool:
+    if isinstance(value, bool):
+        return node.value is value
+    return node.number == value if isinstance(value, int) else bool(node.value == value)
+
+
+def _show(value: Any) -> str:
+    text = value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False, default=str)
+    if "\n" in text or (len(text) > _LONGEST and not isinstance(value, str)):
+        return "set"
+    return f"`{text}`"
+
+
+def one_of(*values: Any) -> Want:
+    """Want one of some values; None allows that it is missing. "false" is not false: Helm takes it for true."""
+    text = " or ".join("unset" if each is None else _show(each) for each in values)
+    return Want(text, lambda node: any(_equals(node, each) for each in values))
+
+
+def between(least: int, most: int | None = None) -> Want:
+    """Want a whole number in a range."""
+    text = f"at least {least}" if most is None else f"from {least} to {most}"
+    return Want(text, lambda node: node.number is not None and least <= node.number <= (most or node.number))
+
+
+def unless_unset(want: Want) -> Want:
+    """Want a condition for a setting whose default is right."""
+    return Want(f"unset or {want.text}", lambda node: node.value is None or want.holds(node))
+
+
+def allow_unset(settings: Mapping[str, Any]) -> dict[str, Want]:
+    """Want settings whose values are also the defaults."""
+    return {path: one_of(None, value) for path, value in settings.items()}
+
+
+EMPTY = Want("unset", lambda node: not node)
+SET = Want("set", bool)
+OFF = one_of(None, False)  # noqa: FBT003 - a value, not a switch
+NOT_OFF = one_of(None, True)  # noqa: FBT003 - as above
+
+
+def require(node: Node, wanted: Mapping[str, Any]) -> Iterator[Finding]:
+    """Report each setting below a node that is not as wanted: a `Want`, or a value. Keys have dots between steps."""
+    for path, want in wanted.items():
+        yield from expect(node[path], want)
+
+
+def expect(node: Node, wanted: Any) -> Iterator[Finding]:
+    """Report a value that is not as wanted."""
+    want = wanted if isinstance(wanted, Want) else one_of(wanted)
+    if not want.holds(node):
+        said = "missing" if node.value is None else _show(node.value)
+        yield Finding(f"{node} is {said}", node.span, help=f"it must be {want.text}")
+
+
+def flag(node: Node, what: str, fix: str) -> Finding:
+    """Return a finding whose message is a node, followed by what is wrong with it."""
+    return Finding(f"{node} {what}", node.span, help=fix)

@@ -1,0 +1,55 @@
+"""The copies that tools read: one for each content, and without inline suppressions."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
+
+from sightline_kube.typed_values import mapping
+
+if TYPE_CHECKING:
+    from sightline_eks.checks.readers.template import Template
+    from sightline_kube.manifests import Manifest
+
+T = TypeVar("T")
+FOLDER = "copies"
+CHECKOV_ANNOTATIONS = ("checkov.io/skip", "bridgecrew.io/skip", "cortex.io/skip")
+
+
+@dataclass(slots=True)
+class Copies(Generic[T]):
+    """Files for a workspace, each with the things that it stands for."""
+
+    files: dict[str, str] = field(default_factory=dict)
+    owners: dict[str, list[T]] = field(default_factory=dict)
+    _names: dict[str, str] = field(default_factory=dict)
+
+    def add(self, value: Any, owner: T) -> None:
+        """Add a value as JSON."""
+        # checkov also finds its comments inside strings.
+        text = json.dumps(value, indent=1).replace(":skip=", ":skip ")
+        name = self._names.setdefault(text, f"{FOLDER}/{len(self._names)}.json")
+        self.files[name] = text
+        self.owners.setdefault(name, []).append(owner)
+
+
+def copy_template(template: Template) -> dict[str, Any]:
+    """Return a template without `Metadata`, and without transforms, for which tools would ask AWS."""
+    whole = _omit(template.written.value, "Metadata", "Transform")
+    resources = {name: _omit(each, "Metadata") for name, each in mapping(whole.get("Resources")).items()}
+    return whole | {"Resources": resources}
+
+
+def copy_object(manifest: Manifest) -> dict[str, Any]:
+    """Return an object without checkov's annotations."""
+    metadata = dict(manifest.mapping("metadata"))
+    if isinstance(annotations := metadata.get("annotations"), dict):
+        metadata["annotations"] = {
+            key: value for key, value in annotations.items() if not any(each in key for each in CHECKOV_ANNOTATIONS)
+        }
+    return {**manifest.mapping(), "apiVersion": manifest.api_version, "kind": manifest.kind, "metadata": metadata}
+
+
+def _omit(value: Any, *keys: str) -> dict[str, Any]:
+    return {key: each for key, each in mapping(value).items() if key not in keys}

@@ -1,0 +1,41 @@
+"""Reads a folder of specs, and checks what only the parts that use them can judge."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import has_errors, ordered
+from sightline_eks.access import validation as access
+from sightline_eks.assembly import assemble
+from sightline_eks.components.kyverno import validation as kyverno
+from sightline_eks.gitops import validation as gitops
+from sightline_eks.infrastructure import validation as infrastructure
+from sightline_eks.model.reader import Reading, read_fleet
+from sightline_eks.vault import full_spec as vault
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+
+def load(folder: Path) -> Reading:
+    """Return the fleet of a folder, if it can be rendered, and all findings.
+
+    Raises:
+        SightlineError: A file cannot be read, or the folder has no spec.
+    """
+    reading = read_fleet(folder)
+    fleet = reading.fleet
+    if fleet is None:
+        return reading
+    # Each step builds components, which needs the specs to have passed the steps before it.
+    findings = [*reading.findings, *gitops.validate_repository(fleet.hub)]
+    if not has_errors(findings):
+        findings += vault.validate(fleet)
+    if not has_errors(findings):
+        findings += access.validate(fleet)
+    if not has_errors(findings):
+        findings += gitops.validate(fleet, assemble(fleet))
+        findings += kyverno.validate(fleet, assemble(fleet))
+    if not has_errors(findings):
+        findings += infrastructure.validate(fleet)
+    return Reading(None if has_errors(findings) else fleet, ordered(findings), reading.sources)

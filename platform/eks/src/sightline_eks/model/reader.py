@@ -1,0 +1,183 @@
+"""Reads a folder of specs.
+
+FOLDER/NAME.yaml            one spec for each environment
+FOLDER/vault.yaml           the user's part of Vault's spec
+FOLDER/signing.yaml         optional: the signing policy that specs name
+FOLDER/versions.yaml        optional: entries that replace those of the table of versions
+FOLDER/images.lock          the digests, written by `sightline eks lock`
+FOLDER/outputs/NAME.json    the outputs of a deployed stack, as `aws cloudformation describe-stacks` prints them
+FOLDER/outputs/ca.crt       the certificate of the hub's CA, written by `sightline eks bootstrap`
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Annotated
+
+from sightline_aws.reader import read_needs
+from sightline_core.diagnostics import Diagnostic, has_errors, ordered
+from sightline_core.errors import SightlineError
+from sightline_core.files import YAML, read_text
+from sightline_core.spec import Codes, Pattern, Spec, read_spec_text, spec_class
+from sightline_core.yaml_document import load_all
+from sightline_eks.model import versions
+from sightline_eks.model.fleet import Fleet, Member
+from sightline_eks.model.spec import VERSION, EnvironmentSpec
+from sightline_eks.model.validation import CONFLICT, validate
+from sightline_signing.policy.loader import read_policy
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from sightline_core.yaml_document import Located
+    from sightline_signing.policy.model import Policy
+
+LOCK, LOCK_VERSION = "images.lock", "sightline/eks-images/v1"
+CA = "outputs/ca.crt"
+_CODES = Codes(versions.INVALID)
+_OTHER_FORMAT = re.compile(
+    r"""^["']?version["']?: *["']?sightline/(eks-versions|eks-prices|vault-cluster|aws-needs|signing)/""", re.MULTILINE
+)
+_CERTIFICATES = re.compile(r"(-----BEGIN CERTIFICATE-----\n[A-Za-z0-9+/=\n]+-----END CERTIFICATE-----\n*)+")
+
+
+@spec_class
+class Lock:
+    """The digest of each image by `REPOSITORY:TAG`, or `unresolved`."""
+
+    images: Mapping[
+        str,
+        Annotated[
+            str, Pattern("sha256:[0-9a-f]{64}|unresolved", help="write `unresolved`, and run `sightline eks lock`")
+        ],
+    ] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class Reading:
+    """The fleet, or None if there are errors; the findings; and the texts of the files, to print the findings."""
+
+    fleet: Fleet | None
+    findings: list[Diagnostic]
+    sources: dict[str, str]
+
+
+def read_fleet(folder: Path) -> Reading:
+    """Read and validate all files of a folder.
+
+    Raises:
+        SightlineError: A file cannot be read, or the folder has no spec.
+    """
+    reader = _Reader(folder, [], {})
+    fleet = reader.read()
+    return Reading(None if has_errors(reader.findings) else fleet, ordered(reader.findings), reader.sources)
+
+
+@dataclass(frozen=True, slots=True)
+class _Reader:
+    folder: Path
+    findings: list[Diagnostic]
+    sources: dict[str, str]
+
+    def read(self) -> Fleet | None:
+        table, specs = self._read_specs()
+        if has_errors(self.findings):
+            return None
+        validate(specs, table)
+        hub = next((each for each in specs if each.value.is_hub), None)
+        if hub is None:
+            fix = "add the section `hub` to the environment that runs Argo CD and Vault"
+            specs[0].report(CONFLICT, "no environment is the hub", specs[0].document.span_of(("name",)), help=fix)
+        self.findings.extend(finding for each in specs for finding in each.findings)
+        if hub is None or hub.value.hub is None:
+            return None
+        specs.sort(key=lambda each: (each is not hub, each.value.name))
+        members = tuple(map(self._read_member, specs))
+        vault = self._read_vault(self.folder / hub.value.hub.vault)
+        digests, ca = self._read_lock(), self._read_ca()
+        return None if vault is None else Fleet(members, hub.value.hub, table, vault, digests, ca)
+
+    def _read_text(self, path: Path, fix: str = "") -> str:
+        self.sources[str(path)] = read_text(path, help=fix)
+        return self.sources[str(path)]
+
+    def _read_specs(self) -> tuple[versions.Versions, list[Spec[EnvironmentSpec]]]:
+        table, specs = versions.read_builtin_versions(), []
+        for file in sorted(each for each in self.folder.glob("[!.]*") if each.suffix in YAML):
+            text = self._read_text(file)
+            other = _OTHER_FORMAT.search(text)
+            if other is None:
+                spec, findings = read_spec_text(EnvironmentSpec, text, str(file), _CODES, version=VERSION)
+                specs += [spec] if spec else []
+                self.findings.extend(findings)
+            elif other[1] == "eks-versions":
+                own, findings = read_spec_text(versions.Versions, text, str(file), _CODES, version=versions.VERSION)
+                table = table.updated(own.value) if own else table
+                self.findings.extend(findings)
+        if not specs and not has_errors(self.findings):
+            fix = "name the folder with the specs, or create one: sightline eks init FOLDER"
+            raise SightlineError(
+                "no spec found", where=str(self.folder), why=f"no file has `version: {VERSION}`", help=fix
+            )
+        return table, specs
+
+    def _read_member(self, spec: Spec[EnvironmentSpec]) -> Member:
+        declared = []
+        for name in spec.value.addons.needs:
+            file = self.folder / name
+            needs, findings = read_needs(self._read_text(file, "check `addons.needs`"), str(file))
+            declared += [needs] if needs else []
+            self.findings.extend(findings)
+        outputs = self.folder / "outputs" / f"{spec.value.name}.json"
+        policy = self._read_policy(self.folder / spec.value.signing.policy) if spec.value.signing else None
+        found = _read_outputs(outputs) if outputs.exists() else {}
+        return Member(spec.value, spec.document, found, tuple(declared), policy)
+
+    def _read_policy(self, file: Path) -> Policy | None:
+        fix = "check `signing.policy`; `sightline signing init` writes a policy"
+        reading = read_policy(self._read_text(file, fix), file)
+        # Environments share the file.
+        self.findings.extend([each for each in reading.findings if each not in self.findings])
+        return reading.policy
+
+    def _read_vault(self, file: Path) -> Located | None:
+        fix = "`sightline eks init` writes an example; `hub.vault` names the file"
+        documents, findings = load_all(self._read_text(file, fix), str(file))
+        self.findings.extend(findings)
+        if has_errors(findings):
+            return None
+        if len(documents) != 1 or not isinstance(documents[0].value, dict):
+            raise SightlineError("Vault's spec must be one mapping", where=str(file), help=fix)
+        return documents[0]
+
+    def _read_lock(self) -> dict[str, str]:
+        file = self.folder / LOCK
+        if not file.exists():
+            return {}
+        lock, findings = read_spec_text(Lock, self._read_text(file), str(file), _CODES, version=LOCK_VERSION)
+        self.findings.extend(findings)
+        return {name: digest for name, digest in lock.value.images.items() if digest != "unresolved"} if lock else {}
+
+    def _read_ca(self) -> str:
+        file = self.folder / CA
+        text = read_text(file).replace("\r\n", "\n") if file.exists() else ""
+        # The text is rendered into the repository, so a private key must not pass.
+        if file.exists() and not _CERTIFICATES.fullmatch(text):
+            fix = "delete it, and run `sightline eks bootstrap` for the hub"
+            raise SightlineError("the file must hold only certificates in PEM", where=str(file), help=fix)
+        return text
+
+
+def _read_outputs(file: Path) -> dict[str, str]:
+    try:
+        document = json.loads(read_text(file))
+        outputs = document["Stacks"][0]["Outputs"] if isinstance(document, dict) else document
+        return {str(each["OutputKey"]): str(each["OutputValue"]) for each in outputs}
+    except (ValueError, TypeError, LookupError, RecursionError) as error:
+        fix = "write it again: aws cloudformation describe-stacks --stack-name STACK --output json"
+        raise SightlineError(
+            "cannot read the outputs of a stack", where=str(file), why=repr(error), help=fix
+        ) from error

@@ -1,0 +1,132 @@
+"""Compares rendered files by resource and Kubernetes object."""
+
+from __future__ import annotations
+
+import difflib
+import posixpath
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import has_errors
+from sightline_core.files import YAML_AND_JSON
+from sightline_core.plan.changes import Action, Plan
+from sightline_core.plan.diff import ABSENT, FieldChange
+from sightline_core.yaml_document import load_all
+from sightline_eks.operations.changes.template_diff import ObjectChange, compare_templates, diff_fields
+from sightline_eks.operations.renderings import parse_json
+from sightline_eks.render.digests import strip_digests
+from sightline_eks.render.files import SUMMARY
+from sightline_kube.typed_values import dig, mapping
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from sightline_eks.model.component import Json
+
+_IMMUTABLE = {
+    "Deployment": ("spec.selector",),
+    "DaemonSet": ("spec.selector",),
+    "StatefulSet": ("spec.selector", "spec.serviceName", "spec.volumeClaimTemplates", "spec.podManagementPolicy"),
+    "Job": ("spec.selector", "spec.template"),
+    "Service": ("spec.clusterIP", "spec.loadBalancerClass"),
+    "PersistentVolumeClaim": ("spec.storageClassName", "spec.accessModes"),
+    "RoleBinding": ("roleRef",),
+    "ClusterRoleBinding": ("roleRef",),
+    "StorageClass": ("provisioner", "parameters", "reclaimPolicy", "volumeBindingMode"),
+    "PriorityClass": ("value", "preemptionPolicy"),
+    "IngressClass": ("spec.controller",),
+}
+"""The fields that the API server refuses to change. Its schemas do not mark them."""
+_STATEFUL = {"Namespace", "PersistentVolumeClaim", "PersistentVolume", "CustomResourceDefinition"}
+
+Item = tuple[str, str]
+"""The kind and the key of an object, or `file` and its path."""
+
+
+def compare_files(before: Mapping[str, str], after: Mapping[str, str], folder: Path = Path()) -> Plan[ObjectChange]:
+    """Return the changes from some files to others, which are given by their path below `folder`.
+
+    Raises:
+        SightlineError: A template is not JSON.
+    """
+    before, after = _drop_digests(before), _drop_digests(after)
+    changed = sorted(path for path in {*before, *after} if before.get(path) != after.get(path))
+    templates = [path for path in changed if _is_template(path)]
+    changes: list[ObjectChange] = []
+    for path in templates:
+        old, new = (_parse_template(files.get(path, "{}"), folder / path) for files in (before, after))
+        # The stacks of replicas can have the same logical IDs as the main one.
+        stack = "" if path.endswith("aws/template.json") else f" in {path}"
+        changes += [replace(each, key=each.key + stack) for each in compare_templates(old, new)]
+    old_items, new_items = (
+        dict(item for path in changed if path in files and path not in templates for item in _split(path, files[path]))
+        for files in (before, after)
+    )
+    changes += [_compare(item, old_items.get(item), new_items.get(item)) for item in new_items | old_items]
+    return Plan(tuple(changes))
+
+
+def _drop_digests(files: Mapping[str, str]) -> dict[str, str]:
+    """Return the files without the digests in summaries, which would repeat each change."""
+    return {path: strip_digests(text) if path.partition("/")[2] == SUMMARY else text for path, text in files.items()}
+
+
+def _is_template(path: str) -> bool:
+    return path.partition("/")[2].startswith("aws/") and path.endswith(".json")
+
+
+def _parse_template(text: str, file: Path) -> Json:
+    """Return a template without the resources that a change by hand has made unreadable."""
+    template = parse_json(text, file)
+    resources = {
+        name: each | {"Properties": mapping(each.get("Properties"))}
+        for name, each in mapping(template.get("Resources")).items()
+        if isinstance(dig(each, ("Type",)), str)
+    }
+    return template | {"Resources": resources}
+
+
+def _split(path: str, text: str) -> Iterator[tuple[Item, Any]]:
+    """Yield the objects of a file. Of other files, yield the one document, or the text."""
+    structured = path.endswith(tuple(YAML_AND_JSON)) and "/templates/" not in path
+    documents, findings = load_all(text, path) if structured else ([], [])
+    values = [] if has_errors(findings) else [each.value for each in documents]
+    if values and all(dig(each, ("kind",)) and dig(each, ("metadata", "name")) for each in values):
+        place = posixpath.dirname(path).removesuffix("/manifests").rpartition("kubernetes/")[2]
+        for each in values:
+            name = "/".join(str(part) for key in ("namespace", "name") if (part := each["metadata"].get(key)))
+            yield (str(each["kind"]), f"{name} in {place}"), each
+    else:
+        yield ("file", path), values[0] if len(values) == 1 and isinstance(values[0], dict) else text
+
+
+def _compare(item: Item, old: Any, new: Any) -> ObjectChange:
+    kind, key = item
+    if old is None:
+        return ObjectChange(Action.CREATE, kind, key)
+    if new is None:
+        reason = "STATEFUL: its data is lost when it is pruned" if kind in _STATEFUL else ""
+        return ObjectChange(Action.DELETE, kind, key, reason=reason, stateful=bool(reason))
+    if old == new:
+        return ObjectChange(Action.KEEP, kind, key)
+    if isinstance(old, str) or isinstance(new, str):
+        return ObjectChange(Action.UPDATE, kind, key, fields=_diff_lines(old, new))
+    fields = diff_fields(old, new)
+    paths = {name: tuple(name.split(".")) for name in _IMMUTABLE.get(kind, ())}
+    if causes := [name for name, path in paths.items() if dig(old, path) != dig(new, path)]:
+        reason = f"{', '.join(causes)} cannot be changed: the sync fails until the object is deleted"
+        return ObjectChange(Action.REPLACE, kind, key, fields=fields, reason=reason, stateful=kind in _STATEFUL)
+    return ObjectChange(Action.UPDATE, kind, key, fields=fields)
+
+
+def _diff_lines(old: Any, new: Any) -> tuple[FieldChange, ...]:
+    if not isinstance(old, str) or not isinstance(new, str):
+        return (FieldChange("content", ABSENT, ABSENT, "written anew"),)
+    before, after = old.splitlines(), new.splitlines()
+    fields = []
+    for tag, start, end, new_start, new_end in difflib.SequenceMatcher(None, before, after).get_opcodes():
+        if tag != "equal":
+            removed, added = "\n".join(before[start:end]), "\n".join(after[new_start:new_end])
+            fields.append(FieldChange(f"line {new_start + 1}", removed or ABSENT, added or ABSENT))
+    return tuple(fields)

@@ -1,0 +1,50 @@
+"""Prints the changes of stacks and files, as text and as JSON."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sightline_core.plan.changes import Action
+from sightline_core.plan.diff import to_data
+from sightline_core.plan.printer import print_plan
+from sightline_core.quantities import count_of
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_core.console import Console
+    from sightline_core.plan.changes import Plan
+    from sightline_eks.model.component import Json
+    from sightline_eks.operations.changes.template_diff import ObjectChange
+
+CHANGES = {
+    Action.CREATE: "to create",
+    Action.UPDATE: "to update",
+    Action.REPLACE: "to replace",
+    Action.DELETE: "to delete",
+}
+
+
+def print_changes(title: str, plan: Plan[ObjectChange], console: Console, labels: Mapping[Action, str]) -> None:
+    """Print a plan under a title, and repeat what is stateful below it, where it cannot be overlooked."""
+    console.out(console.paint(title, "bold", product=True))
+    print_plan(plan, console, labels)
+    if stateful := [each.key for each in plan.changes if each.stateful]:
+        text = f"{count_of(len(stateful), 'stateful resource')} replaced or deleted: {', '.join(stateful)}"
+        console.out(console.paint(text, "red", product=True))
+
+
+def summarise(plan: Plan[ObjectChange]) -> Json:
+    """Return the counts and the changes of a plan, for JSON."""
+    changes = [
+        {
+            "action": str(each.action),
+            "kind": each.kind,
+            "key": each.key,
+            "reason": each.reason,
+            "stateful": each.stateful,
+            "fields": list(map(to_data, each.fields)),
+        }
+        for each in plan.pending
+    ]
+    return {"counts": {str(action): len(plan.of(action)) for action in (*CHANGES, Action.KEEP)}, "changes": changes}

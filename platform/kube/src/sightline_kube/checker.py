@@ -1,0 +1,63 @@
+"""Checks manifests: parses them, applies all rules, and removes suppressed findings."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import ordered
+from sightline_kube import podsecurity, suppressions
+from sightline_kube.podsecurity.profiles import Profile
+from sightline_kube.reader import read_bundle
+from sightline_kube.rules import rules
+
+if TYPE_CHECKING:
+    import datetime as dt
+    from collections.abc import Mapping, Sequence
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_core.rules import Finding, Rule
+    from sightline_kube.manifests import Bundle, Manifest
+
+
+@dataclass(frozen=True, slots=True)
+class Judged:
+    """Parsed objects and their findings, ordered by place."""
+
+    bundle: Bundle
+    findings: Sequence[Diagnostic]
+    sources: Mapping[str, str]
+
+
+def judge(
+    texts: Mapping[str, str],
+    today: dt.date,
+    *,
+    profile: Profile = Profile.RESTRICTED,
+    further: Sequence[Rule[[Bundle], Finding]] = (),
+) -> Judged:
+    """Read manifests and check them.
+
+    Args:
+        texts: the manifests by file name.
+        today: the date, for suppressions that expire.
+        profile: the Pod Security Standard for all pods.
+        further: additional rules; their findings can be suppressed, too.
+    """
+    bundle, findings = read_bundle(texts)
+    found = [(each.subject, rule.report(each)) for rule in further for each in rule.check(bundle)]
+    findings += check_bundle(bundle, today, profile=profile, found=found)
+    return Judged(bundle, ordered(findings), texts)
+
+
+def check_bundle(
+    bundle: Bundle,
+    today: dt.date,
+    *,
+    profile: Profile = Profile.RESTRICTED,
+    found: Sequence[tuple[Manifest, Diagnostic]] = (),
+) -> list[Diagnostic]:
+    """Return the findings that are not suppressed. `found` are those of other checks, each with its object."""
+    own = [(each.subject, rule.report(each)) for rule in rules() for each in rule.check(bundle)]
+    every = [*own, *found, *podsecurity.diagnostics(bundle, profile)]
+    return [each for _, each in suppressions.apply(bundle, every, today)]

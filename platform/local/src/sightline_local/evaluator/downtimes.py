@@ -1,0 +1,53 @@
+"""Downtimes that mute a monitor."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.evaluate.downtimes import Downtime, end_states, muting, silenced
+from sightline_datadog.evaluate.group_state import FOREVER, Muting
+from sightline_local.api.downtime_match import list_required_keys, meets
+from sightline_local.api.downtime_schedules import present
+from sightline_local.tag_index import SelectorIndex
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+    from sightline_datadog.evaluate.interface import Group
+    from sightline_local.api.downtime_schedules import Stretch
+
+_PLAIN_TAG = re.compile(r"\w[\w./:-]*")
+
+
+class ActiveDowntimes:
+    """The downtimes that are active at one time."""
+
+    def __init__(self, scheduled: Sequence[Mapping[str, Any]], now: int) -> None:
+        self._now = now
+        active = [(body, _downtime(body, stretch)) for body in scheduled if (stretch := present(body, now))]
+        self._index = SelectorIndex(active, lambda pair: [*list_required_keys(pair[0]), *_list_scope_tags(pair[1])])
+
+    def match(self, monitor: Mapping[str, Any]) -> Callable[[Group], Muting | None]:
+        """Return a function that finds what mutes a group of a monitor, including the monitor's `silenced` option."""
+        own = SelectorIndex(silenced(monitor.get("options") or {}, self._now), _list_scope_tags)
+
+        def find_muting(group: Group) -> Muting | None:
+            candidates = self._index.find_candidates([monitor["id"], *monitor.get("tags", ()), *group])
+            scheduled = [downtime for body, downtime in candidates if meets(body, monitor)]
+            return muting(own.find_candidates(group) + scheduled, group, self._now)
+
+        return find_muting
+
+
+def _list_scope_tags(downtime: Downtime) -> list[str]:
+    """Return tags that every group in the scope of a downtime has."""
+    return [part for part in downtime.scope.replace(",", " AND ").split(" AND ") if _PLAIN_TAG.fullmatch(part)]
+
+
+def _downtime(body: Mapping[str, Any], stretch: Stretch) -> Downtime:
+    start, end = stretch
+    until = FOREVER if end is None else float(end)
+    told = end_states(body["notify_end_states"]) if "expired" in body["notify_end_types"] else frozenset()
+    first = not body["mute_first_recovery_notification"]
+    return Downtime(" AND ".join(body["scope"]), float(start), until, Muting(until, first, told))

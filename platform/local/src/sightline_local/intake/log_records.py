@@ -1,0 +1,124 @@
+"""Convert JSON log records of Datadog, Sightline and common logging libraries."""
+
+from __future__ import annotations
+
+import re
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING, Any
+
+import orjson
+
+from sightline_local.intake import log_text
+from sightline_local.intake.ids import LATEST_NS, parse_decimal_id, parse_span_id, parse_trace_id
+from sightline_local.store.schema import LOG_COLUMNS
+
+if TYPE_CHECKING:
+    from sightline_local.store.columns import LogColumns
+
+_TIME = ("timestamp", "@timestamp", "time", "date", "ts")
+_LEVEL = ("level", "status", "severity", "levelname")
+_MESSAGE = ("message", "msg", "event", "log")
+_LEVELS = {
+    "warn": "warning",
+    "err": "error",
+    "fatal": "critical",
+    "crit": "critical",
+    "emerg": "critical",
+    "alert": "critical",
+    "notice": "info",
+    "ok": "info",
+    "trace": "debug",
+}
+_MAX_MESSAGE = 256 * 1024
+_DECIMAL = re.compile(r"[0-9]{1,30}(?:\.[0-9]{0,30})?")
+_TOO_NESTED = '{"sightline.left_out":"attributes nested too deep"}'
+
+
+def append(columns: LogColumns, record: dict[str, Any], *, service: str, now_ns: int) -> None:
+    """Append a record; `service` and `now_ns` are the defaults for its service and time.
+
+    Fields that have a column are removed from the attributes, except for IDs.
+    """
+    record = _with_fields_of_text(record)
+    rest = dict(record)
+    at = _moment(_pop_first(rest, _TIME), now_ns)
+    level = _text(_pop_first(rest, _LEVEL) or "info").lower()
+    message = _pop_first(rest, _MESSAGE)
+    own = rest.pop("service", None)
+    dd = rest.get("dd")
+    nested: dict[str, Any] = dd if isinstance(dd, dict) else {}
+    trace = parse_trace_id(record.get("trace_id")) or _parse_datadog_trace_id(
+        record.get("dd.trace_id") or nested.get("trace_id")
+    )
+    span = parse_span_id(record.get("span_id")) or parse_decimal_id(record.get("dd.span_id") or nested.get("span_id"))
+    env = record.get("env") or record.get("dd.env") or nested.get("env")
+    values = (
+        at,
+        _text(own or record.get("dd.service") or nested.get("service") or service),
+        _LEVELS.get(level, level)[:20],
+        _text(message)[:_MAX_MESSAGE],
+        trace[0] if trace else None,
+        trace[1] if trace else None,
+        span,
+        None if env is None else _text(env),
+        _json(rest) or _TOO_NESTED,
+    )
+    for name, value in zip(LOG_COLUMNS, values, strict=True):
+        getattr(columns, name).append(value)
+
+
+def _with_fields_of_text(record: dict[str, Any]) -> dict[str, Any]:
+    """Add the fields that a tracer wrote into the text of the message; the record's own are kept."""
+    name = next((each for each in _MESSAGE if record.get(each) is not None), "")
+    text = record.get(name)
+    found = log_text.read_fields(text) if isinstance(text, str) else None
+    if not found:
+        return record
+    own = {key: value for key, value in record.items() if key != name}
+    return {**found, **own, "message": found.get("message", text)}
+
+
+def _pop_first(record: dict[str, Any], names: tuple[str, ...]) -> Any:
+    for name in names:
+        if record.get(name) is not None:
+            return record.pop(name)
+    return None
+
+
+def _parse_datadog_trace_id(value: object) -> tuple[int, int | None] | None:
+    if isinstance(value, str) and len(value) == 32:
+        return parse_trace_id(value)
+    number = parse_decimal_id(value)
+    return (number, None) if number else None
+
+
+def _moment(value: Any, now_ns: int) -> int:
+    """Return a time in Unix nanoseconds, from RFC 3339 or a number of seconds, milli-, micro- or nanoseconds."""
+    found = 0
+    if isinstance(value, str):
+        try:
+            moment = datetime.fromisoformat(value)
+        except ValueError:
+            return _moment(float(value), now_ns) if _DECIMAL.fullmatch(value) else now_ns
+        if moment.tzinfo is None:
+            moment = moment.replace(tzinfo=UTC)
+        elapsed = moment - datetime(1970, 1, 1, tzinfo=UTC)
+        # Integers, since a double is not precise enough for nanoseconds.
+        found = ((elapsed.days * 86400 + elapsed.seconds) * 1_000_000 + elapsed.microseconds) * 1000
+    elif isinstance(value, int | float) and not isinstance(value, bool) and value > 0:
+        scale = next((scale for limit, scale in ((1e11, 1e9), (1e14, 1e6), (1e17, 1e3)) if value < limit), 1)
+        found = int(value * scale) if value * scale < LATEST_NS else 0
+    return found if 0 < found < LATEST_NS else now_ns
+
+
+def _text(value: Any) -> str:
+    return value if isinstance(value, str) else _json(value)
+
+
+def _json(value: Any) -> str:
+    if value is None:
+        return ""
+    try:
+        return orjson.dumps(value).decode()
+    except TypeError:
+        return ""  # orjson parses deeper nesting than it can write

@@ -1,0 +1,103 @@
+"""Follows one request to the span in which it failed or waited, and describes spans."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from sightline_investigation.spans.sample import SPAN_ERROR
+from sightline_local.reads.logs import COLUMNS, log_row
+from sightline_local.reads.sql_conditions import hex_id
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from sightline_local.store import Store
+
+
+class Span(NamedTuple):
+    """A stored span; `trace` is the low half of its trace's ID."""
+
+    trace: int
+    id: int
+    parent: int
+    service: str
+    resource: str
+    start_ns: int
+    duration_ns: int
+    error: bool
+
+
+_SPAN = "trace_lo, span_id, parent_id, service, resource, start_ns, duration_ns, error"
+Children = dict[tuple[int, int], list[Span]]
+
+
+def _list_traces(traces: Iterable[int]) -> str:
+    return ", ".join(map(str, set(traces)))
+
+
+def load_children(store: Store, traces: Iterable[int]) -> Children:
+    """Return the spans of at least one trace, by trace and parent."""
+    children: Children = defaultdict(list)
+    for row in store.rows(f"SELECT DISTINCT {_SPAN} FROM spans WHERE trace_lo IN ({_list_traces(traces)})"):  # noqa: S608 - only integers
+        span = Span(*row)
+        children[span.trace, span.parent].append(span)
+    return children
+
+
+def find_origin(request: Span, children: Children, *, slow: bool) -> Span:
+    """Return the deepest failed span of a request (itself if none), or with `slow` the one with the most self time.
+
+    An error below another service's successful span was handled there, and only counts if the request has not failed.
+    """
+    depths = {request: 0}
+    pending = [request]
+    while pending:
+        parent = pending.pop()
+        for child in children[parent.trace, parent.id]:
+            handled = not slow and request.error and child.service != parent.service and not child.error
+            # Work that starts after the response, such as a consumer's, did not affect it.
+            if child not in depths and not handled and child.start_ns <= request.start_ns + request.duration_ns:
+                depths[child] = depths[parent] + 1
+                pending.append(child)
+
+    def measure_self_time(span: Span) -> int:
+        own, reached, end = span.duration_ns, span.start_ns, span.start_ns + span.duration_ns
+        for child in sorted(children[span.trace, span.id], key=lambda child: child.start_ns):
+            until = min(child.start_ns + child.duration_ns, end)
+            own -= max(until - max(child.start_ns, reached), 0)
+            reached = max(reached, until)
+        return own
+
+    if slow:
+        return max(depths, key=measure_self_time)
+    return max(
+        (span for span in depths if span.error), key=lambda span: (depths[span], -span.start_ns), default=request
+    )
+
+
+def describe_spans(store: Store, spans: set[Span]) -> dict[Span, dict[str, Any]]:
+    """Return the spans in the format of the API, each with the first error that its service logged in the trace."""
+    traces = _list_traces(span.trace for span in spans)
+    records = store.rows(
+        f"SELECT DISTINCT ON (trace_lo, service) trace_lo, service, {COLUMNS} FROM logs WHERE trace_lo IN ({traces}) "  # noqa: S608 - only integers
+        "AND level IN ('critical', 'error', 'warning', 'warn') ORDER BY level LIKE 'warn%', at_ns"
+    )
+    logs = {row[:2]: log_row(row[2:]) for row in records}
+    described = {}
+    rows = store.rows(f"SELECT trace_hi, {SPAN_ERROR}, {_SPAN} FROM spans WHERE trace_lo IN ({traces})")  # noqa: S608 - only integers
+    for high, error, *fields in rows:
+        span = Span(*fields)
+        if span not in spans:
+            continue
+        described[span] = {
+            "service": span.service,
+            "resource": span.resource,
+            "at": span.start_ns // 1_000_000,
+            "duration_ms": span.duration_ns / 1e6,
+            "trace_id": hex_id(high, span.trace),
+            "span_id": f"{span.id:016x}",
+            "error": error,
+            "log": logs.get((span.trace, span.service)),
+        }
+    return described

@@ -1,0 +1,99 @@
+"""Datadog's trace metrics: `trace.<operation>.hits`, `.errors`, `.duration` (seconds) and the latency distribution.
+
+They are computed from all service entry spans when these are written, and kept longer than the spans. Spans of tracers
+that send their own statistics are not counted.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.names import normalize_operation, normalize_tag
+from sightline_local.hostname import HOSTNAME
+from sightline_local.store.columns import build_batch
+
+if TYPE_CHECKING:
+    from sightline_local.store.series import SeriesIndex
+
+_KEYS = ("service", "name", "resource", "status_code", "env", "version", "traffic")
+# Operations that were stored without an environment have series without the tag, and must not be continued.
+_VALUES = {key: f"i.{key}" for key in _KEYS} | {"env": "coalesce(nullif(i.env, ''), 'none')"}
+_SAME = " AND ".join(f"o.{key} IS NOT DISTINCT FROM {value}" for key, value in _VALUES.items())
+# Integer arithmetic in nanoseconds gives the same bounds as `bins.find_bin`: n / 1e9 is rounded correctly.
+# DuckDB's `//` rounds towards zero, so the upper bound cannot be written as `-(-n // unit)`.
+_UNIT = "greatest(1, CAST(10 ** (len(CAST(i.duration_ns AS VARCHAR)) - 3) AS BIGINT))"
+
+
+def build_operation_tags(
+    service: str,
+    resource: str,
+    status: int | None,
+    *,
+    env: str | None,
+    version: str | None,
+    traffic: str | None = None,
+) -> tuple[str, ...]:
+    """Return the tags of an operation's series, sorted, as Datadog stores them."""
+    pairs = {
+        "service": service,
+        "resource_name": resource,
+        "http.status_code": status or None,
+        "http.status_class": f"{status // 100}xx" if status else None,
+        "env": env or "none",  # the Agent's default
+        "version": version,
+        "traffic": traffic,
+        "host": HOSTNAME,
+    }
+    return tuple(sorted(normalize_tag(f"{key}:{value}") for key, value in pairs.items() if value))
+
+
+class OperationWriter:
+    """Computes trace metrics from the registered view `measured_in` (`columns.MEASURED`)."""
+
+    def __init__(self, index: SeriesIndex) -> None:
+        self._index = index
+
+    def write(self, cursor: Any) -> None:
+        """Add the spans of the view to the series of their operations."""
+        missing = cursor.execute(
+            f"SELECT DISTINCT {', '.join(_VALUES.values())} FROM measured_in i "  # noqa: S608 - only constants
+            f"WHERE NOT EXISTS (SELECT 1 FROM operations o WHERE {_SAME})"
+        ).fetchall()
+        rows = []
+        for service, name, resource, status, env, version, traffic in missing:
+            tags = build_operation_tags(service, resource, status, env=env, version=version, traffic=traffic)
+            metric = f"trace.{normalize_operation(name)}"
+            ids = (
+                self._index.intern(f"{metric}.hits", "count", tags),
+                self._index.intern(f"{metric}.errors", "count", tags),
+                self._index.intern(f"{metric}.duration", "count", tags),
+                self._index.intern(metric, "distribution", tags),
+            )
+            if None not in ids:
+                rows.append((service, name, resource, status, env, version, traffic, *ids))
+        if rows:
+            names = (*_KEYS, "hits", "errors", "duration", "latency")
+            cursor.register("new_operations", build_batch(names, [list(column) for column in zip(*rows, strict=True)]))
+            cursor.execute(f"INSERT INTO operations SELECT {', '.join(names)} FROM new_operations")  # noqa: S608 - only constants
+            cursor.unregister("new_operations")
+        cursor.execute(
+            "CREATE OR REPLACE TEMP TABLE measured_now AS "  # noqa: S608 - only constants
+            "SELECT o.hits, o.errors, o.duration, o.latency, "
+            "CAST((i.start_ns + i.duration_ns) // 10000000000 * 10 AS UINTEGER) AS ts, i.error, i.duration_ns, "
+            f"{_UNIT} AS unit FROM measured_in i JOIN operations o ON {_SAME}"
+        )
+        cursor.execute(
+            "INSERT INTO counts SELECT series, ts, value, false FROM ("
+            "SELECT unnest([hits, errors, duration]) AS series, ts, "
+            "unnest([count(*), count_if(error), sum(duration_ns) / 1e9]) AS value "
+            "FROM measured_now GROUP BY hits, errors, duration, ts) WHERE value <> 0"
+        )
+        cursor.execute(
+            "INSERT INTO samples SELECT latency, ts, count(*), sum(duration_ns) / 1e9, min(duration_ns) / 1e9, "
+            "max(duration_ns) / 1e9 FROM measured_now GROUP BY ALL"
+        )
+        cursor.execute(
+            "INSERT INTO bins SELECT latency, ts, low, high, count(*) FROM ("
+            "SELECT latency, ts, duration_ns // unit * unit / 1e9 AS low, "
+            "(duration_ns + unit - 1) // unit * unit / 1e9 AS high FROM measured_now) GROUP BY ALL"
+        )

@@ -1,0 +1,211 @@
+"""The numbers that the console shows for an SLO: status, burn rates, history. No I/O except through `Sources`.
+
+@@How much of its timeframe an SLO has data for.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.evaluate.slo import Count, MetricSlo, Status, count_intervals
+from sightline_datadog.evaluate.slo_alert import burn_rates
+from sightline_datadog.evaluate.slos import Slo, measure, read_slo, statuses
+from sightline_datadog.evaluate.time_slice import TimeSliceSli
+from sightline_datadog.query import parse_monitor_query, tree
+from sightline_local.slo_statuses import compute_statuses
+from sightline_local.store.metric_source import StoreSource
+from sightline_local.store.metrics import SLICE_S
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from sightline_datadog.evaluate.interface import Sources
+    from sightline_datadog.evaluate.source import MetricSource
+    from sightline_datadog.evaluate.states import GroupState
+
+GUARD_PARTS = frozenset({"part:burn", "part:events", "part:failures"})
+"""The tags of the conditions of a guarded alert, which notify nobody."""
+
+_NEARLY_ALL = 0.9
+
+
+def list_slos(
+    slos: Sequence[Mapping[str, Any]],
+    monitors: Sequence[Mapping[str, Any]],
+    group_states: Mapping[str, GroupState],
+    now: int,
+    sources: Sources,
+) -> list[dict[str, Any]]:
+    """Return a row per SLO."""
+    alerting: dict[str, list[str]] = {}
+    for monitor in monitors:
+        group_state = group_states.get(str(monitor["id"]))
+        if (
+            group_state is not None
+            and group_state.state == "ALERT"
+            and GUARD_PARTS.isdisjoint(monitor["tags"])
+            and (key := find_slo_id(monitor) or find_slo_tags(monitor))
+        ):
+            alerting.setdefault(key, []).append(monitor["name"])
+    measured = compute_statuses(slos, now, sources, primary_only=True)
+    partial = find_partial_data(slos, measured, now, sources.metrics)
+    return [
+        _row(slo, measured[slo["id"]], alerting.get(slo["id"], []) + alerting.get(find_slo_tags(slo), []))
+        | {"partial_data_s": partial.get(slo["id"])}
+        for slo in slos
+    ]
+
+
+def _row(slo: Mapping[str, Any], measured: list[Status] | str, alerting: Sequence[str]) -> dict[str, Any]:
+    """Return a row; `measured` is the reason as text if the SLO cannot be evaluated."""
+    found = measured[0] if measured and not isinstance(measured, str) else None
+    return {
+        "id": slo["id"],
+        "name": slo["name"],
+        "target": slo["target_threshold"],
+        "timeframe": slo["timeframe"],
+        "sli": found.sli if found else None,
+        "budget_remaining": found.budget_remaining if found else None,
+        "state": found.state if found else "no_data",
+        "not_evaluated": measured if isinstance(measured, str) else None,
+        "tags": slo["tags"],
+        "alerting": list(alerting),
+    }
+
+
+def find_slo_id(monitor: Mapping[str, Any]) -> str | None:
+    """Return the ID of a monitor's SLO, or None if it is not an SLO alert."""
+    query, _ = parse_monitor_query(monitor["type"], monitor["query"])
+    return query.slo_id if isinstance(query, tree.BurnRate | tree.ErrorBudget) else None
+
+
+def find_slo_tags(body: Mapping[str, Any]) -> str:
+    """Return the tags that a compiled SLO shares with its monitors, such as that on traffic; empty without them."""
+    tags = sorted(tag for tag in body["tags"] or () if tag.startswith(("sightline_project:", "slo:")))
+    return ",".join(tags) if len(tags) > 1 else ""
+
+
+def list_timeframes(slo: Slo, now: int, sources: Sources) -> list[dict[str, Any]]:
+    """Return the status of an SLO in each of its timeframes; `good` and `total` are events or seconds."""
+    return [
+        {
+            "timeframe": each.target.timeframe,
+            "target": each.target.target,
+            "good": each.count.good,
+            "total": each.count.total,
+            "sli": each.sli,
+            "budget_remaining": each.budget_remaining,
+            "state": each.state,
+        }
+        for each in statuses(slo, sources, now)
+    ]
+
+
+def measure_burn_rate(
+    slo: Slo, monitor: Mapping[str, Any], group_state: GroupState | None, now: int, sources: Sources
+) -> dict[str, Any] | None:
+    """Return the current burn rates of both windows of a burn rate alert; None for any other monitor."""
+    query, _ = parse_monitor_query(monitor["type"], monitor["query"])
+    target = slo.target(query.over) if isinstance(query, tree.BurnRate) else None
+    if not isinstance(query, tree.BurnRate) or target is None:
+        return None
+    long, short = burn_rates(slo, target, (query.long_window_s, query.short_window_s), now, sources)
+    return {
+        "monitor_id": monitor["id"],
+        "monitor_name": monitor["name"],
+        "query": monitor["query"],
+        "threshold": query.threshold,
+        "target": target.target,
+        "budget": target.budget,
+        "state": group_state.state if group_state else "NO DATA",
+        "since": group_state.since * 1000 if group_state else None,
+        "long": long.values(),
+        "short": short.values(),
+    }
+
+
+def read_history(slo: Slo, start: int, end: int, interval: int, sources: Sources) -> list[tuple[int, Count]]:
+    """Return the events or seconds of each interval with data, oldest first."""
+    if isinstance(slo.sli, MetricSlo):
+        return _count_events(slo.sli, start, end, interval, sources.metrics)
+    edges = range(start - start % interval, end, interval)
+    counts = measure([(slo, (max(edge, start), min(edge + interval, end))) for edge in edges], sources, end)
+    return [(edge, count) for edge, count in zip(edges, counts, strict=True) if count.total]
+
+
+def _count_events(slo: MetricSlo, start: int, end: int, interval: int, source: MetricSource) -> list[tuple[int, Count]]:
+    found: dict[tree.MetricQuery, dict[int, float]] = {}
+    for query in slo.queries:
+        points: dict[int, float] = {}
+        for series in source.series(query, start, end, interval):
+            for second, value in series.points:
+                points[second] = points.get(second, 0.0) + value
+        found[query] = points
+    return [
+        (second, Count(second, second + interval, bad, total)) for second, bad, total in count_intervals(slo, found)
+    ]
+
+
+def compute_remaining_budget(points: Sequence[tuple[int, Count]], budget: float) -> list[list[float]]:
+    """Return the remaining error budget after each interval, in percent."""
+    allowed = sum(count.total or 0.0 for _, count in points) * budget
+    used, result = 0.0, []
+    for second, count in points:
+        used += count.bad or 0.0
+        result.append([second, 100 * (1 - used / allowed)] if allowed else [second, 100.0])
+    return result
+
+
+TRACE_FILTERS = {"service": "service", "http.route": "route", "traffic": "traffic", "env": "env"}
+
+
+def find_trace_filter(slo: Slo, start: int, end: int) -> dict[str, Any]:
+    """Return the filter that shows the failed requests of an SLO in the console.
+
+    If good events are defined by their duration, the filter selects slow requests instead. For a monitor SLO, it only
+    selects errors.
+    """
+    part: tree.Expression | None = None
+    if isinstance(slo.sli, MetricSlo):
+        part = slo.sli.bad if slo.sli.bad is not None else slo.sli.good
+    elif isinstance(slo.sli, TimeSliceSli):
+        part = slo.sli.expression
+    queries = tree.queries(part) if part is not None else ()
+    found: dict[str, Any] = {"from": start * 1000, "to": end * 1000}
+    if queries:
+        for term in queries[0].where.parts:
+            if isinstance(term, tree.Term) and not term.negated and term.key in TRACE_FILTERS and term.value:
+                found[TRACE_FILTERS[term.key]] = term.value
+        condition = queries[0].condition
+        if condition is not None and condition.comparator in {"<", "<="}:
+            return found | {"min_ms": round(condition.threshold * 1000)}
+    return found | {"error": True}
+
+
+def find_partial_data(
+    slos: Sequence[Mapping[str, Any]], measured: Mapping[str, list[Status] | str], now: int, source: MetricSource
+) -> dict[str, int]:
+    """Return by ID the seconds from first to last data, of the SLOs whose status rests on a part of their timeframe."""
+    if not isinstance(source, StoreSource):
+        return {}
+    counts = {key: found[0].count for key, found in measured.items() if found and not isinstance(found, str)}
+    queries = {slo["id"]: _list_queries(slo) for slo in slos if slo["id"] in counts}
+    extents = source.find_extents((query for of_slo in queries.values() for query in of_slo), now)
+    partial = {}
+    for key, count in counts.items():
+        if not queries[key]:  # a monitor SLO counts the seconds in which states are known
+            seconds = int(count.total or 0)
+        elif moments := [at for query in queries[key] for at in extents.get(query, ())]:
+            seconds = max(max(moments) + SLICE_S - max(min(moments), count.start), 0)
+        else:
+            seconds = 0
+        if count.total and seconds < _NEARLY_ALL * (count.end - count.start):
+            partial[key] = seconds
+    return partial
+
+
+def _list_queries(body: Mapping[str, Any]) -> Sequence[tree.MetricQuery]:
+    sli = read_slo(body).sli
+    if isinstance(sli, MetricSlo):
+        return sli.queries
+    return tree.queries(sli.expression) if isinstance(sli, TimeSliceSli) else ()

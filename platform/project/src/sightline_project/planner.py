@@ -1,0 +1,101 @@
+"""Builds the request to plan or push an environment."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import Severity
+from sightline_core.errors import SightlineError
+from sightline_core.indexes import group_by
+from sightline_core.plan.changes import Action
+from sightline_core.project import codes
+from sightline_core.quantities import count_of
+from sightline_dashboards.plan_scope import find_conflicts, protect_others
+from sightline_datadog.documents import NATURAL, Kind
+from sightline_datadog.push_request import PushRequest
+from sightline_datadog.sync.inventory import bare_title
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_core.project.model import Project
+    from sightline_datadog.push_request import Compare
+    from sightline_datadog.sync.plan import Plan
+    from sightline_datadog.sync.remote import RemoteObject
+    from sightline_project.compiler import CompiledEnvironment
+
+
+def build_request(project: Project, compiled: CompiledEnvironment, flags: Mapping[str, Any]) -> PushRequest:
+    """Return the request for all project names of a valid environment; `flags` are the values of `plan_options`.
+
+    Raises:
+        SightlineError: an option works for one project name only, and there are several.
+    """
+    nothing = f"{project.file} declares nothing to push"
+    base = PushRequest.of((), (), project.name, compiled.sources, flags, findings=compiled.findings, nothing=nothing)
+    names = {part.owner for part in project.parts}
+    requests = []
+    for owner, parts in group_by((part for part in compiled.parts if part.kinds), lambda part: part.part.owner).items():
+        kinds = tuple(kind for kind in Kind if any(kind in part.kinds for part in parts))
+        sources = [part.source for part in parts if Kind.DASHBOARD in part.kinds]
+        request = replace(
+            base,
+            documents=compiled.documents[owner],
+            kinds=kinds,
+            project=owner,
+            others=() if base.targets else tuple(kind for kind in Kind if kind not in {*kinds, *NATURAL}),
+            scope=partial(_plan_owner, sources, names),
+            nothing=f"{nothing} for `{owner}`",
+            complete=True,
+        )
+        requests.append(request)
+    if len(requests) < 2:
+        return requests[0] if requests else replace(base, complete=True)
+    title = ", ".join(request.project for request in requests)
+    if base.out or base.snapshot:
+        raise SightlineError(
+            "a saved plan or a snapshot is for one project name",
+            why=f"there are {title}",
+            help="choose one with --project",
+        )
+    return replace(
+        base,
+        documents=[document for request in requests for document in request.documents],
+        kinds=tuple({kind for request in requests for kind in request.kinds}),
+        others=tuple({kind for request in requests for kind in request.others}),
+        project=title,
+        parts=tuple(requests),
+        complete=True,
+    )
+
+
+def _plan_owner(
+    sources: Sequence[str],
+    names: Collection[str],
+    request: PushRequest,
+    remote: Sequence[RemoteObject],
+    compare: Compare,
+) -> Plan:
+    """Plan one project name. Dashboards that another repository pushed under it are left alone."""
+    planned = compare(request, protect_others(remote, request, sources) if sources else remote)
+    # Dashboards that were pushed as JSON have no source.
+    conflicts = find_conflicts(request, remote, [*sources, ""])
+    return replace(planned, problems=(*planned.problems, *conflicts, *_find_copies(planned, remote, names)))
+
+
+def _find_copies(planned: Plan, remote: Sequence[RemoteObject], names: Collection[str]) -> Iterator[Diagnostic]:
+    created = {(change.kind, change.key, change.title) for change in planned.of(Action.CREATE)}
+    marks = [
+        found.mark for found in remote if found.mark and (found.kind, found.mark.key, bare_title(found)) in created
+    ]
+    for owner, owned in group_by(marks, lambda mark: mark.project).items():
+        if owner not in names:
+            example = f"{owned[0].kind} {owned[0].key}"
+            message = (
+                f"`{owner}` already has {count_of(len(owned), 'object')} that this would create, such as {example}"
+            )
+            fix = f"to keep their IDs and history, set `project: {owner}` for the part or the environment"
+            yield codes.report(codes.PUSHED_ELSEWHERE, message, None, fix, Severity.WARNING)

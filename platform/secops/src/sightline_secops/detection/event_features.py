@@ -1,0 +1,109 @@
+"""What the tables of knowledge say about an event, and the names under which events are remembered."""
+
+from __future__ import annotations
+
+import ipaddress
+from functools import lru_cache
+from typing import TYPE_CHECKING
+
+from sightline_secops.detection.evidence import weigh_risk
+from sightline_secops.detection.profiles import FOLDER, NETWORK, PLACE, ROLE
+from sightline_secops.knowledge.actions import describe_action
+from sightline_secops.knowledge.marks import MARKS
+
+if TYPE_CHECKING:
+    from sightline_secops.model.events import Event
+    from sightline_secops.model.techniques import Meaning
+
+AVERAGE_RISK = 0.3
+"""Stands in for the tables when they are switched off."""
+
+MANY_ADDRESSES = "many-addresses:"
+"""With a source, the actor of a wave of denied sign-ins."""
+
+_SERVICES = {"cloudtrail": 0.3, "vault": 0.3, "kubernetes": 0.6}
+_NODES = "system:nodes"
+_GUESS = 0.2
+_KV_PREFIXES = frozenset({"data", "metadata", "subkeys", "delete", "undelete", "destroy"})
+_AWS_SIGN_INS = frozenset({"signin:ConsoleLogin", "signin:CredentialVerification"})
+
+
+def find_meaning(event: Event) -> Meaning:
+    """Return the riskiest among the meanings of an event's action and marks."""
+    meaning = describe_action(event.source, event.action, event.writes)
+    for mark in event.marks:
+        if mark in MARKS and MARKS[mark].risk > meaning.risk:
+            meaning = MARKS[mark]
+    return meaning
+
+
+def weigh_event(event: Event, *, knowledge: bool) -> tuple[float, float, str]:
+    """Return an event's risk, the factor of that risk, and its tactic.
+
+    The platform's own services count less, as their credentials are hard to reach. Those of a kubelet are not.
+    """
+    if not knowledge:
+        return AVERAGE_RISK, weigh_risk(AVERAGE_RISK), ""
+    meaning = find_meaning(event)
+    risk = max(meaning.risk, _GUESS) if is_guess(event) else meaning.risk
+    factor = weigh_risk(risk) * (
+        _SERVICES.get(event.source, 1) if event.kind == "service" and event.group != _NODES else 1
+    )
+    return risk, factor, meaning.technique.tactic if meaning.technique else ""
+
+
+def name_habit(event: Event) -> str:
+    """Return the action with its marks and a denial: neither is excused by the habit of the plain action."""
+    denied = event.outcome == "denied"
+    if not denied and not event.marks:
+        return event.action
+    return f"{event.action} ({', '.join((*event.marks, 'denied') if denied else event.marks)})"
+
+
+def name_groups(event: Event) -> tuple[str, str]:
+    """Return the names of an event's peer group, and of all actors of its kind in its source."""
+    return f"{event.source} {event.kind} {event.group}", f"{event.source} {event.kind} "
+
+
+def is_sign_in(event: Event) -> bool:
+    """Whether an event is an attempt to authenticate."""
+    return event.source == "sign-in" or event.action in _AWS_SIGN_INS or "/login" in event.action
+
+
+def is_guess(event: Event) -> bool:
+    """Whether an event is a refused attempt to authenticate."""
+    return event.outcome == "denied" and is_sign_in(event)
+
+
+@lru_cache(maxsize=8192)
+def name_contexts(address: str, place: str, via: tuple[str, ...]) -> tuple[str, ...]:
+    """Return the keys of an event's network, place and role, as far as it has them: the facet's digit, and a name."""
+    names = {NETWORK: find_network(address), PLACE: place, ROLE: via[-1] if via else ""}
+    return tuple(f"{facet}{name}" for facet, name in names.items() if name)
+
+
+def name_folder(event: Event) -> str:
+    """Return the key of the folder of a secret in Vault's KV engine, or nothing. Teams share a mount, not folders."""
+    if event.source != "vault" or " kv/" not in event.action:
+        return ""
+    path = event.target.removeprefix(event.place)
+    prefix, _, rest = path.partition("/")
+    folder, slash, _ = (rest if prefix in _KV_PREFIXES else path).rpartition("/")
+    return f"{FOLDER}{event.place}{folder}{slash}"
+
+
+@lru_cache(maxsize=8192)
+def find_network(address: str) -> str:
+    """Return the /24 of a public IPv4 address, the /16 of a private one, the /48 of IPv6, or else the text itself."""
+    parts = address.removeprefix("::ffff:").split(".")
+    if len(parts) == 4 and all(len(part) <= 3 and part.isdecimal() for part in parts):
+        first, second = int(parts[0]), int(parts[1])
+        private = first in {10, 127} or (first, second) == (192, 168) or (first == 172 and 16 <= second < 32)
+        shared = first == 100 and 64 <= second < 128
+        return f"{first}.{second}.0.0/16" if private or shared else f"{first}.{second}.{parts[2]}.0/24"
+    if ":" not in address:
+        return address
+    try:
+        return str(ipaddress.IPv6Network((address, 48), strict=False))
+    except ValueError:
+        return address

@@ -1,0 +1,126 @@
+"""What no single actor shows: one address tries many accounts, as in password spraying or with bought passwords."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from sightline_secops.detection.clock import DAY, LONGEST_WINDOW
+from sightline_secops.detection.event_features import find_network, is_sign_in, name_groups
+from sightline_secops.detection.profiles import NETWORK
+from sightline_secops.detection.volume import NO_EXCESS, Excess, saturate
+from sightline_secops.model.events import Event
+
+if TYPE_CHECKING:
+    from sightline_secops.detection.profile_store import Memory
+
+_MAX_ADDRESSES, _MAX_ACCOUNTS = 2048, 64
+_LEAST, _MOST = 5, 100.0
+
+
+@dataclass(slots=True)
+class Crowd:
+    """The accounts that used an address since its first denial or stranger's sign-in, for a day at most.
+
+    Attributes:
+        due: The clock's age at which they are forgotten.
+        denied: Those that were denied, and do not usually come from there.
+        admitted: Those that were not; behind a company's or a carrier's gateway they are the majority.
+        waiting: The first denials and strangers' sign-ins, which join the incident if it becomes one.
+        strangers: The admitted ones that signed in while the network was new for everybody.
+    """
+
+    due: float
+    denied: dict[str, bool] = field(default_factory=dict)
+    admitted: dict[str, bool] = field(default_factory=dict)
+    waiting: list[Event] = field(default_factory=list)
+    strangers: dict[str, bool] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.waiting = [restore_event(each) for each in self.waiting]
+
+    @property
+    def weight(self) -> int:
+        """How much it deserves its room. A stranger's sign-in is far more common than a denial."""
+        return 2 * len(self.denied) + len(self.strangers)
+
+
+def restore_event(values: Event) -> Event:
+    """Return an event from its values, in which a snapshot has turned tuples into lists.
+
+    A snapshot of an earlier release lacks the fields that were added since; they get their defaults.
+    """
+    event = Event(*values)
+    return event._replace(marks=tuple(event.marks), via=tuple(event.via))
+
+
+def count_crowd(crowds: dict[str, Crowd], event: Event, memory: Memory, now: float) -> tuple[Excess, list[Event]]:
+    """Count an event. If its address sprays, return the excess, and the events for the incident of that address."""
+    crowd = crowds.get(event.address)
+    if crowd and now >= crowd.due:
+        del crowds[event.address]
+        crowd = None
+    if is_at_home(event, memory):
+        if crowd and len(crowd.admitted) < _MAX_ACCOUNTS:
+            crowd.admitted[event.actor] = True
+        return NO_EXCESS, []
+    denied = event.outcome == "denied"
+    if crowd is None:
+        if not denied and not _is_stranger(event, memory):
+            return NO_EXCESS, []
+        crowd = _add_crowd(crowds, event.address, now)
+    accounts = crowd.denied if denied else crowd.admitted
+    first = event.actor not in accounts
+    if len(accounts) < _MAX_ACCOUNTS:
+        accounts[event.actor] = True
+        if not denied and _is_stranger(event, memory):
+            crowd.strangers[event.actor] = True
+    excess = _measure_crowd(crowd)
+    # What a team does from a new office is judged for each of them; only the sign-ins are the address's incident.
+    if excess is NO_EXCESS or (excess.kind == "strangers" and not is_sign_in(event)):
+        if (denied or (first and event.actor in crowd.strangers)) and len(crowd.waiting) < _LEAST:
+            crowd.waiting.append(event)
+        return NO_EXCESS, []
+    events, crowd.waiting = [*crowd.waiting, event] if denied or first else [], []
+    turned = [each._replace(actor=each.address, kind="anonymous", group="", target=each.actor) for each in events]
+    return excess, turned
+
+
+def _measure_crowd(crowd: Crowd) -> Excess:
+    denied, strangers = len(crowd.denied), len(crowd.strangers)
+    ratio = denied / (3 + len(crowd.admitted))
+    if denied >= _LEAST and ratio > 1:
+        return Excess(min(_MOST, ratio**2), "accounts", denied)
+    ratio = strangers / (1 + (len(crowd.admitted) - strangers) / 4)
+    if strangers >= _LEAST and ratio > _LEAST / 2:
+        return Excess(saturate(ratio**3), "strangers", len(crowd.admitted))
+    return NO_EXCESS
+
+
+def _is_stranger(event: Event, memory: Memory) -> bool:
+    """Whether a person signs in from a network that nobody has a habit of, unlike a gateway that they share."""
+    if event.kind != "person" or event.outcome != "ok" or not is_sign_in(event):
+        return False
+    key, everybody = f"{NETWORK}{find_network(event.address)}", memory.groups.get(name_groups(event)[1])
+    if everybody is None or everybody.weight < 2 or everybody.length < LONGEST_WINDOW:
+        return False
+    edge = everybody.contexts.get(key)
+    return edge is None or edge.members <= 2
+
+
+def _add_crowd(crowds: dict[str, Crowd], address: str, now: float) -> Crowd:
+    if len(crowds) >= _MAX_ADDRESSES:
+        weakest = sorted(crowds, key=lambda each: crowds[each].weight if now < crowds[each].due else 0.0)
+        for each in weakest[: _MAX_ADDRESSES // 2]:
+            del crowds[each]
+    crowd = crowds[address] = Crowd(now + DAY)
+    return crowd
+
+
+def is_at_home(event: Event, memory: Memory) -> bool:
+    """Whether an event comes from a network that is usual for its actor, or from none."""
+    if event.kind == "service" or not event.address:
+        return True
+    actor = memory.actors.get(event.actor)
+    edge = actor.contexts.get(f"{NETWORK}{find_network(event.address)}") if actor else None
+    return edge is not None and edge.windows >= 2

@@ -1,0 +1,218 @@
+"""All profiles, within a limit of size."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, field
+from itertools import islice
+from typing import TYPE_CHECKING, TypeVar
+
+from sightline_secops.detection.clock import DAY
+from sightline_secops.detection.event_features import (
+    MANY_ADDRESSES,
+    find_network,
+    name_contexts,
+    name_groups,
+    name_habit,
+)
+from sightline_secops.detection.profiles import ACTION, FACETS, FOLDER, NETWORK, PLACE, RISKY, Edge, Habit, Profile
+
+if TYPE_CHECKING:
+    from sightline_secops.detection.clock import Clock
+    from sightline_secops.model.events import Event
+
+MAX_BYTES = 160_000_000
+PROFILE_BYTES, HABIT_BYTES, EDGE_BYTES, NAME_BYTES = 1100, 900, 260, 100
+_LEARNED_BYTES = 1300
+_MAX_EDGES = 4096
+_CROWDED, _MAX_VISITORS = 10_000, 150_000
+_FORGOTTEN = 90 * DAY
+
+_E = TypeVar("_E", bound=Edge)
+
+
+@dataclass(slots=True)
+class Memory:
+    """The profiles of actors and of groups. Newcomers have their own share of the room, and displace only each other.
+
+    Attributes:
+        actors: By name.
+        groups: By `meanings.name_groups`.
+        visitors: Recent actors without a profile, once there are many with one.
+        size: An estimate of the profiles' bytes.
+    """
+
+    actors: dict[str, Profile] = field(default_factory=dict)
+    groups: dict[str, Profile] = field(default_factory=dict)
+    visitors: dict[str, bool] = field(default_factory=dict)
+    size: int = 0
+
+    def receive_visitor(self, name: str) -> bool:
+        """Whether an unknown actor may go without a profile: among many actors, only a second event earns one."""
+        if len(self.actors) < _CROWDED or self.visitors.pop(name, False):
+            return False
+        if len(self.visitors) >= _MAX_VISITORS:
+            self.visitors = dict(islice(self.visitors.items(), _MAX_VISITORS // 2, None))
+        self.visitors[name] = True
+        return True
+
+    def open_actor(self, name: str, clock: Clock) -> Profile:
+        """Return the profile of an actor, with an open window."""
+        profile = self.actors.get(name) or self._add_profile(self.actors, name, clock)
+        if clock.age >= profile.due:
+            length = profile.length
+            if profile.reopen(clock):
+                if not profile.hours:
+                    self.size += _LEARNED_BYTES
+                profile.learn_hours(length)
+            profile.active = profile.folders = profile.networks = 0
+            profile.counted.clear()
+            _forget(profile, clock)
+            profile.surprises = [_measure_regularity(profile, facet, clock) for facet in FACETS]
+        return profile
+
+    def open_groups(self, event: Event, clock: Clock) -> tuple[Profile, Profile]:
+        """Return the profiles of an event's peer group, and of all actors of its kind in its source."""
+        group, everybody = name_groups(event)
+        return self._open_group(group, clock), self._open_group(everybody, clock)
+
+    def open_habit(self, profile: Profile, key: str, clock: Clock) -> Habit:
+        """Return a habit, which is added if it is new."""
+        habit = profile.actions.get(key)
+        if habit is None:
+            window = clock.window
+            habit = _add_edge(profile.actions, key, Habit(clock.age + window, window))
+            self.size += HABIT_BYTES + len(key)
+        return habit
+
+    def open_context(self, profile: Profile, key: str, clock: Clock) -> Edge:
+        """Return the edge of a network, place or role, which is added if it is new."""
+        edge = profile.contexts.get(key)
+        if edge is None:
+            window = clock.window
+            edge = _add_edge(profile.contexts, key, Edge(clock.age + window, window))
+            self.size += EDGE_BYTES + len(key)
+        return edge
+
+    def knows_network(self, event: Event, clock: Clock) -> bool:
+        """Whether an event has no network, or one that was learned for its actor. It changes nothing."""
+        if event.address in {"", event.actor} or (event.kind == "anonymous" and event.actor.startswith(MANY_ADDRESSES)):
+            return True
+        actor = self.actors.get(event.actor)
+        edge = actor.contexts.get(f"{NETWORK}{find_network(event.address)}") if actor else None
+        # A window that has closed is only counted at the edge's next use.
+        return edge is not None and (edge.windows > 0 or (clock.age >= edge.due and not edge.suspect))
+
+    def withhold(self, event: Event) -> None:
+        """Keep the open windows of what an event of an incident used from being learned."""
+        actor = self.actors.get(event.actor)
+        if actor is None:
+            return
+        actor.suspect = True
+        key, contexts = name_habit(event), name_contexts(event.address, event.place, event.via)
+        for profile in (actor, *filter(None, map(self.groups.get, name_groups(event)))):
+            for edge in (profile.actions.get(key), *map(profile.contexts.get, contexts)):
+                if edge:
+                    edge.suspect = True
+
+    def excuse(self, event: Event) -> None:
+        """Let an event's action and place surprise no more in their open windows."""
+        actor = self.actors.get(event.actor)
+        if actor is None:
+            return
+        if habit := actor.actions.get(name_habit(event)):
+            habit.surprise, habit.peers, habit.debut = 0.0, 1.0, 0.0
+        if place := actor.contexts.get(f"{PLACE}{event.place}"):
+            place.surprise = 0.0
+
+    def make_room(self) -> None:
+        """Drop the newcomers that came first and, only if the established fill their share, the least active."""
+        everyone = [(table, name) for table in (self.actors, self.groups) for name in table]
+        everyone.sort(key=lambda each: -_rank(each[0][each[1]]))
+        room = {True: MAX_BYTES * 0.58, False: MAX_BYTES * 0.22}
+        self.size = 0
+        for table, name in everyone:
+            established, size = table[name].windows > 0, _trim(table[name], MAX_BYTES // 20) + len(name)
+            if size <= room[established]:
+                room[established] -= size
+                self.size += size
+            else:
+                del table[name]
+
+    def _open_group(self, key: str, clock: Clock) -> Profile:
+        profile = self.groups.get(key) or self._add_profile(self.groups, key, clock)
+        if clock.age >= profile.due:
+            profile.reopen(clock)
+            for moves in profile.moves.values():
+                moves.learn()
+            _forget(profile, clock)
+            profile.members = max((edge.members + edge.adopters for edge in profile.actions.values()), default=0)
+            profile.surprises = [_measure_likeness(profile, facet, clock) for facet in FACETS]
+        return profile
+
+    def _add_profile(self, table: dict[str, Profile], name: str, clock: Clock) -> Profile:
+        window = clock.window
+        profile = table[name] = Profile(clock.age + window, window)
+        self.size += PROFILE_BYTES + len(name)
+        return profile
+
+
+def _rank(edge: Edge) -> float:
+    """Return how much a record deserves its room: each learned window is worth a day of recency."""
+    return edge.due + DAY * min(30, edge.weight + edge.members)
+
+
+def _add_edge(edges: dict[str, _E], key: str, edge: _E) -> _E:
+    if len(edges) >= _MAX_EDGES:
+        for name in sorted(edges, key=lambda name: (edges[name].windows > 0, _rank(edges[name])))[: _MAX_EDGES // 2]:
+            del edges[name]
+    edges[key] = edge
+    return edge
+
+
+def _forget(profile: Profile, clock: Clock) -> None:
+    for edges in (profile.actions, profile.contexts):
+        for name in [name for name, edge in edges.items() if clock.age - edge.due > _FORGOTTEN]:
+            del edges[name]
+
+
+def _trim(profile: Profile, most: int) -> int:
+    """Return the size of a profile, after dropping its least established habits if it was above `most`."""
+    size = PROFILE_BYTES + (_LEARNED_BYTES if profile.hours else 0)
+    size += EDGE_BYTES * len(profile.contexts) + sum(map(len, profile.contexts))
+    for key, habit in sorted(profile.actions.items(), key=lambda item: -_rank(item[1])):
+        names = len(habit.targets) + len(habit.after) + (5 if habit.meters else 0)
+        more = HABIT_BYTES + len(key) + NAME_BYTES * names + sum(map(len, habit.targets))
+        if size + more > most:
+            del profile.actions[key]
+        else:
+            size += more
+    return size
+
+
+def _measure_regularity(actor: Profile, facet: int, clock: Clock) -> float:
+    """Return how surprising a new edge is. As in Good-Turing, those seen once predict how many new ones are to come."""
+    if not actor.windows:
+        return 0.0
+    edges = actor.list_edges(facet)
+    # An actor's first folder says no more than its first use of a secret.
+    if facet == FOLDER and not edges:
+        return 0.0
+    once = sum(not edge.windows for edge in edges.values())
+    expected = once / (actor.weight + 0.01)
+    return (
+        math.sqrt(clock.maturity)
+        * actor.weight
+        / (actor.weight + 1.5)
+        / (1 + expected * (1 if facet == ACTION else 3 if facet == RISKY else 4))
+    )
+
+
+def _measure_likeness(group: Profile, facet: int, clock: Clock) -> float:
+    """Return how surprising an edge is that no member has: little, if many edges belong to one member alone."""
+    users = [edge.members + edge.adopters for edge in group.list_edges(ACTION if facet == RISKY else facet).values()]
+    shared = sum(count for count in users if count > 1) / (sum(users) + 2)
+    own = users.count(1) / 2
+    if facet == RISKY:
+        own = 1.5 * sum(edge.members + edge.adopters <= 2 for edge in group.list_edges(RISKY).values())
+    return clock.maturity * group.weight / (group.weight + 1.5) * shared**2 / (1 + own / (group.members + 1))

@@ -1,0 +1,254 @@
+"""For each signal, two sentences: what happened, and what is normal."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core.outputs.times import format_elapsed
+from sightline_secops.detection.actor_descriptions import (
+    count_things,
+    describe_deed,
+    describe_facet,
+    describe_history,
+    describe_hours,
+    join_names,
+    list_usual,
+)
+from sightline_secops.detection.event_features import (
+    find_meaning,
+    find_network,
+    is_guess,
+    name_folder,
+    name_groups,
+    name_habit,
+)
+from sightline_secops.detection.evidence import find_tactics
+from sightline_secops.detection.group_mobility import describe_moves
+from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, ROLE
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from sightline_secops.detection.cases import Entry
+    from sightline_secops.detection.clock import Clock
+    from sightline_secops.detection.profile_store import Memory
+    from sightline_secops.detection.profiles import Habit, Profile
+    from sightline_secops.model.events import Event
+
+_RISKS = (
+    (0.9, "is hardly ever harmless"),
+    (0.7, "is rare in honest work"),
+    (0.4, "is directly useful to an attacker"),
+    (0.2, "is everyday work that attacks also use"),
+    (0.0, "is of little use to an attacker by itself"),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Scene:
+    """The entry for which a signal matters most, among all entries, and what is known of the actor."""
+
+    entry: Entry
+    entries: Sequence[Entry]
+    memory: Memory
+    clock: Clock
+
+    @property
+    def event(self) -> Event:
+        """The entry's strongest event."""
+        return self.entry.worst
+
+    @property
+    def actor(self) -> Profile | None:
+        """The profile, if there is one."""
+        return self.memory.actors.get(self.event.actor)
+
+    @property
+    def habit(self) -> Habit | None:
+        """The event's habit, if there is one."""
+        return self.actor.actions.get(name_habit(self.event)) if self.actor else None
+
+    @property
+    def usual(self) -> str:
+        """A sentence on the actor's usual actions in the event's source."""
+        return describe_facet(self.actor, ACTION, self.event.source)
+
+    def list_others(self, factor: str) -> list[Entry]:
+        """Return the entries in which a factor says something, the strongest first."""
+        found = (each for each in self.entries if getattr(each.finding.evidence, factor) > 1)
+        return sorted(found, key=lambda each: -each.score)
+
+
+def _describe_use(scene: Scene) -> str:
+    windows = scene.entry.finding.windows
+    if windows:
+        return f"It has used this action on {count_things(windows, 'earlier occasion')}."
+    if scene.actor and scene.actor.windows:
+        return f"This action is not among its habits. {scene.usual}"
+    return describe_history(scene.actor, scene.clock)
+
+
+def _tell_knowledge(scene: Scene) -> tuple[str, str]:
+    entry, event, meaning = scene.entry, scene.event, find_meaning(scene.event)
+    total = len(entry.targets) + entry.more_targets
+    targets = f" on {join_names(list(entry.targets), 2, total)}" if entry.targets else ""
+    outcome = "" if event.outcome == "ok" else f", {event.outcome}"
+    verdict = next(words for least, words in _RISKS if meaning.risk >= least)
+    technique = f" ({meaning.technique.id} {meaning.technique.name})" if meaning.technique else ""
+    if is_guess(event):
+        verdict, technique = "is how passwords are guessed", " (T1110 Brute Force)"
+    calls = f"{count_things(entry.count, 'call')} of {event.action}{targets}{outcome}"
+    return f"It {describe_deed(event)}: {calls}. That {verdict}{technique}.", _describe_use(scene)
+
+
+def _tell_first_seen(scene: Scene) -> tuple[str, str]:
+    names = list(dict.fromkeys(name_habit(each.worst) for each in scene.list_others("first_seen")))
+    return f"It does not normally use {join_names(names)}.", scene.usual
+
+
+def _tell_peers(scene: Scene) -> tuple[str, str]:
+    event = scene.event
+    group, everybody = map(scene.memory.groups.get, name_groups(event))
+    who = f"in the group {event.group}"
+    if not event.group or group is None or group.members < 2:
+        group, who = everybody, f"of the kind {event.kind} in the {event.source} logs"
+    edge = group.actions.get(name_habit(event)) if group else None
+    others = max(0, edge.members + edge.adopters - 1) if edge else 0
+    count = f"Only {count_things(others, 'other actor')}" if others else "No other actor"
+    text = f"{count} {who} ever used {name_habit(event)}."
+    usual = join_names(list_usual(group, ACTION)[:3]) if group else ""
+    return text, scene.usual + (f" The most common actions of its peers are {usual}." if usual else "")
+
+
+def _tell_network(scene: Scene) -> tuple[str, str]:
+    count, address = sum(each.count for each in scene.list_others("network")), scene.event.address
+    network = "" if find_network(address) == address else f" in {find_network(address)}"
+    new = "is new for it" if scene.actor and scene.actor.windows else "is unusual among its peers"
+    text = f"{count_things(count, 'event')} came from a network that {new}: {address}{network}."
+    if scene.actor and scene.actor.networks > 2:
+        text += f" It has come from {scene.actor.networks:,} new networks within a day."
+    return text, describe_facet(scene.actor, NETWORK)
+
+
+def _tell_place(scene: Scene) -> tuple[str, str]:
+    others = scene.list_others("place")
+    places = join_names(list(dict.fromkeys(each.worst.place for each in others)))
+    text = f"It used {count_things(len(others), 'action')} where it does not normally work: {places}."
+    moves = describe_moves(scene.memory.groups.get(name_groups(scene.event)[0]), scene.event, scene.actor)
+    return text, f"{describe_facet(scene.actor, PLACE)} {moves}".strip()
+
+
+def _tell_role(scene: Scene) -> tuple[str, str]:
+    count, chain = sum(each.count for each in scene.list_others("role")), " > ".join(scene.event.via)
+    text = f"{count_things(count, 'event')} went through a role that is new for it: {chain}."
+    return text, describe_facet(scene.actor, ROLE)
+
+
+def _tell_target(scene: Scene) -> tuple[str, str]:
+    entry, habit = scene.entry, scene.habit
+    known = [name for name, turn in habit.targets.items() if turn > 0] if habit else []
+    among = f", one of {len(entry.targets) + entry.more_targets:,} targets" if len(entry.targets) > 1 else ""
+    text = f"It used {scene.event.action} on a target that is new for it: {scene.event.target}{among}."
+    folders = [name[1:] for name in map(name_folder, (each.worst for each in scene.list_others("target"))) if name]
+    usual = list_usual(scene.actor, FOLDER) if scene.actor else []
+    if usual and (new := [name for name in dict.fromkeys(folders) if name not in usual]):
+        return f"{text} It does not normally use {join_names(new)}.", describe_facet(scene.actor, FOLDER)
+    return text, f"It normally uses this action on {join_names(known)}." if known else _describe_use(scene)
+
+
+def _tell_hour(scene: Scene) -> tuple[str, str]:
+    minutes = int(scene.event.time // 60 % 1440)
+    return f"It was active at {minutes // 60:02}:{minutes % 60:02} UTC, outside its hours.", describe_hours(scene.actor)
+
+
+def _tell_volume(scene: Scene) -> tuple[str, str]:
+    excess, action = scene.entry.finding.excess, name_habit(scene.event)
+    if excess.kind == "sweep":
+        text = f"It tried {count_things(excess.count, 'new action')} in quick succession."
+        return text, scene.usual
+    unit = "different target" if excess.kind == "spread" else "call"
+    text = f"It reached {count_things(excess.count, unit)} of {action} within {format_elapsed(max(1, excess.span))}."
+    if excess.rises:
+        text += f" The number has crept up on {excess.rises + 1} days."
+    if not excess.usual:
+        return text, _describe_use(scene)
+    return text, f"{'Before the rise, its' if excess.rises else 'Its'} peak was {count_things(excess.usual, unit)}."
+
+
+def _tell_crowd(scene: Scene) -> tuple[str, str]:
+    event, excess = scene.event, scene.entry.finding.excess
+    if excess.kind == "wave":
+        text = f"{count_things(excess.count, 'account')} were denied in one hour, from several addresses."
+        return text, f"The usual peak is {count_things(excess.usual, 'account')} an hour."
+    if excess.kind == "strangers":
+        text = f"{event.address} signed in as {count_things(excess.count, 'different account')} within a day."
+        return text, "Its network is new. A gateway that accounts share would have been used by several before."
+    if excess.kind != "accounts":
+        text = f"It succeeded from {event.address}, which was denied as at least 5 other accounts within a day."
+        return text, describe_facet(scene.actor, NETWORK)
+    count = max(excess.count, len(scene.entry.targets) + scene.entry.more_targets)
+    admitted = list(
+        dict.fromkeys(name for each in scene.entries if each.worst.outcome == "ok" for name in each.targets)
+    )
+    result = f"It got in as {join_names(admitted)}." if admitted else "It has not got in since."
+    text = f"{event.address} was denied as {count_things(count, 'different account')}. {result}"
+    return text, "None of these accounts usually comes from there, and from a shared address most accounts succeed."
+
+
+def _tell_denials(scene: Scene) -> tuple[str, str]:
+    denied = scene.list_others("denials")
+    actions = join_names(list(dict.fromkeys(each.worst.action for each in denied)))
+    usual = [name for name in list_usual(scene.actor, ACTION) if name.endswith("denied)")] if scene.actor else []
+    normal = f"Its usual denials are {join_names(usual)}." if usual else "No regular denials are known of it."
+    return f"It was denied {count_things(sum(each.count for each in denied), 'time')}: {actions}.", normal
+
+
+def _tell_sequence(scene: Scene) -> tuple[str, str]:
+    finding, action, normal = scene.entry.finding, scene.event.action, scene.usual
+    if finding.evidence.sequence > 2:
+        return f"{action} succeeded after {count_things(finding.refused, 'denial')} in a row.", _describe_use(scene)
+    tactics = find_tactics([each.finding.evidence for each in scene.entries])
+    if len(tactics) > 1:
+        stages = ", then ".join(tactic.replace("-", " ") for tactic in tactics)
+        return f"Its steps serve {len(tactics)} tactics of an attack: {stages}.", normal
+    known = [name for name, turn in scene.habit.after.items() if name and turn > 0] if scene.habit else []
+    text = f"It used {action} directly after {finding.previous}, which is new."
+    return text, f"This action normally follows {join_names(known)}." if known else normal
+
+
+def _tell_rarity(scene: Scene) -> tuple[str, str]:
+    action, windows = name_habit(scene.event), scene.entry.finding.windows
+    if windows:
+        return f"Its habit of {action} does not explain this.", _describe_use(scene)
+    known = "is not one of its habits" if scene.actor and scene.actor.windows else "cannot be compared with any habit"
+    return f"{action} {known}.", describe_history(scene.actor, scene.clock)
+
+
+def _tell_origin(scene: Scene) -> tuple[str, str]:
+    when = time.strftime("%H:%M", time.gmtime(scene.event.time % 86400))
+    text = f"It came from {scene.event.address or 'an unknown address'} at {when} UTC, which adds nothing to the score."
+    return text, describe_facet(scene.actor, NETWORK)
+
+
+def _tell_extent(scene: Scene) -> tuple[str, str]:
+    events = count_things(sum(each.count for each in scene.entries), "notable event")
+    return f"It caused {events}; their number adds nothing to the score.", scene.usual
+
+
+WORDS: dict[str, Callable[[Scene], tuple[str, str]]] = {
+    "knowledge": _tell_knowledge,
+    "first-seen": _tell_first_seen,
+    "peers": _tell_peers,
+    "network": _tell_network,
+    "place": _tell_place,
+    "role": _tell_role,
+    "target": _tell_target,
+    "hour": _tell_hour,
+    "volume": _tell_volume,
+    "crowd": _tell_crowd,
+    "denials": _tell_denials,
+    "sequence": _tell_sequence,
+}
+CONTEXT = {"rarity": _tell_rarity, "network": _tell_origin, "volume": _tell_extent}

@@ -1,0 +1,259 @@
+"""Cuts a file into JSON values: lines, pretty-printed or concatenated values, and the elements of large lists.
+
+What is read in one step depends only on the bytes from the position on, so a restart continues exactly.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+import orjson
+
+from sightline_secops.events.formats.envelopes import BESIDE_LISTS, LISTS, OWN_LISTS
+from sightline_secops.events.formats.json_text import LONGEST, NESTED, STRING, TOO_LONG, find_end, load
+
+if TYPE_CHECKING:
+    from sightline_secops.events.formats.read_buffer import Window
+
+_AHEAD = 1 << 16
+_SIZES = (_AHEAD, 1 << 20, 1 << 22, LONGEST)
+_LINE = rb"\n"
+_NEXT_VALUE = rb"\n[{\[]"
+"""Like every pattern to skip to, it ends with the byte at which reading goes on."""
+
+
+def _members(names: bytes) -> bytes:
+    return rb"(?:%b)\s*+:\s*+(?:%b|%b|[\w.+-]++)\s*+" % (names, STRING, NESTED)
+
+
+def _header(beside: bytes, lists: tuple[str, ...]) -> bytes:
+    names = "|".join(lists).encode()
+    return rb'\{\s*+(?:(?!"(?:%b)")%b,\s*+)*+"(?:%b)"\s*+:\s*+\[' % (names, _members(beside), names)
+
+
+_BESIDE = b'"(?:%b)"' % "|".join(sorted(BESIDE_LISTS)).encode()
+_HEADER = re.compile(rb"\[(?=\s*+[{\]])|%b|%b" % (_header(STRING, OWN_LISTS), _header(_BESIDE, LISTS)))
+_TRAILER = re.compile(rb"\]\s*+(?:,\s*+%b)*+\}" % _members(STRING))
+_BLANK = re.compile(rb"(?:[\s\0\x1a\x1e]++|\xef\xbb\xbf)++")
+_BLANK_IN_LIST = re.compile(rb"[\s,]++")
+_BLANK_ASTRAY = re.compile(rb"(?:[\s\0,\]}]++|\xef\xbb\xbf)++")
+_BEGINNING = re.compile(rb'\{(?:\r?\n[ \t]{1,64}"| ?"[\w@.-]{1,64}")')
+"""What the elements of a list probably all begin with: their indentation, or their first key."""
+_SCALAR = re.compile(STRING + rb"|[^,\]\n]++")
+_TIME = re.compile(rb"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\S*+ ")
+_PREFIX = re.compile(
+    rb"(?:[\w.-]++ ++\| |\[pod/\S++ )?"
+    rb"(?:(?:\d{4}-\d\d-\d\dT\S++|\w{3} [ \d]\d [\d:]{8})(?:[ \t]\S++){0,2}?[ \t])?(?=\{)"
+)
+"""What Compose, kubectl, container runtimes, syslog and exports of CloudWatch Logs put before a line."""
+
+
+class Broken(NamedTuple):
+    """Stands for a value that cannot be read.
+
+    `is_text` means that it does not even begin like JSON, and `is_logged` that it begins with a time.
+    """
+
+    reason: str
+    is_text: bool = False
+    is_logged: bool = False
+
+
+class Framer:
+    """Reads values from a window. Each comes with its origin, and may be any JSON value, an envelope, or `Broken`."""
+
+    def __init__(self, window: Window, name: str) -> None:
+        self._window = window
+        self._name = name
+        self._found: list[tuple[Any, str]] = []
+        self._ahead = _AHEAD
+        self.repaired = 0
+
+    def take(self, size: int, *, final: bool) -> tuple[list[tuple[Any, str]], bool]:
+        """Return the values in about the next `size` bytes, and whether there may be more now.
+
+        An incomplete value at the end is left unread. Unless the file is `final`, so is text without a line break.
+        """
+        position, self._ahead = self._window.position, min(size, _AHEAD)
+        self._window.is_dry = False
+        stop, more = position.offset + size, True
+        while more and position.offset < stop and len(self._found) < size >> 7:
+            more = self._step(final=final)
+        found, self._found = self._found, []
+        return found, more
+
+    def locate(self) -> str:
+        """Return the origin of the value at the position."""
+        position = self._window.position
+        return f"{self._name_list()}#{position.index}" if position.lists else f"{self._name}:{position.line}"
+
+    def _name_list(self) -> str:
+        line = self._window.position.list_line
+        return self._name if line == 1 else f"{self._name}:{line}"
+
+    def _step(self, *, final: bool) -> bool:
+        window, position = self._window, self._window.position
+        limit = window.fill(self._ahead)
+        text, at = window.text, window.at
+        if at == limit:
+            return False
+        if position.skipping:
+            return self._skip(limit, final=final)
+        blanks = _BLANK_IN_LIST if position.lists else _BLANK_ASTRAY if position.astray else _BLANK
+        if blank := blanks.match(text, at, limit):
+            window.advance(blank.end())
+            return True
+        if position.lists:
+            return self._step_in_list(limit)
+        if self._take_lines(limit) or self._open_list(limit):
+            return True
+        return self._take_value() if text[at] == ord("{") else self._take_text(final=final)
+
+    def _step_in_list(self, limit: int) -> bool:
+        window, position = self._window, self._window.position
+        text, at = window.text, window.at
+        if text[at] == ord("]"):
+            trailer = _TRAILER.match(text, at, limit) if position.lists[-1] == "}" else None
+            if position.lists[-1] == "}" and not trailer:
+                if limit - at < self._ahead and text.find(b"}", at, limit) < 0:
+                    return False
+                position.astray = True
+            position.lists = position.lists[:-1]
+            window.advance(trailer.end() if trailer else at + 1)
+            return True
+        if self._open_list(limit) or self._take_elements(limit):
+            return True
+        if text[at] in b"[{":
+            return self._take_value()
+        scalar = _SCALAR.match(text, at, limit)
+        return self._add(Broken("the record is not a JSON object"), scalar.end() if scalar else at + 1)
+
+    def _take_lines(self, limit: int) -> bool:
+        """Read the whole lines of valid JSON that lie ahead, if any."""
+        window, position = self._window, self._window.position
+        text, at, line = window.text, window.at, position.line
+        found, name = self._found, self._name
+        while (end := text.find(b"\n", at, limit)) > 0:
+            try:
+                found.append((orjson.loads(text[at:end]), f"{name}:{line}"))
+            except orjson.JSONDecodeError:
+                break
+            at, line = end + 1, line + 1
+        if at == window.at:
+            return False
+        position.offset += at - window.at
+        window.at, position.line = at, line
+        return True
+
+    def _open_list(self, limit: int) -> bool:
+        window, position = self._window, self._window.position
+        header = _HEADER.match(window.text, window.at, limit)
+        if header is None or len(position.lists) > 64:
+            return False
+        position.lists += "]" if window.text[window.at] == ord("[") else "}"
+        position.list_line, position.index = position.line, 0
+        window.advance(header.end())
+        return True
+
+    def _take_elements(self, limit: int) -> bool:
+        """Read many elements at once, up to a guessed beginning of one. If they are valid JSON, the guess was right."""
+        window, position = self._window, self._window.position
+        text, at = window.text, window.at
+        beginning = _BEGINNING.match(text, at, limit) if position.offset >= position.careful_until else None
+        if beginning is None:
+            return False
+        end = limit
+        while (end := text.rfind(beginning[0], at + 1, end)) > 0:
+            if text[max(at, end - 80) : end].rstrip().endswith(b","):
+                break
+        try:
+            values = orjson.loads(b"".join((b"[", text[at : text.rfind(b",", at, end)], b"]"))) if end > 0 else []
+        except orjson.JSONDecodeError:
+            values = []
+        if not values:
+            position.careful_until = position.offset + (end if end > 0 else limit) - at
+            return False
+        name = self._name_list()
+        self._found += [(value, f"{name}#{index}") for index, value in enumerate(values, position.index)]
+        position.index += len(values)
+        window.advance(end)
+        return True
+
+    def _take_value(self) -> bool:
+        window = self._window
+        try:
+            for size in _SIZES:
+                limit = window.fill(size)
+                if end := find_end(window.text, window.at, limit):
+                    return self._add(self._load(window.at, end), end)
+                if limit - window.at < size:
+                    return False
+        except ValueError as error:
+            return self._give_up(str(error))
+        return self._give_up(TOO_LONG)
+
+    def _take_text(self, *, final: bool) -> bool:
+        window = self._window
+        for size in _SIZES:
+            limit = window.fill(size)
+            end = window.text.find(b"\n", window.at, limit)
+            if end >= 0 or limit - window.at < size:
+                break
+        else:
+            return self._give_up(TOO_LONG)
+        if end < 0 and not final:
+            return False
+        stop = limit if end < 0 else end
+        prefix = _PREFIX.match(window.text, window.at, stop)
+        reason = "not JSON" if window.text.count(b",", window.at, stop) < 3 else "not JSON; instead of CSV, export JSON"
+        text = Broken(reason, is_text=True, is_logged=bool(_TIME.match(window.text, window.at, stop)))
+        try:
+            value = self._load(prefix.end(), stop) if prefix else text
+        except ValueError as error:
+            value = Broken(str(error))
+        if end < 0 and isinstance(value, Broken):
+            return False
+        return self._add(value, stop)
+
+    def _load(self, start: int, end: int) -> Any:
+        try:
+            value, repaired = load(self._window.text[start:end])
+        except ValueError as error:
+            if not self._window.position.lists:
+                raise  # the rest of the line is a part of what is broken
+            return Broken(str(error))
+        self.repaired += repaired
+        return value
+
+    def _add(self, value: object, end: int) -> bool:
+        self._found.append((value, self.locate()))
+        self._window.position.index += 1
+        self._window.advance(end)
+        return True
+
+    def _give_up(self, reason: str) -> bool:
+        """Report the value at the position, and choose what to look for to find the next one."""
+        window, position = self._window, self._window.position
+        beginning = _BEGINNING.match(window.text, window.at)
+        if position.lists and beginning:
+            rest = re.escape(bytes(beginning[0][1:]))
+            position.skipping = rb"\{(?<!:\{)(?<!: \{)(?=%b)|%b" % (rest, _NEXT_VALUE)
+        else:
+            position.skipping = _NEXT_VALUE if position.lists or (beginning and b"\n" in beginning[0]) else _LINE
+        return self._add(Broken(reason), window.at + 1)
+
+    def _skip(self, limit: int, *, final: bool) -> bool:
+        window, position = self._window, self._window.position
+        found = re.compile(position.skipping).search(window.text, window.at, limit)
+        if found is None:
+            # The pattern may begin in the last bytes.
+            end = limit if final and limit - window.at < self._ahead else max(window.at, limit - 256)
+            moved = end > window.at
+            window.advance(end)
+            return moved
+        if position.lists and found[0].startswith(b"\n"):
+            position.lists, position.astray = "", True
+        position.skipping = b""
+        window.advance(found.end() - 1)
+        return True

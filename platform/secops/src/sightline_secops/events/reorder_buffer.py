@@ -1,0 +1,163 @@
+"""The reorder buffer: drops copies, joins the records of one request, and gives events in order of time."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from typing import TYPE_CHECKING
+
+import msgspec
+
+from sightline_secops.events.clock_skew import DAY_S
+from sightline_secops.events.lru_table import Recent, add_flags, digest
+from sightline_secops.events.sessions import CAPACITY, Sessions, identify
+from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE
+from sightline_secops.model.events import Event
+
+if TYPE_CHECKING:
+    from sightline_secops.events.counts import Counts
+    from sightline_secops.events.sources.parse_result import Parsed
+
+BUFFER_BYTES = 26 << 20
+"""About 50,000 events."""
+_REMEMBERED = 85_000
+"""The requests in each of two generations; a dictionary for more would take twice the memory."""
+_ENTRY_BYTES = 48
+_DELIVERED = 8
+_TOLD = WHOLE | STARTED | _DELIVERED
+_CONFIRMATIONS = 5
+_FIRST_SERIAL = 1 << 32
+
+Packed = msgspec.Raw
+"""An event as MessagePack."""
+
+# An entry is MessagePack, which takes half the memory of objects and is saved as it is. It begins with a time and a
+# serial number that both have eight bytes, the highest first, so entries sort by them.
+_encode = msgspec.msgpack.Encoder().encode
+_decode = msgspec.msgpack.Decoder(tuple[float, int, Packed, int, tuple[int, ...]]).decode
+_unpack = msgspec.msgpack.Decoder(Event).decode
+
+
+class Held(msgspec.Struct):
+    """The state of a buffer.
+
+    Attributes:
+        entries: In order.
+        fresh: Those that are not sorted in yet.
+        size: The bytes of both.
+        serial: The number of the last entry.
+        latest: The time that the delivered events have reached.
+        leaps: The number of consecutive events that were more than a day after that.
+        seen: For each request, which of its records were read.
+        sessions: See `Sessions`.
+    """
+
+    entries: list[bytes] = []
+    fresh: list[bytes] = []
+    size: int = 0
+    serial: int = _FIRST_SERIAL
+    latest: float = 0
+    leaps: int = 0
+    seen: Recent[int] = msgspec.field(default_factory=lambda: Recent(_REMEMBERED))
+    sessions: Recent[bytes] = msgspec.field(default_factory=lambda: Recent(CAPACITY))
+
+
+class Buffer:
+    """Changes `held`, and counts in `counts` what becomes of each record."""
+
+    def __init__(self, held: Held, counts: Counts) -> None:
+        self._held = held
+        self._counts = counts
+        self._sessions = Sessions(held.sessions)
+
+    @property
+    def is_full(self) -> bool:
+        """Whether events must be released before more are added."""
+        return self._held.size > BUFFER_BYTES
+
+    def learn(self, parsed: Parsed) -> None:
+        """Take only the session that a record created, if any."""
+        if parsed.issues:
+            self._sessions.learn(parsed)
+
+    def preview(self, parsed: Parsed) -> Event:
+        """Return a record's event with the actor that is known so far. It changes nothing."""
+        return self._sessions.resolve(parsed.event, identify(parsed.uses), renew=False)
+
+    def add(self, records: list[Parsed]) -> list[Parsed]:
+        """Take records, and return those that are kept."""
+        held, counts = self._held, self._counts
+        kept, entries, serial = [], [], held.serial
+        for index, parsed, key in self._find_new(records):
+            if key and (held.seen.get(key) or 0) & _TOLD:
+                counts.paired += 1
+                continue
+            if parsed.issues:
+                self._sessions.learn(parsed)
+            event, uses = parsed.event, parsed.uses
+            entries.append(_encode((event.time, serial + index, event, key, uses and identify(uses))))
+            kept.append(parsed)
+        held.fresh += entries
+        held.serial += len(records)
+        held.size += _weigh(entries)
+        counts.waiting += len(entries)
+        return kept
+
+    def release(self, most: int, until: float) -> list[Packed]:
+        """Return the earliest events, up to a time. The list is empty only if there is none."""
+        held = self._held
+        events: list[Packed] = []
+        times: list[float] = []
+        if held.fresh:
+            start = bisect_left(held.entries, min(held.fresh))
+            held.entries[start:], held.fresh = sorted(held.entries[start:] + held.fresh), []
+        limit = _encode((float(max(0, until)), (1 << 64) - 1, None, None, None))
+        while not events and (taken := held.entries[: min(most, bisect_left(held.entries, limit))]):
+            del held.entries[: len(taken)]
+            held.size -= _weigh(taken)
+            for time, _, event, key, uses in map(_decode, taken):
+                if not key or self._claim(key):
+                    times.append(time)
+                    events.append(self._resolve(event, uses) if uses and self._sessions.knows(uses) else event)
+            self._counts.waiting -= len(taken)
+            self._counts.paired += len(taken) - len(events)
+        self._counts.events += len(events)
+        self._count_late(times)
+        return events
+
+    def _find_new(self, records: list[Parsed]) -> list[tuple[int, Parsed, int]]:
+        """Return the records that add something, with their indexes, and the key of each that a better may replace."""
+        seen, found = self._held.seen, []
+        for index, parsed in enumerate(records):
+            key, part = digest(parsed.key) if parsed.key else 0, parsed.part
+            parts = key and add_flags(seen, key, part)
+            if not parts & (part | _TOLD):
+                found.append((index, parsed, key if part == PARTIAL else 0))
+            elif parts & part:
+                self._counts.double += 1
+            else:
+                self._counts.paired += 1
+                self.learn(parsed)
+        return found
+
+    def _claim(self, key: int) -> bool:
+        """Return whether a partial record is the event of its request, because no better one has come."""
+        return not add_flags(self._held.seen, key, _DELIVERED) & _TOLD
+
+    def _resolve(self, event: Packed, uses: tuple[int, ...]) -> Packed:
+        return Packed(_encode(self._sessions.resolve(_unpack(event), uses)))
+
+    def _count_late(self, times: list[float]) -> None:
+        latest, leaps = self._held.latest, self._held.leaps
+        for time in times:
+            step = time - latest
+            if step < 0:
+                self._counts.late, leaps = self._counts.late + 1, 0
+            elif step <= DAY_S or not latest or leaps >= _CONFIRMATIONS:
+                latest, leaps = time, 0
+            else:
+                leaps += 1  # one event alone must not make all others late
+        self._held.latest, self._held.leaps = latest, leaps
+
+
+def _weigh(entries: list[bytes]) -> int:
+    return sum(map(len, entries)) + _ENTRY_BYTES * len(entries)

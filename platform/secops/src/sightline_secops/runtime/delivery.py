@@ -1,0 +1,217 @@
+"""Empties the outbox into Datadog and the console, and fetches the console's feedback.
+
+A log or an incident is sent until it is confirmed, because a second copy notifies nobody. An event does notify, so it
+is not sent again if it may have arrived.
+"""
+
+from __future__ import annotations
+
+import threading
+import time
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+import msgspec
+
+from sightline_core.errors import SightlineError
+from sightline_core.http_client import HttpClient
+from sightline_core.loopback import is_loopback
+from sightline_datadog.intake import Answer, Connection, Outcome
+from sightline_datadog.settings import Target
+from sightline_secops.model.feedback import Feedback
+from sightline_secops.runtime.feedback_journal import Journal, check_feedback
+from sightline_secops.runtime.health import Health, build_series
+from sightline_secops.runtime.intake_bodies import build_event, build_log
+from sightline_secops.runtime.outbox import Outbox
+from sightline_secops.runtime.state import open_state
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from pathlib import Path
+
+    from sightline_secops.runtime.outbox import Channel, Item
+    from sightline_secops.runtime.state import State
+
+_CONSOLE = "/api/local/v1/security"
+_MOST_ITEMS = 100
+_MOST_BYTES = 4_000_000
+_HEALTH_EVERY_S = 30
+_FEEDBACK_EVERY_S = 5
+_LONGEST_PAUSE_S = 60
+
+
+@dataclass(frozen=True, slots=True)
+class Destinations:
+    """Where findings go: Datadog's API or the local backend's, and the URL of a console. `env` is the tag."""
+
+    datadog: Target | None = None
+    console: str = ""
+    env: str = "none"
+
+    @property
+    def channels(self) -> list[Channel]:
+        """The channels of the outbox that are emptied."""
+        channels: list[Channel] = ["logs", "events"] if self.datadog else []
+        return [*channels, "console"] if self.console else channels
+
+
+class Courier:
+    """Delivers from one thread. A destination that fails is tried again after a growing pause, with one warning."""
+
+    def __init__(
+        self, state: State, to: Destinations, warn: Callable[[str], None], clock: Callable[[], float] = time.time
+    ) -> None:
+        self._to = to
+        self._warn = warn
+        self._clock = clock
+        self._outbox = Outbox(state)
+        self._journal = Journal(state.folder)
+        # Each connects at its first request. The console never gets Datadog's key.
+        self._console = Connection(Target(to.console, "local", "local"), clock)
+        self._datadog = Connection(to.datadog, clock) if to.datadog else self._console
+        self._http = HttpClient("the console", connect_s=5, environment_proxy=not is_loopback(to.console))
+        self._due: dict[str, float] = {}
+        self._failures: dict[str, int] = {}
+        self._sent = Health(clock())
+        self._invalid: set[str] = set()
+
+    def close(self) -> None:
+        """Close the connections."""
+        for each in (self._console, self._datadog, self._http):
+            each.close()
+
+    def deliver(self) -> bool:
+        """Send one request on each channel that is due; return whether any item left the outbox."""
+        return any([self._attempt(channel, self._send_next, channel) for channel in self._to.channels])  # noqa: C419 - all must be tried
+
+    def count_waiting(self) -> int:
+        """Return how many items wait for the destinations."""
+        return self._outbox.count(self._to.channels)
+
+    def report(self, health: Health) -> None:
+        """Send the metrics if they are due. A detector that hangs sends none, so that its monitor alerts."""
+        if self._to.datadog and health.time > self._sent.time:
+            self._attempt("metrics", self._send_health, health, every_s=_HEALTH_EVERY_S)
+
+    def fetch_feedback(self) -> None:
+        """Copy what is new in the console's feedback to the journal, if that is due."""
+        if self._to.console:
+            self._attempt("feedback", self._copy_feedback, every_s=_FEEDBACK_EVERY_S)
+
+    def _attempt(self, name: str, send: Callable[..., Answer | None], *arguments: Any, every_s: float = 0) -> bool:
+        if self._clock() < self._due.get(name, 0):
+            return False
+        answer = send(*arguments)
+        if answer is None:
+            return False
+        if answer.outcome is Outcome.TAKEN:
+            self._failures[name], self._due[name] = 0, self._clock() + every_s
+            return True
+        failures = self._failures[name] = self._failures.get(name, 0) + 1
+        if failures == 1:
+            self._warn(f"{name}: {answer.why}")
+        pause_s = max(min(2 ** min(failures - 1, 10), _LONGEST_PAUSE_S), min(answer.wait_s, 900))
+        self._due[name] = self._clock() + pause_s
+        return False
+
+    def _send_next(self, channel: Channel) -> Answer | None:
+        items = self._outbox.peek(channel, 1 if channel == "events" else _MOST_ITEMS)
+        if not items:
+            return None
+        return self._send_event(items[0]) if channel == "events" else self._send_batch(channel, items)
+
+    def _send_event(self, item: Item) -> Answer:
+        body = msgspec.json.encode(build_event(item.finding, self._to.env, self._clock()))
+        self._outbox.remove("events", [item])
+        answer = self._datadog.request("POST", f"{self._datadog.host}/api/v1/events", body)
+        if answer.outcome is Outcome.AWAY:
+            self._outbox.put_back("events", item)
+        return self._give_up("events", item, answer) if answer.outcome is Outcome.REFUSED else answer
+
+    def _send_batch(self, channel: Channel, items: list[Item]) -> Answer:
+        if channel == "console":
+            connection, url = self._console, f"{self._to.console}{_CONSOLE}/incidents"
+            body = msgspec.json.encode({"incidents": [each.finding for each in items]})
+        else:
+            connection, url = self._datadog, f"{self._datadog.logs_host}/api/v2/logs"
+            body = msgspec.json.encode([build_log(each, self._to.env, self._clock()) for each in items])
+        too_large = len(body) > _MOST_BYTES
+        answer = Answer(Outcome.REFUSED, "too large") if too_large else connection.request("POST", url, body)
+        if answer.outcome is Outcome.REFUSED and len(items) > 1:
+            return self._send_batch(channel, items[: len(items) // 2])
+        if answer.outcome in {Outcome.TAKEN, Outcome.REFUSED}:
+            self._outbox.remove(channel, items)
+        return self._give_up(channel, items[0], answer) if answer.outcome is Outcome.REFUSED else answer
+
+    def _give_up(self, channel: Channel, item: Item, answer: Answer) -> Answer:
+        self._warn(f"{channel}: {item.finding.id} was refused and is not sent again: {answer.why}")
+        return Answer(Outcome.TAKEN)
+
+    def _send_health(self, health: Health) -> Answer:
+        series = build_series(health, self._sent, self.count_waiting(), self._to.env, self._clock())
+        answer = self._datadog.send_series(series)
+        if answer.outcome is not Outcome.AWAY:
+            self._sent = health
+        return answer
+
+    def _copy_feedback(self) -> Answer:
+        try:
+            response = self._http.request("GET", f"{self._to.console}{_CONSOLE}/feedback")
+            if not response.ok:
+                return Answer(Outcome.AWAY, f"the console answers {response.status}")
+            for each in msgspec.json.decode(response.data, type=dict[str, list[dict[str, Any]]])["feedback"]:
+                self._copy_one(msgspec.convert(each, Feedback), revoked=each.get("revoked") is True)
+        except SightlineError as error:
+            return Answer(Outcome.AWAY, ": ".join(filter(None, (error.message, error.where, error.why))))
+        except (msgspec.DecodeError, KeyError, UnicodeError, RecursionError) as error:
+            return Answer(Outcome.AWAY, f"invalid response of the console: {error}")
+        return Answer(Outcome.TAKEN)
+
+    def _copy_one(self, feedback: Feedback, *, revoked: bool) -> None:
+        now, known = self._clock(), self._journal.read().get(feedback.id)
+        if known is None and (why := check_feedback(feedback, now)):
+            if feedback.id not in self._invalid:
+                self._invalid.add(feedback.id)
+                self._warn(f"the console's feedback {feedback.id} is ignored: {why}")
+            return
+        if known is None:
+            self._journal.add(feedback, now)
+        if revoked and (known is None or known.did == "add"):
+            self._journal.revoke(feedback, "console", "revoked in the console", now)
+
+
+@contextmanager
+def deliver_meanwhile(
+    folder: Path, to: Destinations, read_health: Callable[[], Health], warn: Callable[[str], None]
+) -> Iterator[None]:
+    """Deliver from another thread during the block. At its end, wait a few seconds for what can still be sent."""
+    ending = threading.Event()
+
+    def deliver() -> None:
+        with open_state(folder) as state, closing(Courier(state, to, warn)) as courier:
+            while True:
+                last = ending.is_set()
+                courier.fetch_feedback()
+                courier.report(read_health())
+                if not courier.deliver():
+                    if last:
+                        return
+                    ending.wait(0.5)
+
+    def persist() -> None:
+        while True:
+            try:
+                return deliver()
+            except SightlineError as error:
+                warn(f"cannot deliver: {error.message}: {error.why}")
+                if ending.wait(_LONGEST_PAUSE_S):
+                    return None
+
+    thread = threading.Thread(target=persist, name="delivery", daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        ending.set()
+        thread.join(5)

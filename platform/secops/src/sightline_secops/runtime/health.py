@@ -1,0 +1,65 @@
+"""The metrics that show whether a detector works."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from sightline_datadog.names import normalize_tag
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+SERVICE = "sightline-secops"
+RUNNING = "sightline.secops.running"
+SHADOW = "sightline.secops.shadow"
+EVENTS = "sightline.secops.events"
+SILENCE = "sightline.secops.silence"
+REJECTED = "sightline.secops.rejected"
+OUTBOX = "sightline.secops.outbox"
+_COUNT, _GAUGE = 1, 3
+
+
+@dataclass(frozen=True, slots=True)
+class Health:
+    """How far a detector has come.
+
+    Attributes:
+        time: When it last asked for events.
+        events: By source, how many it has read since it was started.
+        rejected: How many lines it has rejected since then.
+        newest: By source, the time of the newest event ever.
+        in_shadow: Whether its incidents do not notify yet.
+    """
+
+    time: float = 0.0
+    events: Mapping[str, int] = field(default_factory=dict)
+    rejected: int = 0
+    newest: Mapping[str, float] = field(default_factory=dict)
+    in_shadow: bool = True
+
+
+def build_series(health: Health, sent: Health, waiting: int, env: str, now: float) -> list[dict[str, Any]]:
+    """Return the series of `POST /api/v2/series`; counts are those since the health that was `sent`."""
+
+    def point(name: str, kind: int, value: float, *tags: str) -> dict[str, Any]:
+        points = [{"timestamp": int(now), "value": float(value)}]
+        interval = {"interval": max(round(health.time - sent.time), 1)} if kind == _COUNT else {}
+        return {"metric": name, "type": kind, "points": points, "tags": list_tags(env, *tags)} | interval
+
+    series = [
+        point(RUNNING, _GAUGE, 1),
+        point(SHADOW, _GAUGE, health.in_shadow),
+        point(OUTBOX, _GAUGE, waiting),
+        point(REJECTED, _COUNT, health.rejected - sent.rejected),
+    ]
+    for source, newest in health.newest.items():
+        count = health.events.get(source, 0) - sent.events.get(source, 0)
+        series.append(point(EVENTS, _COUNT, count, f"log:{source}"))
+        series.append(point(SILENCE, _GAUGE, max(round(now - newest), 0), f"log:{source}"))
+    return series
+
+
+def list_tags(env: str, *more: str) -> list[str]:
+    """Return the tags of all that a detector sends, and more."""
+    return [normalize_tag(tag) for tag in (f"env:{env}", f"service:{SERVICE}", *more)]

@@ -1,0 +1,110 @@
+"""Compares the IDs, actors and actions that a user typed with those that a state knows."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.suggestions import KnownNames, suggestion
+from sightline_secops.detection.detector import Detector
+from sightline_secops.knowledge.tables import load_table
+from sightline_secops.model.events import SOURCES
+from sightline_secops.runtime.findings import list_actors, list_ids
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from sightline_secops.runtime.state import State
+
+_ACTION = re.compile(r"sign-in|[^\s:*?]+:[^\s:*?]+|[^\s*?]+ [^\s*?]+(?:/\*(?:/[^\s*?]+)?)*")
+"""In Vault's actions, `*` is the text that stands for a name, as in `read kv/*`."""
+_FORMS = "write it as `explain ID` shows it, such as iam:CreateAccessKey, `create pods/exec` or `read kv/*`"
+_NO_WILDCARDS = "feedback has no wildcards"
+
+
+def load_detector(state: State) -> Detector:
+    """Return the detector of the last checkpoint."""
+    return Detector(state.read_settings(), state.read_snapshot("detector"))
+
+
+def complete_id(word: str, ids: Collection[str]) -> str:
+    """Return the ID that begins with a word, or the word if there is none.
+
+    Raises:
+        SightlineError: There are several.
+    """
+    found = _find_ids(word, ids) if word else []
+    if len(found) > 1 and word not in found:
+        raise SightlineError(f"`{word}` fits several IDs", help=f"use one of: {KnownNames(found).listing}")
+    return found[0] if len(found) == 1 else word
+
+
+def complete_name(state: State, detector: Detector, word: str) -> str:
+    """Return the ID that begins with a word, or the actor whose name contains it.
+
+    Raises:
+        SightlineError: There is none, or there are several.
+    """
+    ids, actors = list_ids(state), {*detector.list_actors(), *list_actors(state)}
+    if word in actors:
+        return word
+    found = _find_ids(word, ids) + _find_parts(word, actors)
+    if len(found) == 1:
+        return found[0]
+    if found:
+        raise SightlineError(f"`{word}` fits several IDs or actors", help=f"use one of: {KnownNames(found).listing}")
+    help_text = suggestion(word, KnownNames([*ids, *actors]), "`sightline secops explain` lists the incidents")
+    raise SightlineError(f"no incident or actor `{word}`", where=str(state.folder), help=help_text)
+
+
+def check_scope(state: State, actor: str, actions: Sequence[str]) -> list[str]:
+    """Return a warning for an actor and for each action that is unknown; it may still appear later.
+
+    Raises:
+        SightlineError: No event can have one of them.
+    """
+    detector, warnings = load_detector(state), []
+    actors = {*detector.list_actors(), *list_actors(state)}
+    if actor not in actors:
+        refuse_wildcards([actor])
+        advice = _advise(actor, actors, "name it as `explain` does; who assumes a role is the actor, not the role")
+        warnings.append(f"the actor `{actor}` was never seen, so this feedback may cover nothing; {advice}")
+    known = detector.list_actions() | _list_described()
+    for action in (each for each in actions if each not in known):
+        if not _ACTION.fullmatch(action):
+            refuse_wildcards([action])
+            raise SightlineError(f"invalid action `{action}`", help=_advise(action, known, _FORMS))
+        advice = f"{_NO_WILDCARDS}; {_FORMS}" if "*" in action else _advise(action, known, _FORMS)
+        warnings.append(f"the action `{action}` was never seen, so this feedback may not cover it; {advice}")
+    return warnings
+
+
+def refuse_wildcards(names: Sequence[str]) -> None:
+    """Raise a `SightlineError` if a name looks like a pattern."""
+    for name in names:
+        if "*" in name or "?" in name:
+            raise SightlineError(_NO_WILDCARDS, where=name, help="write each name in full, as `explain` shows it")
+
+
+def _find_ids(word: str, ids: Collection[str]) -> list[str]:
+    return [each for each in ids if each.startswith((word, f"sigma-{word}", f"feedback-{word}"))]
+
+
+def _find_parts(word: str, names: Collection[str]) -> list[str]:
+    """Return the names that end in a word as their last part, or else all that contain it, in any case."""
+    word = word.casefold()
+    found = [each for each in names if word in each.casefold()]
+    return [each for each in found if f"/{each}".casefold().endswith((f"/{word}", f":{word}"))] or found
+
+
+def _advise(word: str, names: Collection[str], otherwise: str) -> str:
+    if found := _find_parts(word, names):
+        return f"did you mean `{found[0]}`?" if len(found) == 1 else f"did you mean one of {KnownNames(found).listing}?"
+    return suggestion(word, KnownNames(names), otherwise)
+
+
+def _list_described() -> set[str]:
+    """Return the actions of the tables. These have `write` for the verbs that Vault logs."""
+    keys = (key for source in SOURCES for key in load_table(source))
+    return {re.sub(r"\Awrite ", verb, key) for key in keys for verb in ("create ", "update ")}

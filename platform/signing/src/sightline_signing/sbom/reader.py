@@ -1,0 +1,173 @@
+"""Reads SBOMs in the JSON of CycloneDX and SPDX 2: plain, in attestations, or all of a folder."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from packageurl import PackageURL
+from packaging.utils import canonicalize_name
+
+from sightline_core.errors import SightlineError
+from sightline_signing.unverified_json import pick, pick_list, pick_text, read_documents
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+_FORMATS = "use the JSON of CycloneDX or SPDX 2, or a Sigstore bundle with it; `syft convert` reads other formats"
+_NAMED_SBOM = re.compile(r"bom|cdx|spdx", re.IGNORECASE)
+
+
+@dataclass(frozen=True, slots=True)
+class Component:
+    """A package. `key` is its package URL without version and qualifiers, or else its name."""
+
+    key: str
+    version: str
+    purl: str = ""
+    licences: frozenset[str] = frozenset()
+    hashes: frozenset[str] = frozenset()
+    """Each as `ALGORITHM:HEX`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Sbom:
+    """A document. `root` is what it describes."""
+
+    file: Path
+    root: Component | None
+    components: tuple[Component, ...]
+    attested: bool
+    document: dict[str, Any] = field(repr=False)
+
+
+def read_sbom(file: Path) -> Sbom:
+    """Return the SBOM of a file. A signature is not verified.
+
+    Raises:
+        SightlineError: It has none, several different ones, or an invalid one.
+    """
+    try:
+        documents = read_documents(file)
+    except SightlineError as error:
+        raise SightlineError(error.message, where=error.where, why=error.why, help=error.help or _FORMATS) from error
+    found = list(_find_sboms(documents, file))
+    if not found:
+        kind = next(filter(None, (pick_text(each, "predicateType") for each in documents)), "")
+        raise SightlineError("not an SBOM", where=str(file), why=kind and f"it attests {kind}", help=_FORMATS)
+    if any(each.document != found[0].document for each in found):
+        raise SightlineError("several SBOMs in one file", where=str(file), help="save the line that you mean as a file")
+    return found[0]
+
+
+def read_folder(folder: Path) -> list[Sbom]:
+    """Return all SBOMs in a folder and below it.
+
+    Raises:
+        SightlineError: There is none, or a file that is named like one has none.
+    """
+    found: list[Sbom] = []
+    for file in sorted(each for each in folder.rglob("*.json*") if each.is_file()):
+        try:
+            found += _find_sboms(read_documents(file), file)
+        except SightlineError:
+            if _NAMED_SBOM.search(file.name):
+                raise
+    if not found:
+        raise SightlineError("no SBOM in the folder", where=str(folder), help=_FORMATS)
+    return found
+
+
+def parse_purl(text: str) -> PackageURL | None:
+    """Return a package URL with PyPI's names in one spelling; None if it is invalid."""
+    try:
+        purl = PackageURL.from_string(text)
+    except ValueError:
+        return None
+    return purl._replace(name=canonicalize_name(purl.name)) if purl.type == "pypi" else purl
+
+
+def _find_sboms(documents: list[Any], file: Path) -> Iterator[Sbom]:
+    for each in documents:
+        attested = bool(pick_text(each, "predicateType"))
+        document = pick(each, "predicate") if attested else each
+        if pick_text(document, "bomFormat") == "CycloneDX":
+            described = pick(document, "metadata", "component")
+            root = _read_cyclonedx(described, file) if pick_text(described, "name") else None
+            listed = [*_walk(document, file), *_walk(described or {}, file)]
+            yield Sbom(file, root, tuple(_read_cyclonedx(one, file) for one in listed), attested, document)
+        elif pick_text(document, "spdxVersion").startswith("SPDX-2"):
+            yield Sbom(file, *_split_spdx(document, file), attested, document)
+
+
+def _list_objects(parent: Any, name: str, file: Path) -> list[Any]:
+    listed = pick(parent, name) or []
+    if not isinstance(listed, list) or not all(pick_text(each, "name") for each in listed):
+        raise SightlineError("invalid SBOM", where=str(file), why=f"`{name}` must be a list of objects with a `name`")
+    return listed
+
+
+def _walk(parent: Any, file: Path) -> Iterator[Any]:
+    waiting = [parent]
+    while waiting:
+        children = _list_objects(waiting.pop(), "components", file)
+        waiting += children
+        yield from children
+
+
+def _read_cyclonedx(component: Any, file: Path) -> Component:
+    licences = [
+        pick_text(each, "expression") or pick_text(each, "license", "id") or pick_text(each, "license", "name")
+        for each in pick_list(component, "licenses")
+    ]
+    files = [each for each in pick_list(component, "externalReferences") if pick(each, "type") == "distribution"]
+    hashes = [
+        (pick_text(each, "alg"), pick_text(each, "content"))
+        for owner in (component, *files)
+        for each in pick_list(owner, "hashes")
+    ]
+    name = "/".join(filter(None, [pick_text(component, "group"), component["name"]]))
+    return _make_component(name, component.get("version"), component.get("purl"), licences, hashes, file=file)
+
+
+def _split_spdx(document: Any, file: Path) -> tuple[Component | None, tuple[Component, ...]]:
+    described = pick_list(document, "documentDescribes") + [
+        pick(each, "relatedSpdxElement")
+        for each in pick_list(document, "relationships")
+        if pick(each, "relationshipType") == "DESCRIBES"
+    ]
+    packages = _list_objects(document, "packages", file)
+    roots = [each for each in packages if each.get("SPDXID") in described]
+    root = roots[0] if len(roots) == 1 else None
+    return root and _read_spdx(root, file), tuple(_read_spdx(each, file) for each in packages if each is not root)
+
+
+def _read_spdx(package: Any, file: Path) -> Component:
+    references = pick_list(package, "externalRefs")
+    purl = next((pick(each, "referenceLocator") for each in references if pick(each, "referenceType") == "purl"), "")
+    stated = [pick_text(package, name) for name in ("licenseConcluded", "licenseDeclared")]
+    licences = [each for each in stated if each not in {"", "NOASSERTION", "NONE"}][:1]
+    sums = pick_list(package, "checksums")
+    hashes = [(pick_text(each, "algorithm"), pick_text(each, "checksumValue")) for each in sums]
+    return _make_component(package["name"], package.get("versionInfo"), purl, licences, hashes, file=file)
+
+
+def _make_component(
+    name: str, version: Any, purl: Any, licences: list[str], hashes: list[tuple[str, str]], *, file: Path
+) -> Component:
+    if not isinstance(version or "", str) or not isinstance(purl or "", str):
+        why = f"the version and the package URL of {name[:80]} must be strings"
+        raise SightlineError("invalid SBOM", where=str(file), why=why)
+    digests = frozenset(f"{kind.lower().replace('-', '')}:{value.lower()}" for kind, value in hashes if value)
+    named = frozenset(filter(None, licences))
+    if (parsed := parse_purl(purl or "")) is None:
+        return Component(name, version or "", "", named, digests)
+    qualifiers = parsed.to_dict()["qualifiers"] or {}
+    # A package from a URL may have no other version.
+    version = version or parsed.version or qualifiers.get("vcs_url") or qualifiers.get("download_url") or ""
+    if qualifiers.get("epoch") and ":" not in version:
+        version = f"{qualifiers['epoch']}:{version}"
+    key = PackageURL(parsed.type, parsed.namespace, parsed.name, subpath=parsed.subpath).to_string()
+    return Component(key, version, purl, named, digests)

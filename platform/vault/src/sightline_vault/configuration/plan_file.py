@@ -1,0 +1,71 @@
+"""Saved plans. `apply --plan` plans again, and refuses to continue if the new plan differs from the saved one.
+
+The file contains no object bodies, and so no secrets.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.plan.plan_file import find_outdated, parse
+from sightline_vault.configuration.printer import as_data
+
+if TYPE_CHECKING:
+    from sightline_core.plan.changes import Plan
+    from sightline_vault.configuration.plan import Change
+
+STALE = Code(
+    "VLT203",
+    "stale plan",
+    "The spec, the cluster, the options or Vault's configuration have changed since the plan was saved.",
+    fix="Plan again with `--out`, and review the new plan.",
+)
+VERSION = "sightline/vault-plan/v1"
+
+
+@dataclass(frozen=True, slots=True)
+class PlanInputs:
+    """The inputs of a plan: the text of the spec, the cluster ID, and the options for deletions."""
+
+    text: str
+    cluster_id: str
+    prune: bool
+    destroy: tuple[str, ...]
+
+    def data(self, plan: Plan[Change]) -> dict[str, Any]:
+        """Return the content of the file."""
+        return {
+            "version": VERSION,
+            "model": hashlib.sha256(self.text.encode()).hexdigest(),
+            "cluster": self.cluster_id,
+            "prune": self.prune,
+            "destroy": sorted(self.destroy),
+            "plan": as_data(plan),
+        }
+
+
+def find_stale(saved: str, inputs: PlanInputs, plan: Plan[Change]) -> list[Diagnostic]:
+    """Return a finding if a saved plan differs from the current one."""
+    recorded = parse(saved)
+    if recorded.get("version") != VERSION:
+        return [_refuse("not a saved plan", "use a file written by `sightline vault plan --out`")]
+    reason = find_outdated(
+        recorded,
+        inputs.data(plan),
+        {
+            "model": "the spec has changed",
+            "cluster": "it is for another cluster",
+            "prune": "it was created with another --prune",
+            "destroy": "it was created with another --allow-destroy",
+            "plan": "the configuration of Vault has changed",
+        },
+    )
+    return [_refuse(f"the plan is stale: {reason}", "plan again")] if reason else []
+
+
+def _refuse(message: str, way_out: str) -> Diagnostic:
+    return Diagnostic(STALE, Severity.ERROR, message, help=way_out, url=page(STALE))

@@ -1,0 +1,106 @@
+"""The inputs of a plan: the spec, the tokens of the token reviewers, and the permitted deletions.
+
+@@Checks the tokens with which Vault reviews the logins of other clusters. Without a valid one, all are denied.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING
+
+import click
+
+from sightline_core.codes import Code
+from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.outputs.times import format_elapsed
+from sightline_core.yaml_document import load_all
+from sightline_vault.auth import claims
+from sightline_vault.client.health import ALWAYS_200
+from sightline_vault.configuration.grants import find_grants
+from sightline_vault.configuration.objects import CachedReader, DesiredState, ReadClient
+from sightline_vault.configuration.plan import plan
+from sightline_vault.configuration.plan_file import PlanInputs
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from sightline_core.plan.changes import Plan
+    from sightline_vault.client.secret import Secret
+    from sightline_vault.configuration.plan import Change
+    from sightline_vault.model import VaultClusterSpec
+
+
+REVIEWER_UNFIT = Code(
+    "VLT205",
+    "reviewer's token expires or is not for the API server",
+    "Vault does not renew the token reviewer's token. One from `kubectl create token` expires after an hour, and all "
+    "logins from that cluster are denied from then on. So are they if its audience is Vault.",
+    fix="Apply the rendered `clusters/CLUSTER/reviewer.yaml` in that cluster, and use the token in its Secret.",
+)
+_FAR = dt.timedelta(days=90)
+"""A token that lasts longer was chosen on purpose."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlanRequest:
+    """The spec in `file` with its warnings, and the options of the plan."""
+
+    file: str
+    text: str
+    spec: VaultClusterSpec
+    findings: tuple[Diagnostic, ...] = ()
+    reviewers: Mapping[str, Secret] = field(default_factory=dict)
+    prune: bool = False
+    destroy: tuple[str, ...] = ()
+    now: dt.datetime = field(default_factory=lambda: dt.datetime.now(dt.UTC))
+
+    def build_plan(self, client: ReadClient) -> Plan[Change]:
+        """Compare the spec with Vault.
+
+        Raises:
+            UsageError: A reviewer is given for a cluster that the spec does not have.
+        """
+        names = [cluster.name for cluster in self.spec.clusters]
+        for name in self.reviewers:
+            if name not in names:
+                raise click.UsageError(f"--reviewer {name}: unknown cluster; use one of {', '.join(names)}")
+        documents, _ = load_all(self.text, self.file)
+        state = DesiredState(self.spec, self.reviewers, documents[0])
+        planned = plan(state, CachedReader(client), prune=self.prune, destroy=self.destroy)
+        return replace(planned, problems=(*planned.problems, *find_unfit_reviewers(state, self.now)))
+
+    def find_drift(self, client: ReadClient) -> Plan[Change]:
+        """Return the plan, and the access that is granted outside of the spec. The result must not be applied."""
+        planned, grants = self.build_plan(client), find_grants(self.spec, CachedReader(client))
+        return replace(planned, changes=planned.changes + grants.changes, problems=planned.problems + grants.problems)
+
+    def record_inputs(self, client: ReadClient) -> PlanInputs:
+        """Return the inputs to save with a plan, which must be the same when it is applied."""
+        identity = str((client.read("sys/health", query=ALWAYS_200) or {}).get("cluster_id", ""))
+        return PlanInputs(self.text, identity, self.prune, self.destroy)
+
+
+def find_unfit_reviewers(state: DesiredState, now: dt.datetime) -> Iterator[Diagnostic]:
+    """Yield a warning for each given token that expires within 90 days, and an error for one that cannot work."""
+    for index, cluster in enumerate(state.spec.clusters):
+        if cluster.name not in state.reviewers:
+            continue
+        token = claims.read(state.reviewers[cluster.name].reveal())
+        left_s = token.expires - now.timestamp()
+        if token.expires and left_s <= 0:
+            severity, fault = Severity.ERROR, "has expired"
+        elif token.audiences == (cluster.audience,) and cluster.audience not in {cluster.issuer, cluster.api}:
+            severity, fault = Severity.WARNING, f"has the audience `{cluster.audience}`, which the API server refuses"
+        elif token.expires and left_s < _FAR.total_seconds():
+            severity, fault = Severity.WARNING, f"expires in {format_elapsed(left_s)}: then all logins will be denied"
+        else:
+            continue
+        yield Diagnostic(
+            REVIEWER_UNFIT,
+            severity,
+            f"the reviewer's token for {cluster.name} {fault}",
+            state.span_of(("clusters", index)),
+            help=f"use the token of the Secret in the rendered clusters/{cluster.name}/reviewer.yaml",
+            url=page(REVIEWER_UNFIT),
+        )

@@ -1,0 +1,207 @@
+"""The hardening checklist: twenty points, the rules that check each, the required input, and the score.
+
+The points are from Vault's production hardening guide, network port reference and integrated storage reference
+architecture: https://developer.hashicorp.com/vault/docs/concepts/production-hardening.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.indexes import SpanIndex
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Sequence
+
+    from sightline_core.codes import Code
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_vault.lint.lint_input import Estate
+
+
+class Evidence(StrEnum):
+    """The input that is required to check a point."""
+
+    SERVERS = "the servers' manifests"
+    CONFIGURATION = "a server's configuration"
+    NETWORK = "NetworkPolicies, with the servers or the spec"
+    MODEL = "the cluster spec"
+
+
+@dataclass(frozen=True, slots=True)
+class Point:
+    """One point of the checklist.
+
+    `rules` are the codes of its rules. `others` are codes of `sightline_kube`, or their prefixes; such findings only
+    count if they are about the servers.
+    """
+
+    number: int
+    title: str
+    evidence: Evidence
+    rules: tuple[str, ...]
+    others: tuple[str, ...] = ()
+
+
+POINTS = (
+    Point(
+        1,
+        "TLS 1.2 or newer on all listeners, with renewed certificates reloaded",
+        Evidence.CONFIGURATION,
+        ("VLT100", "VLT101", "VLT102", "VLT103", "VLT104", "VLT105"),
+    ),
+    Point(
+        2,
+        "servers join by name over verified TLS",
+        Evidence.CONFIGURATION,
+        ("VLT106", "VLT107", "VLT108", "VLT109", "VLT159"),
+    ),
+    Point(3, "clients verify certificates", Evidence.SERVERS, ("VLT110", "VLT111")),
+    Point(4, "mlock is set correctly for Raft", Evidence.CONFIGURATION, ("VLT112", "VLT154")),
+    Point(5, "two audit devices, not on the Raft volume", Evidence.SERVERS, ("VLT113", "VLT114")),
+    Point(
+        6,
+        "auto-unseal with a separate, protected key",
+        Evidence.CONFIGURATION,
+        ("VLT115", "VLT116", "VLT117", "VLT118", "VLT119", "VLT120", "VLT121"),
+    ),
+    Point(
+        7,
+        "no root token or recovery keys in pods and Secrets",
+        Evidence.SERVERS,
+        ("VLT124", "VLT125", "VLT126", "VLT164"),
+        ("KUBE022",),
+    ),
+    Point(8, "disruption budget keeps the quorum", Evidence.SERVERS, ("VLT127", "VLT128"), ("KUBE017",)),
+    Point(9, "servers run on separate nodes and zones", Evidence.SERVERS, ("VLT129", "VLT130"), ("KUBE018",)),
+    Point(10, "restricted pod security", Evidence.SERVERS, (), ("PSS", "KUBE013")),
+    Point(11, "resource requests and limits", Evidence.SERVERS, ("VLT131",), ("KUBE011",)),
+    Point(
+        12,
+        "ingress only from known clients, port 8201 only between servers",
+        Evidence.NETWORK,
+        ("VLT132", "VLT133", "VLT160", "VLT161", "VLT162"),
+    ),
+    Point(13, "egress only to known destinations", Evidence.NETWORK, ("VLT134", "VLT135"), ("KUBE023",)),
+    Point(
+        14,
+        "least privilege for accounts, policies and tokens",
+        Evidence.SERVERS,
+        ("VLT136", "VLT137", "VLT151", "VLT152", "VLT163"),
+        ("KUBE014", "KUBE020"),
+    ),
+    Point(
+        15,
+        "clients are only routed to ready servers, and servers find each other",
+        Evidence.SERVERS,
+        ("VLT138", "VLT153", "VLT157", "VLT158"),
+    ),
+    Point(
+        16,
+        "restarts are controlled, and sealed servers are not restarted",
+        Evidence.SERVERS,
+        ("VLT139", "VLT148", "VLT155", "VLT156"),
+        ("KUBE012",),
+    ),
+    Point(17, "metrics are enabled and require a token", Evidence.CONFIGURATION, ("VLT140", "VLT141")),
+    Point(18, "autopilot removes dead servers", Evidence.MODEL, ("VLT142",)),
+    Point(
+        19,
+        "storage and snapshots are encrypted, locked and replicated",
+        Evidence.SERVERS,
+        ("VLT122", "VLT123", "VLT144", "VLT145", "VLT146", "VLT147", "VLT149", "VLT150"),
+    ),
+    Point(20, "images are pinned by digest", Evidence.SERVERS, (), ("KUBE010",)),
+)
+
+
+def _is_available(estate: Estate, evidence: Evidence) -> bool:
+    """Return whether the input has this evidence."""
+    return {
+        Evidence.SERVERS: bool(estate.servers),
+        Evidence.CONFIGURATION: bool(estate.configurations or estate.broken),
+        Evidence.NETWORK: next(estate.selected(), None) is not None,
+        Evidence.MODEL: bool(estate.models),
+    }[evidence]
+
+
+class State(StrEnum):
+    """The state of a point; `UNSEEN` if the input has nothing to check it."""
+
+    PASSED = "passed"
+    FAILED = "failed"
+    UNSEEN = "unseen"
+
+
+@dataclass(frozen=True, slots=True)
+class PointResult:
+    """The result for one point. `codes` are those of its findings, `wanted` those of what the spec asks for."""
+
+    point: Point
+    state: State
+    codes: tuple[str, ...]
+    wanted: tuple[Code, ...] = ()
+
+    def line(self) -> str:
+        """Return the result as a line of text."""
+        why = {State.FAILED: f" ({', '.join(self.codes)})", State.UNSEEN: f" (needs {self.point.evidence})"}
+        exceptions = "; ".join(f"{code} {code.summary}" for code in self.wanted)
+        wanted = f" (except, as the spec has it: {exceptions})" if exceptions else ""
+        return f"{self.point.number:>3} {self.state:<7} {self.point.title}{why.get(self.state, '')}{wanted}"
+
+
+@dataclass(frozen=True, slots=True)
+class Score:
+    """The results of all points, in the order of their numbers."""
+
+    results: tuple[PointResult, ...]
+
+    def count(self, state: State) -> int:
+        """Return the number of points with a state."""
+        return sum(result.state is state for result in self.results)
+
+    def lines(self) -> Iterator[str]:
+        """Yield the score as text, with one line for each point."""
+        failed, unseen = self.count(State.FAILED), self.count(State.UNSEEN)
+        more = f", {failed} failed" if failed else ""
+        if unseen:
+            more += f", {unseen} unseen"
+        yield f"{self.count(State.PASSED)} of {len(self.results)} points{more}"
+        yield from (result.line() for result in self.results)
+
+    def data(self) -> dict[str, Any]:
+        """Return the score as JSON values."""
+        return {
+            "passed": self.count(State.PASSED),
+            "failed": self.count(State.FAILED),
+            "unseen": self.count(State.UNSEEN),
+            "points": [
+                {
+                    "number": each.point.number,
+                    "title": each.point.title,
+                    "state": each.state,
+                    "codes": list(each.codes),
+                    "wanted": list(each.wanted),
+                }
+                for each in self.results
+            ],
+        }
+
+
+def score(estate: Estate, findings: Sequence[Diagnostic], wanted: Collection[Code] = ()) -> Score:
+    """Return the score. Findings of `sightline_kube` only count if they are about the servers."""
+    about_servers = [*_filter_servers(estate, findings)]
+    results = []
+    for point in POINTS:
+        codes = [each.code for each in findings if each.code in point.rules]
+        codes += [each.code for each in about_servers if point.others and each.code.startswith(point.others)]
+        state = State.PASSED if _is_available(estate, point.evidence) else State.UNSEEN
+        excepted = tuple(sorted(code for code in wanted if code in point.rules))
+        results.append(PointResult(point, State.FAILED if codes else state, tuple(sorted(set(codes))), excepted))
+    return Score(tuple(results))
+
+
+def _filter_servers(estate: Estate, findings: Iterable[Diagnostic]) -> Iterator[Diagnostic]:
+    servers = SpanIndex(estate.servers, lambda server: server.manifest.at())
+    return (finding for finding in findings if servers.find_enclosing(finding.span))

@@ -1,0 +1,84 @@
+"""Runs all rules, and returns their findings and the score."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core.diagnostics import ordered
+from sightline_kube.checker import check_bundle, judge
+from sightline_kube.manifests import Bundle
+from sightline_kube.reader import read_bundle
+from sightline_vault.lint.checklist import Score, score
+from sightline_vault.lint.configurations import combine
+from sightline_vault.lint.documents import add_embedded_specs, add_rendered, read_inputs
+from sightline_vault.lint.lint_input import Estate, Wanted
+from sightline_vault.lint.rules import rules
+from sightline_vault.lint.servers import find_servers, find_unused
+
+if TYPE_CHECKING:
+    import datetime as dt
+    from collections.abc import Mapping, Sequence
+
+    from sightline_core.diagnostics import Diagnostic
+
+
+@dataclass(frozen=True, slots=True)
+class Judgement:
+    """The result: the checked input, the findings by position, and the score. `sources` has the text of each file.
+
+    `invalid_specs` is the number of specs with errors, and `skipped` that of files without Kubernetes objects.
+    """
+
+    estate: Estate
+    findings: Sequence[Diagnostic]
+    score: Score
+    sources: Mapping[str, str]
+    invalid_specs: int = 0
+    skipped: int = 0
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether the input has nothing to check."""
+        found = self.estate
+        return not (found.servers or found.configurations or found.broken or found.asked or found.policies)
+
+
+def lint(texts: Mapping[str, str], today: dt.date) -> Judgement:
+    """Check files of any supported type.
+
+    Args:
+        texts: the content of each file by its name.
+        today: the current date, for the expiry of suppressions.
+    """
+    inputs = read_inputs(texts)
+    bundle, unreadable = read_bundle(inputs.manifests)
+    add_embedded_specs(inputs, bundle)
+    servers = find_servers(bundle, inputs.sources)
+    if add_rendered(inputs, servers=bool(servers)):
+        bundle, unreadable = read_bundle(inputs.manifests)
+    estate = Estate(
+        Bundle((*bundle.manifests, *inputs.in_values)),
+        servers,
+        (*find_unused(bundle, inputs.sources, servers), *combine(inputs.parts)),
+        tuple(inputs.asked),
+        tuple(inputs.policies),
+        tuple(inputs.models),
+    )
+    results = [(rule, finding) for rule in rules() for finding in rule.check(estate)]
+    found = [(finding.subject, rule.report(finding)) for rule, finding in results if not isinstance(finding, Wanted)]
+    findings = [
+        *inputs.findings,
+        *unreadable,
+        *check_bundle(bundle, today, found=found),
+        *(finding for file, text in inputs.remote.items() for finding in judge({file: text}, today).findings),
+    ]
+    wanted = {rule.code for rule, finding in results if isinstance(finding, Wanted)}
+    return Judgement(
+        estate,
+        ordered(findings),
+        score(estate, findings, wanted),
+        inputs.sources,
+        invalid_specs=inputs.invalid_specs,
+        skipped=inputs.skipped,
+    )

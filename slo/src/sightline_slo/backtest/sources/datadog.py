@@ -1,0 +1,157 @@
+"""Histories from Datadog, or from the local backend, which has the same API.
+
+The queries of the SLI are sent, because `/api/v1/slo/{id}/history` is too coarse: one point every two hours for a
+single day. Each request covers a span for which Datadog still returns one point per minute. Datadog allows about 1,600
+such requests per hour, so responses are cached on disk, and requests wait before the rate limit is reached.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import time
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+import numpy as np
+
+from sightline_core.atomic_files import write_text
+from sightline_core.errors import SightlineError
+from sightline_datadog.evaluate.formula import NotEvaluatedError, compute_on_sums
+from sightline_datadog.query import canonical, parse_metric_query, tree
+from sightline_slo.backtest.resolution import spread_rows
+from sightline_slo.evaluate.history import STEP_S, History
+from sightline_slo.model import Backend, Events
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+    from numpy.typing import NDArray
+
+    from sightline_datadog.transport import Answer, Transport
+    from sightline_slo.model import Query, Slo
+
+SPAN_S = 15 * 3600
+"""The time range of one request: 900 points, below Datadog's limit of 1,500."""
+
+LOCAL_SPAN_S = 10 * 86400
+"""The same for the local backend, which has no such limit."""
+
+SPARE = 2
+"""Requests that are left to other users of the API before waiting for the rate limit to reset."""
+
+
+@dataclass(slots=True)
+class Datadog:
+    """Datadog's API, a time range in Unix seconds, and the directory of the cache."""
+
+    transport: Transport
+    host: str
+    start: int
+    end: int
+    cache: Path | None = None
+    sleep: Callable[[float], None] = time.sleep
+    span_s: int = SPAN_S
+    requests: int = field(default=0, init=False)
+
+    @property
+    def asked(self) -> int:
+        """The former name of `requests`."""
+        return self.requests
+
+    def history(self, slo: Slo, backend: Backend | None = None) -> History | None:
+        """Return the bad events and all events of each minute; None if the SLI does not count events."""
+        del backend  # a released argument without effect
+        sli = slo.sli.get(Backend.DATADOG)
+        if not isinstance(sli, Events):
+            return None
+        total = self._read(sli.total)
+        if sli.bad is not None:
+            bad = self._read(sli.bad)
+        else:
+            assert sli.good is not None  # noqa: S101 - `Events` has one of the two
+            bad = np.maximum(total - self._read(sli.good), 0)
+        if not total.any():
+            return None
+        history = History(self.start, np.minimum(bad, total), total)
+        if ".rollup(" in sli.total.text:  # the query's own interval may be longer than a step
+            return spread_rows(history, self.start + STEP_S * np.flatnonzero(total).astype(np.float64))
+        return history
+
+    def _read(self, query: Query) -> NDArray[np.float64]:
+        expression, problems = parse_metric_query(query.text)
+        if expression is None:
+            raise SightlineError("invalid query", where=str(query.span), why=problems[0].message)
+        series = {part: self._points(part) for part in dict.fromkeys(tree.queries(expression))}
+        if isinstance(expression, tree.MetricQuery):
+            return series[expression]
+        size = (self.end - self.start) // STEP_S
+        try:
+            values = [
+                compute_on_sums(expression, {part: float(points[at]) for part, points in series.items()})
+                for at in range(size)
+            ]
+        except NotEvaluatedError as error:
+            raise SightlineError("unsupported query", where=str(query.span), why=str(error)) from error
+        return np.array([value or 0.0 for value in values])
+
+    def _points(self, query: tree.MetricQuery) -> NDArray[np.float64]:
+        # Without a rollup, Datadog chooses an interval that depends on the time range.
+        text = canonical(query)
+        if not query.has("rollup"):
+            text += f".rollup(sum, {STEP_S})"
+        values = np.zeros((self.end - self.start) // STEP_S)
+        for begin in range(self.start, self.end, self.span_s):
+            for second, value in self._span(text, begin, min(begin + self.span_s, self.end)):
+                at = (second - self.start) // STEP_S
+                if 0 <= at < len(values):
+                    values[at] += value
+        return values
+
+    def _span(self, text: str, begin: int, end: int) -> list[tuple[int, float]]:
+        cached = self._cache_file(text, begin, end)
+        if cached is not None and cached.exists():
+            try:
+                points = json.loads(cached.read_text(encoding="utf-8"))
+                return [(int(second), float(value)) for second, value in points]
+            except (ValueError, TypeError):
+                pass  # invalid files are requested again
+        answer = self.transport.request(
+            "GET", "/api/v1/query", query=[("from", str(begin)), ("to", str(end)), ("query", text)]
+        )
+        self.requests += 1
+        if not answer.ok:
+            raise SightlineError("cannot get the history", where=answer.where, why=answer.errors, help=text)
+        points = _pointlist(answer)
+        # Datadog accepts points up to an hour late, so newer spans may still change.
+        if cached is not None and end < time.time() - 3600:
+            write_text(cached, json.dumps(points))
+        self._wait_for_rate_limit(answer)
+        return points
+
+    def _cache_file(self, text: str, begin: int, end: int) -> Path | None:
+        if self.cache is None:
+            return None
+        name = hashlib.sha256(f"{self.host}\n{text}\n{begin}\n{end}".encode()).hexdigest()
+        return self.cache / f"{name[:32]}.json"
+
+    def _wait_for_rate_limit(self, answer: Answer) -> None:
+        try:
+            left = float(answer.headers["x-ratelimit-remaining"])
+            reset = float(answer.headers["x-ratelimit-reset"])
+        except (KeyError, ValueError):
+            return
+        if left <= SPARE:
+            self.sleep(min(max(reset, 0.0), 3600.0))
+
+
+def _pointlist(answer: Answer) -> list[tuple[int, float]]:
+    body: Any = answer.body
+    series = body.get("series", []) if isinstance(body, dict) else []
+    return [
+        (int(milliseconds) // 1000, float(value))
+        for each in series
+        for milliseconds, value in each.get("pointlist", [])
+        if value is not None
+    ]

@@ -1,0 +1,46 @@
+"""The common part of `plan`, `push` and `drift`: compile specs to Datadog documents."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.console import Console
+from sightline_datadog.documents import Kind
+from sightline_slo.commands._options import read_and_compile
+from sightline_slo.model import Backend
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from sightline_datadog.push_request import PushRequest
+
+KINDS = (Kind.METRIC, Kind.SLO, Kind.SLO_CORRECTION, Kind.MONITOR)
+"""The kinds of objects that a push of specs may change or delete."""
+
+
+def run_with_documents(
+    run: Callable[[PushRequest, Console], int],
+    *,
+    specs: tuple[str, ...],
+    variables: tuple[str, ...],
+    include: tuple[str, ...],
+    exclude: tuple[str, ...],
+    project: str,
+    **flags: Any,
+) -> int:
+    """Compile specs, then call `run` with a request to push them.
+
+    If the specs have errors, print them instead and return the exit code.
+    """
+    from sightline_datadog.push_request import PushRequest
+    from sightline_datadog.reports.formats import reject_documents
+
+    console = Console.detect()
+    result = read_and_compile(specs, variables, include, exclude, backends=(Backend.DATADOG,))
+    if result.broken:
+        return reject_documents(result.findings, result.sources, project, flags, console)
+    nothing = f"no specs found in {', '.join(specs)}"
+    request = PushRequest.of(
+        result.documents, KINDS, project, result.sources, flags, findings=result.findings, nothing=nothing
+    )
+    return run(request, console)

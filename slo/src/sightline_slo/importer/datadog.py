@@ -1,0 +1,219 @@
+"""Converts the SLOs of a Datadog account, with their corrections and burn-rate monitors.
+
+Objects that Sightline pushed keep their key, so that a push of the imported spec changes nothing. The key of others is
+made from their title, and their IDs are written into the spec, so that `push --adopt` takes over exactly them.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.indexes import TermIndex, UniqueNames, group_by
+from sightline_datadog.documents import Kind
+from sightline_datadog.ownership import without_mark
+from sightline_datadog.query import parse_metric_query, tree
+from sightline_slo.backends.output import plain
+from sightline_slo.checks.labels import RESERVED
+from sightline_slo.importer.datadog_alerts import alerts
+from sightline_slo.importer.datadog_corrections import maintenance
+from sightline_slo.importer.spec_writer import Imported, non_empty, slug
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_datadog.sync.remote import RemoteObject
+
+_GENERATED_TAGS = ("service:", "slo:", "sightline_key:", "sightline_project:")
+"""Tags that a push adds to SLOs."""
+_NAME = re.compile(r"[A-Za-z_]\w*")
+
+
+@dataclass(frozen=True, slots=True)
+class _SloName:
+    """The service and name of an imported SLO."""
+
+    service: str
+    name: str
+
+    @property
+    def key(self) -> str:
+        return f"{self.service}-{self.name}"
+
+
+def read(remote: Sequence[RemoteObject], project: str | None, service: str) -> list[Imported]:
+    """Convert the SLOs of an account.
+
+    Args:
+        remote: the SLOs, corrections and monitors of the account.
+        project: only SLOs of this project; None for all.
+        service: the service of SLOs without a tag `service`.
+    """
+    by_kind = group_by(remote, lambda found: found.kind)
+    queries = {monitor.id: str(monitor.body.get("query") or "") for monitor in by_kind.get(Kind.MONITOR, [])}
+    monitors = TermIndex(by_kind.get(Kind.MONITOR, []), lambda monitor: _list_slos(monitor, queries))
+    corrections = group_by(by_kind.get(Kind.SLO_CORRECTION, []), lambda correction: correction.body.get("slo_id"))
+    slos = by_kind.get(Kind.SLO, [])
+    if project is not None:
+        slos = [slo for slo in slos if slo.mark is not None and slo.mark.project == project]
+    used_keys = UniqueNames()
+    imported = []
+    for slo in sorted(slos, key=lambda each: (each.title, each.id)):
+        named = _choose_name(slo, service, used_keys)
+        own = monitors.find_any(
+            [("id", slo.id), *([("tag", f"{slo.mark.project} slo:{slo.mark.key}")] if slo.mark else [])]
+        )
+        imported.append(_convert(slo, named, list(own), corrections.get(slo.id, [])))
+    return imported
+
+
+def _choose_name(slo: RemoteObject, service: str, used_keys: UniqueNames) -> _SloName:
+    tags = [str(tag) for tag in slo.body.get("tags") or ()]
+    owner = slug(next((tag.partition(":")[2] for tag in tags if tag.startswith("service:")), service))
+    if slo.mark is not None and slo.mark.key.startswith(f"{owner}-"):
+        key = slo.mark.key
+        used_keys.claim(key)
+    else:
+        key = used_keys.claim(f"{owner}-{slug(slo.title.removeprefix(f'{owner}: '))}")
+    return _SloName(owner, key.removeprefix(f"{owner}-"))
+
+
+def _list_slos(monitor: RemoteObject, queries: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield what may name a monitor's SLO: IDs in its query or those of its parts, and tags if it was pushed."""
+    parts = re.findall(r"\b\d+\b", queries[monitor.id]) if monitor.body.get("type") == "composite" else []
+    for monitor_id in (monitor.id, *parts):
+        yield from (("id", quoted) for quoted in queries.get(monitor_id, "").split('"')[1:-1])
+    # The monitors of `guard` and `expect_traffic` count events, so their queries do not have the SLO.
+    if monitor.mark is not None:
+        yield from (("tag", f"{monitor.mark.project} {tag}") for tag in monitor.body.get("tags") or ())
+
+
+def _convert(
+    slo: RemoteObject, named: _SloName, monitors: Sequence[RemoteObject], corrections: Sequence[RemoteObject]
+) -> Imported:
+    body = slo.body
+    if foreign := _other_sources(body):
+        note = f"{slo.title}: not imported, because its queries are for {' and '.join(foreign)} instead of metrics"
+        return Imported(named.service, {}, (note,))
+    labels, notes = _labels(slo, named)
+    thresholds = list(body.get("thresholds") or ())
+    primary = next((each for each in thresholds if each.get("timeframe") == body.get("timeframe")), None)
+    primary = primary or (thresholds[0] if thresholds else {"timeframe": "30d", "target": 99})
+    if len(thresholds) > 1:
+        notes.append(f"only the objective for {primary['timeframe']} is imported")
+    if primary.get("warning") is not None:
+        notes.append("warning threshold not imported")
+    sli, sli_notes = _sli(body)
+    alerting = alerts(monitors, named.key, str(primary["timeframe"]), slo)
+    calendar = maintenance(corrections, slo)
+    notes += [*sli_notes, *alerting.notes, *calendar.notes]
+    own_id = {"slo": slo.id} if slo.mark is None else {}
+    fields = non_empty(
+        name=named.name,
+        description=without_mark(str(body.get("description") or "")).strip(),
+        objective=plain(float(primary["target"])),
+        period=primary["timeframe"],
+        labels=labels,
+        by=_groups(sli),
+        sli=sli,
+        **alerting.fields,
+        maintenance=calendar.entries,
+        datadog_ids={**own_id, **alerting.ids, **calendar.ids},
+    )
+    return Imported(named.service, fields, tuple(f"{slo.title}: {note}" for note in notes))
+
+
+def _labels(slo: RemoteObject, named: _SloName) -> tuple[dict[str, str], list[str]]:
+    """Return the tags as labels, and notes on the tags and names that a push of the spec would change."""
+    notes = []
+    if slo.mark is None:
+        notes.append(f"gets the name `{named.service}: {named.name}`")
+    labels: dict[str, str] = {}
+    for tag in map(str, slo.body.get("tags") or ()):
+        key, colon, value = tag.partition(":")
+        if key == "service" and value != named.service:
+            notes.append(f"tag `{tag}` becomes `service:{named.service}`")
+        elif tag.startswith(_GENERATED_TAGS):
+            continue
+        elif not colon:
+            notes.append(f"tag `{tag}` without a value not imported")
+        elif key in RESERVED:
+            notes.append(f"tag `{tag}` not imported: `{key}` is reserved")
+        elif key in labels:
+            notes.append(f"tag `{tag}` not imported: a label has one value, `{labels[key]}`")
+        else:
+            labels[key] = value
+    return labels, notes
+
+
+def _other_sources(body: Mapping[str, Any]) -> list[str]:
+    """Return the data sources of an SLO's queries that are not metrics."""
+    specification = body.get("sli_specification") or {}
+    count, slices = specification.get("count") or {}, specification.get("time_slice") or {}
+    queries = [*count.get("queries", ()), *(slices.get("query") or {}).get("queries", ())]
+    return sorted({str(query.get("data_source")) for query in queries if "query" not in query})
+
+
+def _groups(sli: Mapping[str, Any]) -> list[str]:
+    """Return the tags by which the queries of an SLI are grouped."""
+    (part,) = sli.values()
+    queries = part.get("datadog", {})
+    groups: dict[str, None] = {}
+    for text in [queries] if isinstance(queries, str) else queries.values():
+        expression, _ = parse_metric_query(text)
+        for query in tree.queries(expression) if expression is not None else ():
+            groups |= dict.fromkeys(query.by)
+    return list(groups)
+
+
+def _sli(body: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
+    """Return `sli:`, and notes on what could not be imported."""
+    match body.get("type"):
+        case "monitor":
+            notes = ["groups not imported"] if body.get("groups") else []
+            return {"monitor": {"ids": list(body["monitor_ids"])}}, notes
+        case "time_slice":
+            slices = body["sli_specification"]["time_slice"]
+            query = slices["query"]
+            interval = int(slices.get("query_interval_seconds", 300))
+            fields = {
+                "datadog": _insert_queries(query["formulas"][0]["formula"], query["queries"]),
+                "comparator": slices["comparator"],
+                "threshold": plain(float(slices["threshold"])),
+                "slice": f"{interval // 60}m",
+            }
+            return {"time_slice": fields}, []
+        case _:
+            return {"events": {"datadog": _events(body)}}, []
+
+
+def _events(body: Mapping[str, Any]) -> dict[str, str]:
+    count = (body.get("sli_specification") or {}).get("count")
+    if not count:
+        query = body["query"]
+        return {"good_query": query["numerator"], "total_query": query["denominator"]}
+    formulas = {
+        part: str(count[f"{part}_events_formula"]["formula"])
+        for part in ("good", "bad", "total")
+        if count.get(f"{part}_events_formula")
+    }
+    queries = count["queries"]
+    total = formulas.get("total") or f"({formulas.get('good')}) + ({formulas.get('bad')})"
+    # Datadog does not support bad and total events, so a push writes good events as `total - bad`.
+    difference = re.fullmatch(rf"{re.escape(total)} - ([A-Za-z_]\w*)", formulas.get("good", ""))
+    if difference:
+        name, part = "error", difference[1]
+    elif "good" in formulas:
+        name, part = "good", formulas["good"]
+    else:
+        name, part = "error", formulas["bad"]
+    return {f"{name}_query": _insert_queries(part, queries), "total_query": _insert_queries(total, queries)}
+
+
+def _insert_queries(formula: str, queries: Sequence[Mapping[str, Any]]) -> str:
+    """Replace the names in a formula by their queries."""
+    texts = {str(query["name"]): str(query["query"]) for query in queries}
+    if formula in texts:
+        return texts[formula]
+    return _NAME.sub(lambda name: f"({texts[name[0]]})" if name[0] in texts else name[0], formula)

@@ -1,0 +1,235 @@
+"""Converts the monitors of a Datadog SLO to `windows:`, `guard:`, `expect_traffic:` and `alerting:`.
+
+@@Reads the message of a monitor: whom it notifies, and the annotations that Sightline writes.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.durations import format_duration, parse_seconds
+from sightline_datadog.evaluate.message_handles import handles
+from sightline_datadog.ownership import without_mark
+from sightline_datadog.query import parse_monitor_query, tree
+from sightline_slo.backends.output import plain
+from sightline_slo.importer.spec_writer import non_empty, slug
+from sightline_slo.model import Severity
+from sightline_slo.windows import default
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from sightline_datadog.sync.remote import RemoteObject
+
+_PART = re.compile(r"-(burn|events|failures)$")
+_COUNTS = {"events": "min_events", "failures": "min_failures"}
+_GENERATED_TAGS = ("severity:", "sightline_key:", "sightline_project:", "part:")
+"""Tags that a push adds to monitors."""
+_DAY_S = 86_400
+
+_BLOCK = re.compile(r"\{\{[#^/][^{}]*\}\}")
+_VARIABLE = re.compile(r"\{\{\s*([^{}\s]+)\s*\}\}")
+_STAND_IN = re.compile(r"XVARIABLE(\d+)X")
+
+
+@dataclass(frozen=True, slots=True)
+class Alerts:
+    """What the monitors of an SLO become.
+
+    Args:
+        fields: `windows`, `guard`, `expect_traffic` and `alerting`.
+        ids: the IDs of the monitors that Sightline did not create, by their names in `datadog_ids`.
+        notes: what could not be imported.
+    """
+
+    fields: Mapping[str, Any]
+    ids: Mapping[str, str]
+    notes: Sequence[str]
+
+
+def alerts(monitors: Sequence[RemoteObject], key: str, period: str, slo: RemoteObject) -> Alerts:
+    """Convert the monitors of an SLO."""
+    windows: dict[tuple[str, str], dict[str, Any]] = {}
+    guard: dict[str, int] = {}
+    notifying: dict[str, list[RemoteObject]] = {}
+    budget: dict[str, Any] = {}
+    traffic: dict[str, Any] = {}
+    ids: dict[str, str] = {}
+    notes: list[str] = []
+    for monitor in sorted(monitors, key=lambda each: (each.mark.key if each.mark else each.title, each.id)):
+        monitor_key = monitor.mark.key if monitor.mark else ""
+        part = _PART.search(monitor_key)
+        query, _ = parse_monitor_query(str(monitor.body.get("type")), str(monitor.body.get("query")))
+        severity = _severity(monitor, query)
+        name = ""
+        if isinstance(query, tree.BurnRate) and query.over == period:
+            window_name = _window_name(monitor_key, key, severity) or _default_name(query, severity, period)
+            if not window_name or (monitor.mark is None and (severity, window_name) in windows):
+                window_name = f"window-{len(windows) + 1}"
+            window = _window(query, severity, window_name)
+            windows.setdefault((severity, window["name"]), window)
+            name = f"{severity}-{window['name']}"
+        elif isinstance(query, tree.ErrorBudget) and query.over == period and not budget:
+            budget = {"used": plain(query.threshold), "severity": severity}
+            name = "budget"
+        elif isinstance(query, tree.MetricAlert) and monitor_key == f"{key}-traffic":
+            traffic = _expect_traffic(monitor, key, query.window_s, severity)
+        elif part and part[1] in _COUNTS:
+            guard[_COUNTS[part[1]]] = int(monitor.body["options"]["thresholds"]["critical"])
+        elif monitor.mark is None or monitor.body.get("type") != "composite":
+            notes.append(_left_out(monitor))
+            continue
+        notes += _note_escalation(monitor)
+        if part is None:
+            notifying.setdefault(severity, []).append(monitor)
+        if monitor.mark is None:
+            ids[name] = monitor.id
+            notes.append(f"monitor `{monitor.title}` gets a new name, message and tags")
+    alerting = _alerting(notifying, key, slo, {severity for severity, _ in windows}, notes)
+    alerting |= non_empty(budget_alert=budget)
+    fields = non_empty(windows=_without_defaults(list(windows.values()), period), guard=guard, alerting=alerting)
+    return Alerts(fields | non_empty(expect_traffic=traffic), ids, notes)
+
+
+def _expect_traffic(monitor: RemoteObject, key: str, within_s: int, severity: str) -> dict[str, Any]:
+    delay_s = (monitor.body.get("options") or {}).get("evaluation_delay")
+    return non_empty(
+        within=format_duration(within_s),
+        severity=severity,
+        name=monitor.title.partition(f": {key} ")[0],
+        runbook=read_annotations(str(monitor.body.get("message") or "")).get("runbook", ""),
+        evaluation_delay=format_duration(delay_s) if delay_s else "",
+    )
+
+
+def _note_escalation(monitor: RemoteObject) -> list[str]:
+    handles = read_handles(str((monitor.body.get("options") or {}).get("escalation_message") or ""))
+    return [f"monitor `{monitor.title}`: escalation to {', '.join(handles)} not imported"] if handles else []
+
+
+def _left_out(monitor: RemoteObject) -> str:
+    handles = read_handles(str(monitor.body.get("message") or ""))
+    told = f", and still notifies {', '.join(handles)}" if handles else ""
+    return f"monitor `{monitor.title}` not imported; it stays in Datadog{told}"
+
+
+def _severity(monitor: RemoteObject, query: object) -> str:
+    """Return the severity from the tag, else from the priority, else from what the monitor is about."""
+    tags = [str(tag) for tag in monitor.body.get("tags") or ()]
+    tagged = next((tag.partition(":")[2] for tag in tags if tag.startswith("severity:")), "")
+    if tagged in set(Severity):
+        return tagged
+    if priority := monitor.body.get("priority"):
+        return str(Severity.TICKET if int(priority) > 2 else Severity.PAGE)
+    slow = isinstance(query, tree.ErrorBudget) or (isinstance(query, tree.BurnRate) and query.long_window_s >= _DAY_S)
+    return str(Severity.TICKET if slow else Severity.PAGE)
+
+
+def _window_name(monitor_key: str, key: str, severity: str) -> str:
+    """Return the name of the window from the key of a monitor that Sightline pushed; otherwise an empty text."""
+    prefix = f"{key}-{severity}-"
+    return slug(_PART.sub("", monitor_key).removeprefix(prefix)) if monitor_key.startswith(prefix) else ""
+
+
+def _default_name(query: tree.BurnRate, severity: str, period: str) -> str:
+    """Return the name of the default window that a monitor has; otherwise an empty text."""
+    table = default().get(parse_seconds(period) or 0)
+    wanted = (severity, query.long_window_s, query.short_window_s, query.threshold)
+    names = (
+        {(str(each.severity), each.long_s, each.short_s, each.burn_rate): each.name for each in table.windows}
+        if table
+        else {}
+    )
+    return names.get(wanted, "")
+
+
+def _window(query: tree.BurnRate, severity: str, name: str) -> dict[str, Any]:
+    pair = {"long": format_duration(query.long_window_s), "short": format_duration(query.short_window_s)}
+    return {"name": name, "severity": severity, **pair, "burn_rate": plain(query.threshold)}
+
+
+def _without_defaults(windows: list[dict[str, Any]], period: str) -> list[dict[str, Any]]:
+    """Return the windows, or an empty list if they are the default ones of the period."""
+    table = default().get(parse_seconds(period) or 0)
+    severities = {window["severity"] for window in windows}
+    defaults = {
+        (window.name, str(window.severity), window.long_s, window.short_s, window.burn_rate)
+        for window in (table.windows if table else ())
+        if str(window.severity) in severities
+    }
+    imported = {
+        (
+            window["name"],
+            window["severity"],
+            parse_seconds(window["long"]),
+            parse_seconds(window["short"]),
+            float(window["burn_rate"]),
+        )
+        for window in windows
+    }
+    return [] if imported == defaults else windows
+
+
+def _alerting(
+    notifying: Mapping[str, Sequence[RemoteObject]], key: str, slo: RemoteObject, enabled: set[str], notes: list[str]
+) -> dict[str, Any]:
+    """Return `alerting:` without the budget alert, from the monitors that notify, by severity."""
+    alerting: dict[str, Any] = {}
+    titles = [monitors[0].title for monitors in notifying.values() if f": {key} " in monitors[0].title]
+    name = titles[0].partition(f": {key} ")[0] if titles else ""
+    if name and not key.endswith(f"-{name}"):
+        alerting["name"] = name
+    slo_tags = {str(tag) for tag in slo.body.get("tags") or ()}
+    for severity in Severity:
+        alert: dict[str, Any] = {} if severity in enabled else {"disable": True}
+        if monitors := notifying.get(severity):
+            first = monitors[0].body
+            tags = [str(tag) for tag in first.get("tags") or ()]
+            own = [tag for tag in tags if tag not in slo_tags and not tag.startswith(_GENERATED_TAGS) and ":" in tag]
+            alert |= non_empty(
+                labels=dict(tag.split(":", 1) for tag in own),
+                annotations=read_annotations(str(first.get("message") or "")),
+                notify=_notified(monitors, severity, notes),
+            )
+        alerting |= {f"{severity}_alert": alert} if alert else {}
+    return alerting
+
+
+def _notified(monitors: Sequence[RemoteObject], severity: Severity, notes: list[str]) -> list[str]:
+    """Return the handles of all monitors of a severity, and note if not all of them had the same."""
+    found = [read_handles(str(monitor.body.get("message") or "")) for monitor in monitors]
+    together = list(dict.fromkeys(handle for handles in found for handle in handles))
+    if any(set(handles) != set(together) for handles in found):
+        notes.append(f"each {severity} notifies {', '.join(together)}; before, each monitor had its own handles")
+    return together
+
+
+def read_handles(text: str) -> list[str]:
+    """Return all handles of a message, also those in conditional blocks, and with variables: `@slack-{{team.name}}`."""
+    variables: list[str] = []
+
+    def hide(found: re.Match[str]) -> str:
+        variables.append(found[1])
+        return f"XVARIABLE{len(variables) - 1}X"
+
+    plain = _VARIABLE.sub(hide, _BLOCK.sub(" ", without_mark(text)))
+    found = [each.text + _arguments(plain, each.text) for each in handles(plain)]
+    return [_STAND_IN.sub(lambda name: f"{{{{{variables[int(name[1])]}}}}}", each) for each in found]
+
+
+def _arguments(text: str, handle: str) -> str:
+    """Return the arguments of `@workflow-name(key=value)`, without the spaces after commas."""
+    found = re.search(rf"{re.escape(handle)}(\([^()\n]*\))", text)
+    arguments = re.sub(r",\s+", ",", found[1]) if found else ""
+    return "" if re.search(r"\s", arguments) else arguments
+
+
+def read_annotations(text: str) -> dict[str, str]:
+    """Return the annotations in a message of Sightline; other messages have none."""
+    lines = without_mark(text).split("\n")
+    ends = [index for index, line in enumerate(lines) if line.endswith(("{{/is_recovery}}", "{{/is_alert}}"))]
+    after = [line for line in lines[ends[-1] + 1 :] if line.strip()] if ends else []
+    pairs = [line.partition(": ") for line in after if not line.startswith("@") and ": " in line]
+    return {name: value for name, _, value in pairs}

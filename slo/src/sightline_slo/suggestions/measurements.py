@@ -1,0 +1,155 @@
+"""Reads the history of one service, and proposes its availability and latency objectives.
+
+@@Chooses how long a service may be without requests, from the gaps in its history.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from sightline_slo.evaluate.engine import intervals
+from sightline_slo.evaluate.history import STEP_S, History
+from sightline_slo.model import Severity
+from sightline_slo.suggestions.api import RequestError
+from sightline_slo.suggestions.discovery import AMBIGUOUS, COARSE_STEP_S, DAY_S, NotMeasurableError, is_health_check
+from sightline_slo.suggestions.objectives import DEFAULT_OBJECTIVE, HOUR_S, Proposal, Traffic, choose_objective, propose
+from sightline_slo.telemetry.traces import Spans
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from sightline_slo.suggestions.api import Api
+    from sightline_slo.suggestions.discovery import Entry
+
+WINDOWS_S = (1200, *(hours * HOUR_S for hours in (1, 2, 3, 6, 12, 24, 36, 48, 96, 168)))
+BUSY_WINDOW_S, BUSY_PER_MINUTE = 300, 5
+
+THRESHOLDS_MS = ((100, 200, 300), (500, 750, 1000, 2000), (3000, 5000, 10_000, 30_000, 60_000))
+"""Latency thresholds; each row is one request. A provisional spec starts with the second."""
+FINE_STEP_S = 600
+
+
+@dataclass(frozen=True, slots=True)
+class Silence:
+    """The fields of `expect_traffic`, and the longest run of steps without a request."""
+
+    within_s: int
+    severity: Severity
+    gap_s: int
+
+
+def choose_silence(history: History, is_continuous: Callable[[], bool]) -> Silence | None:
+    """Return an alert that waits for twice the longest gap since the first request; None if that exceeds a week.
+
+    `is_continuous` is asked about a busy service: whether it has requests in each minute, rather than in bursts.
+    """
+    # The first and the last step are incomplete.
+    counts, step_s = history.total[(history.total > 0).argmax() + 1 : -1], history.step_s
+    gap_s = step_s * max((after - first for first, after in intervals(counts == 0)), default=0)
+    # A gap reaches into the steps on both of its sides.
+    needed_s, severity = 2 * (gap_s + step_s), Severity.PAGE
+    if len(counts) * step_s < 7 * DAY_S:
+        needed_s, severity = max(needed_s, HOUR_S), Severity.TICKET
+    elif counts.min() >= BUSY_PER_MINUTE * step_s / 60 and is_continuous():
+        return Silence(BUSY_WINDOW_S, severity, gap_s)
+    return next((Silence(within_s, severity, gap_s) for within_s in WINDOWS_S if within_s >= needed_s), None)
+
+
+@dataclass(frozen=True, slots=True)
+class Measurement:
+    """What the history of a service suggests.
+
+    Args:
+        spans: what is measured.
+        traffic: the requests that were read.
+        availability: the objective for errors.
+        limit: why it is not tighter.
+        latency: a threshold in milliseconds with its objective.
+        warnings: what the user must know before a push.
+        silence: the alert on missing requests, unless their gaps are too long.
+    """
+
+    spans: Spans
+    traffic: Traffic
+    availability: Proposal
+    limit: str
+    latency: tuple[int, Proposal] | None
+    warnings: tuple[str, ...]
+    silence: Silence | None = None
+
+
+def measure(api: Api, service: str, entries: Sequence[Entry]) -> Measurement:
+    """Measure the first entry operation that has more than health checks.
+
+    Raises:
+        NotMeasurableError: there is none.
+    """
+    entry, spans = _select_spans(api, service, entries)
+    young = api.now - entry.first <= DAY_S
+    step_s = STEP_S if young else FINE_STEP_S
+    total, bad = api.read_counts([spans.hits(), spans.errors()], entry.first, step_s)
+    active = entry.first + np.flatnonzero(total) * step_s
+    if not active.size:
+        raise NotMeasurableError(f"`{spans.hits()}` has no data; try again in a minute")
+    traffic = Traffic(float(total.sum()), max(api.now - int(active[0]), STEP_S))
+    history = History(entry.first, np.minimum(bad, total), total, step_s)
+    availability, limit = choose_objective(history, traffic)
+    warnings = list(_find_warnings(spans, availability, silent_s=api.now - int(active[-1])))
+    silence = choose_silence(history, lambda: _is_continuous(api, spans))
+    if silence is None:
+        warnings.append("its requests pause for days, so no alert notices if it dies; add a probe or a journey")
+    others = [other.operation for other in entries if other is not entry]
+    if others:
+        warnings.append(f"not measured: {', '.join(others)}; `slo suggest --operation` selects another operation")
+    latency = None
+    try:
+        latency = _choose_latency(api, spans, traffic, entry.first, STEP_S if young else COARSE_STEP_S)
+    except (NotMeasurableError, RequestError) as error:
+        warnings.append(f"no latency SLO: {error.why if isinstance(error, RequestError) else error}")
+    return Measurement(spans, traffic, availability, limit, latency, tuple(warnings), silence)
+
+
+def _is_continuous(api: Api, spans: Spans) -> bool:
+    """Whether each minute of the last day has a request; the latest may not have arrived yet."""
+    (counts,) = api.read_counts([spans.hits()], (api.now - DAY_S) // STEP_S * STEP_S, STEP_S)
+    return bool(counts[:-5].all())
+
+
+def _select_spans(api: Api, service: str, entries: Sequence[Entry]) -> tuple[Entry, Spans]:
+    for entry in entries:
+        spans = Spans(service, entry.env, entry.operation)
+        query = replace(spans, by=("resource_name",)).hits()
+        step_s = DAY_S if api.now - entry.first > 2 * DAY_S else COARSE_STEP_S
+        resources = {resource for _, resource, _ in api.read_groups([query], entry.first, step_s)}
+        excluded = sorted(filter(is_health_check, resources))
+        if not resources or len(excluded) < len(resources):
+            return entry, replace(spans, excluded=tuple(excluded))
+    raise NotMeasurableError("it has only had health checks; send it other requests")
+
+
+def _choose_latency(api: Api, spans: Spans, traffic: Traffic, start: int, step_s: int) -> tuple[int, Proposal]:
+    for thresholds in THRESHOLDS_MS[1:] if traffic.provisional else THRESHOLDS_MS:
+        total, *rows = api.read_counts([spans.timed(), *(spans.timed(ms / 1000) for ms in thresholds)], start, step_s)
+        if not total.any():
+            raise NotMeasurableError(f"the distribution trace.{spans.operation} has no data")
+        for threshold, good in zip(thresholds, rows, strict=True):
+            proposal = propose(History(start, np.maximum(total - good, 0), total, step_s), traffic, DEFAULT_OBJECTIVE)
+            if proposal.fits:
+                return threshold, proposal
+    raise NotMeasurableError("too many requests take more than a minute")
+
+
+def _find_warnings(spans: Spans, availability: Proposal, silent_s: int) -> Iterator[str]:
+    if not availability.met:
+        yield f"only {availability.ordinary:.1f}% of its requests succeed, so its alerts may fire at once"
+    elif availability.noisy:
+        yield "its failures recur, and would page with any objective; fix them, or add `maintenance`"
+    if silent_s > DAY_S:
+        yield "it has had no requests for more than a day; without requests, no alert fires"
+    if spans.env == "none":
+        yield "its spans have no environment, so they are in `none`; when you set DD_ENV, change `env` here too"
+    if spans.operation == AMBIGUOUS:
+        yield f"check that {AMBIGUOUS} are the requests that it serves: some tracers use this name for outgoing ones"

@@ -1,0 +1,135 @@
+"""Suggests a spec for each service of an environment. Nothing is written, to Datadog or to files."""
+
+from __future__ import annotations
+
+import itertools
+import re
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_core.errors import SightlineError
+from sightline_core.progress import Progress
+from sightline_datadog.names import normalize_service, normalize_tag_value
+from sightline_slo.suggestions.api import Api, RequestError
+from sightline_slo.suggestions.discovery import NotMeasurableError, choose_env, find_entries
+from sightline_slo.suggestions.measurements import measure
+from sightline_slo.suggestions.spec_writer import write_spec
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator, Sequence
+
+    from sightline_datadog.transport_protocol import Transport
+
+
+@dataclass(frozen=True, slots=True)
+class Suggestion:
+    """The spec of a service as YAML `text`. `service` is its name in APM; `name` that of the spec, safe for a file."""
+
+    service: str
+    name: str
+    env: str
+    operation: str
+    text: str
+    provisional: bool
+    sparse: bool
+    warnings: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Skipped:
+    """A service without a spec; `failed` if that is because a request failed."""
+
+    service: str
+    reason: str
+    failed: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Suggestions:
+    """The specs of one environment, which is None if none was given or found, and the number of API requests."""
+
+    env: str | None
+    specs: tuple[Suggestion, ...]
+    skipped: tuple[Skipped, ...]
+    requests: int
+
+
+def suggest(
+    transport: Transport,
+    *,
+    now: int,
+    env: str | None = None,
+    services: Sequence[str] = (),
+    notify: Sequence[str] = (),
+    operation: str | None = None,
+    env_variable: bool = False,
+    tell: Callable[[str], None] = lambda _line: None,
+) -> Suggestions:
+    """Suggest specs from up to 30 days of trace metrics.
+
+    Args:
+        transport: Datadog's API, or that of the local backend.
+        now: the end of the history, in Unix seconds.
+        env: the environment; by default production, else the busiest.
+        services: the names in APM; by default all.
+        notify: the handles that the alerts notify.
+        operation: the operation to measure; by default each service's entry operation.
+        env_variable: whether the specs have `${env}` in place of the environment.
+        tell: is called with lines of progress.
+
+    Raises:
+        SightlineError: a handle is invalid, a permission is missing, or the API does not answer.
+    """
+    for handle in notify:
+        if not re.fullmatch(r"@\S+", handle):
+            raise SightlineError(f"invalid handle `{handle}`", help="use one word with @, such as @pagerduty-shop")
+    api = Api(transport, now)
+    env = (normalize_tag_value(env) or env) if env else None
+    names = list(dict.fromkeys(map(normalize_service, services or api.list_services(env))))
+    skipped: list[Skipped] = []
+    entries = {}
+    for service in _track("finding operations", names, tell):
+        with _skip_on_error(service, skipped):
+            entries[service] = find_entries(api, service, operation)
+    env = env or choose_env(itertools.chain(*entries.values()))
+    specs: dict[str, Suggestion] = {}
+    for service in _track("reading histories", entries, tell):
+        with _skip_on_error(service, skipped):
+            own = [entry for entry in entries[service] if entry.env == env]
+            if not own:
+                others = ", ".join(sorted({entry.env for entry in entries[service]}))
+                raise NotMeasurableError(f"no requests in env:{env}, only in {others}; select one with --env")
+            measured = measure(api, service, own)
+            spans, traffic = measured.spans, measured.traffic
+            name = _choose_name(service, {*specs, *entries} - {service})
+            text = write_spec(measured, name, "${env}" if env_variable else spans.env, notify, now)
+            specs[name] = Suggestion(
+                service, name, spans.env, spans.operation, text, traffic.provisional, traffic.sparse, measured.warnings
+            )
+    tell("")
+    return Suggestions(env, tuple(specs.values()), tuple(skipped), api.requests)
+
+
+def _track(what: str, services: Collection[str], tell: Callable[[str], None]) -> Iterator[str]:
+    progress = Progress(what, tell)
+    progress.expect(len(services))
+    for service in services:
+        yield service
+        progress.step()
+
+
+@contextmanager
+def _skip_on_error(service: str, skipped: list[Skipped]) -> Iterator[None]:
+    try:
+        yield
+    except NotMeasurableError as error:
+        skipped.append(Skipped(service, str(error)))
+    except RequestError as error:
+        skipped.append(Skipped(service, f"{error.message}: {error.why}", failed=True))
+
+
+def _choose_name(service: str, taken: Collection[str]) -> str:
+    stem = re.sub("[^a-z0-9-]+", "-", service).strip("-") or "service"
+    names = itertools.chain([stem], (f"{stem}-{number}" for number in itertools.count(2)))
+    return next(name for name in names if name not in taken)

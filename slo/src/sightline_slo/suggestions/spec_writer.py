@@ -1,0 +1,127 @@
+"""Writes a suggested spec, with its evidence as comments and its tests."""
+
+from __future__ import annotations
+
+import math
+import textwrap
+from typing import TYPE_CHECKING
+
+from sightline_core.durations import format_duration
+from sightline_core.outputs import log
+from sightline_core.outputs.times import format_elapsed, format_time
+from sightline_core.quantities import count_of
+from sightline_core.yaml_writer import format_string
+from sightline_datadog.evaluate.cadence import cadence_s
+from sightline_slo.model import Severity
+from sightline_slo.specs.native.spec import VERSION
+from sightline_slo.suggestions.objectives import DEFAULT_WINDOWS
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from sightline_slo.suggestions.measurements import Measurement, Silence
+    from sightline_slo.suggestions.objectives import Proposal, Traffic
+
+
+def write_spec(measured: Measurement, name: str, env: str, notify: Sequence[str], now: int) -> str:
+    """Return the YAML of a spec whose `service` is `name`; `env` is the environment or a variable."""
+    spans, traffic = measured.spans, measured.traffic
+    lines = _comment(
+        f"Suggested on {format_time(now)} from {count_of(round(traffic.requests), 'request')} in "
+        f"{format_elapsed(traffic.duration_s)}, env:{spans.env}."
+    )
+    if traffic.provisional:
+        lines += _comment("PROVISIONAL: little history. Run `sightline slo suggest` again after a week of traffic.")
+    for warning in measured.warnings:
+        lines += _comment(f"Warning: {warning}.")
+    lines += [f"version: {VERSION}", f"service: {format_string(name)}", "labels:", f"  env: {format_string(env)}"]
+    lines += ['  provisional: "true"', "slos:"] if traffic.provisional else ["slos:"]
+    apm = [f"service: {format_string(spans.service)}"] if spans.service != name else []
+    apm += [f"env: {format_string(env)}", f"operation: {format_string(spans.operation)}"]
+    if spans.excluded:
+        apm.append(f"exclude_resources: {_format_list(spans.excluded)}  # health checks")
+    slos = [("availability", "succeed", measured.availability, measured.limit, apm)]
+    if measured.latency is not None:
+        threshold, proposal = measured.latency
+        within = f"{threshold}ms" if threshold % 1000 else f"{threshold // 1000}s"
+        slos.append(
+            ("latency", f"take at most {within}", proposal, "", [*apm, "measure: latency", f"within: {within}"])
+        )
+    for kind, promise, proposal, limit, fields in slos:
+        silence = measured.silence if kind == "availability" else None
+        body = [
+            f"description: {format_string(f'Requests to {spans.service} in {env} {promise}.')}",
+            *_comment(f"{_describe_evidence(proposal)} {limit}"),
+            f"objective: {proposal.objective:g}",
+            "sli:",
+            "  apm:",
+            *(f"    {field}" for field in fields),
+            *_write_thresholds(proposal),
+            *(_write_silence(silence) if silence else ()),
+            "alerting:",
+            f"  name: {format_string(f'{spans.service} {kind} in {env}')}",
+            f"  notify: {_format_list(notify)}" if notify else '  # notify: ["@pagerduty-your-team"]',
+            *_write_tests(proposal, traffic, silence),
+        ]
+        lines += [f"  - name: {kind}", *(f"    {line}" for line in body)]
+    return "\n".join(lines) + "\n"
+
+
+def _describe_evidence(proposal: Proposal) -> str:
+    text = f"{proposal.overall:.7g}% of the requests were good"
+    if proposal.outages:
+        starts = ", ".join(format_time(start).removesuffix(" UTC") for start in proposal.outages)
+        text += f", and {proposal.ordinary:.7g}% outside {count_of(len(proposal.outages), 'outage')} ({starts} UTC)"
+    paged = f"have paged about {count_of(proposal.pages, 'time')}" if proposal.pages else "not have paged"
+    spent = " The outages have used up its budget." if proposal.met and proposal.overall < proposal.objective else ""
+    return f"{text}. This objective would {paged}.{spent}"
+
+
+def _write_thresholds(proposal: Proposal) -> Iterator[str]:
+    if proposal.min_failures:
+        yield f"guard: {{min_failures: {proposal.min_failures}}}  # else a few failures would page at low traffic"
+    if proposal.windows != DEFAULT_WINDOWS:
+        yield "windows:  # with the default burn rate, a peak hour could use 5% of the budget without a page"
+        for window in proposal.windows:
+            pair = f"long: {format_duration(window.long_s)}, short: {format_duration(window.short_s)}"
+            yield f"  - {{name: {window.name}, severity: {window.severity}, {pair}, burn_rate: {window.burn_rate:g}}}"
+
+
+def _write_silence(silence: Silence) -> Iterator[str]:
+    pause = f"paused for up to {format_elapsed(silence.gap_s)}" if silence.gap_s else "had no long pause"
+    unsure = " Let it page once a week of traffic shows the quiet times." if silence.severity is Severity.TICKET else ""
+    yield from _comment(f"A dead service has no errors. The requests {pause}.{unsure}")
+    yield f"expect_traffic: {{within: {format_duration(silence.within_s)}, severity: {silence.severity}}}"
+
+
+def _write_tests(proposal: Proposal, traffic: Traffic, silence: Silence | None) -> Iterator[str]:
+    per_hour = max(int(float(f"{traffic.per_hour:.2g}")), 6)
+    rate = f"{per_hour}/h" if per_hour < 600 else f"{per_hour // 60}/m"
+    allowed = round(100 - proposal.objective, 6)
+
+    def deadline(severity: Severity) -> int:
+        """Return the minutes in which a total outage passes the burn rate and the guard, with a request to spare."""
+        burn_s = min(window.burn_rate * window.long_s for window in proposal.windows if window.severity is severity)
+        gap = 60 / per_hour
+        return math.ceil(max(burn_s / 60 * allowed / 100, proposal.min_failures * gap) + gap) + 1
+
+    # Datadog evaluates the ticket's window every ten minutes.
+    page, ticket = deadline(Severity.PAGE), deadline(Severity.TICKET) + 10
+    yield "tests:"
+    for name, errors, expect in (
+        ("an outage pages", f"100%x{ticket}m", f"page: 0m..{page}m, ticket: 0m..{ticket}m"),
+        ("failures within the budget alert nobody", f"{allowed:g}%x1d", "page: none, ticket: none"),
+    ):
+        yield from (f"  - name: {name}", f"    traffic: {rate}", f"    errors: {errors}", f"    expect: {{{expect}}}")
+    if silence is not None:
+        minutes = (silence.within_s + cadence_s(silence.within_s)) // 60
+        yield from ("  - name: a dead service alerts", f"    traffic: {rate}x1h 0x{minutes}m", "    errors: 0%")
+        yield f"    expect: {{{silence.severity}: 0m..{minutes}m}}"
+
+
+def _comment(text: str) -> list[str]:
+    return [f"# {line}" for line in textwrap.wrap(log.visible(text), 110, break_on_hyphens=False)]
+
+
+def _format_list(items: Sequence[str]) -> str:
+    return f"[{', '.join(map(format_string, items))}]"

@@ -1,0 +1,99 @@
+"""Makes the queries of both backends that count the events of a metric."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sightline_datadog.names import normalize_tag
+from sightline_slo.model import Backend, Events, Query
+from sightline_slo.sloth.go.formats import quote
+from sightline_slo.telemetry.metrics import PROCESS_TAGS, label
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from sightline_core.diagnostics import Span
+    from sightline_slo.model import Sli
+    from sightline_slo.telemetry.metrics import Metric
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """The series of a metric with the attributes `where`, grouped by the attributes `by`."""
+
+    metric: Metric
+    where: Mapping[str, str]
+    by: tuple[str, ...] = ()
+
+    def also(self, **where: str) -> Selection:
+        """Return a selection with additional attributes."""
+        return Selection(self.metric, {**self.where, **where}, self.by)
+
+    def unknown(self) -> list[str]:
+        """Return the attributes that the metric does not have."""
+        known = (*self.metric.attributes, *PROCESS_TAGS)
+        return [attribute for attribute in (*self.where, *self.by) if attribute not in known]
+
+    def unstored(self) -> list[str]:
+        """Return the attributes whose values Datadog does not store, because they have no letter or digit."""
+        return [key for key, value in self.where.items() if normalize_tag(f"{key}:{value}").endswith(":")]
+
+    def prometheus(self, within: float | None = None) -> str:
+        """Return PromQL for the events per second; with `within`, only those up to this value."""
+        name, matchers = self.metric.prometheus, dict(self.where)
+        parts = [f"{label(key)}={quote(value)}" for key, value in matchers.items()]
+        if self.metric.kind == "distribution":
+            name += "_count" if within is None else "_bucket"
+            if within is not None:
+                parts.append(_bound(within))
+        grouped = f" by ({', '.join(label(each) for each in self.by)}) " if self.by else ""
+        return f"sum{grouped}(rate({name}{{{','.join(parts)}}}[{{{{.window}}}}]))"
+
+    def datadog(self, within: float | None = None) -> str:
+        """Return the Datadog query for the number of events; with `within`, only those up to this value."""
+        tags = ",".join(normalize_tag(f"{key}:{value}") for key, value in self.where.items()) or "*"
+        counts = "count" if self.metric.kind == "distribution" else "sum"
+        if within is not None:
+            counts = f"count(v: v<={within:g})"
+        grouped = f" by {{{','.join(self.by)}}}" if self.by else ""
+        return f"{counts}:{self.metric.name}{{{tags}}}{grouped}.as_count()"
+
+
+def events(
+    span: Span,
+    total: Selection,
+    *,
+    bad: Selection | None = None,
+    good: Selection | None = None,
+    within: float | None = None,
+) -> Mapping[Backend, Sli]:
+    """Return an SLI for each backend, from the total and either the bad or the good events.
+
+    Args:
+        span: the place of the SLI in the spec, for findings in the queries.
+        total: all events.
+        bad: the bad events.
+        good: the good events.
+        within: good events are those of `good` up to this value.
+    """
+
+    def counted(backend: Backend) -> Events:
+        def query(selection: Selection, bound: float | None = None) -> Query:
+            text = selection.prometheus(bound) if backend is Backend.PROMETHEUS else selection.datadog(bound)
+            # The text is generated, so every offset in it is reported at the place of the SLI.
+            return Query(text, lambda _start, _end: span)
+
+        return Events(
+            None if bad is None else query(bad),
+            None if good is None else query(good, within),
+            query(total),
+        )
+
+    return {backend: counted(backend) for backend in Backend}
+
+
+def _bound(value: float) -> str:
+    """Return the matcher for the label `le` of a histogram bucket."""
+    # The bucket of 1 has the label "1.0" if Prometheus scraped it, and "1" if it was sent by OTLP.
+    return f'le=~"{value:g}|{value:g}\\\\.0"' if value == int(value) else f'le="{value:g}"'

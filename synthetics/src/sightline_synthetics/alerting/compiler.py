@@ -1,0 +1,89 @@
+"""Builds all documents for the checks of a directory.
+
+@@The SLOs of checks, as a spec of `sightline slo`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from sightline_core.diagnostics import Severity, has_errors
+from sightline_core.yaml_writer import dump
+from sightline_datadog.document_files import file_name, to_json
+from sightline_slo.compiler import Options, compile_specs
+from sightline_slo.model import Backend
+from sightline_synthetics.alerting.monitors import build_monitors
+from sightline_synthetics.alerting.policy import HANDLE, escape_text, escape_url
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from sightline_core.diagnostics import Diagnostic
+    from sightline_datadog.documents import Document
+    from sightline_synthetics.alerting.policy import Policy
+    from sightline_synthetics.checks import Catalog, Check
+
+SPEC_FILE = "slo/journeys.yaml"
+"""In a folder of its own, because `sightline datadog` takes each YAML file of a directory for a document."""
+
+_FEWEST_FAILURES = 3
+_HEADER = "# Made by `sightline journeys monitors`; changes here are lost.\n"
+
+
+@dataclass(frozen=True, slots=True)
+class Alerts:
+    """The watched checks and their documents. There are none after an error: a push would delete the missing ones."""
+
+    checks: tuple[Check, ...] = ()
+    documents: tuple[Document, ...] = ()
+    findings: tuple[Diagnostic, ...] = ()
+    sources: Mapping[str, str] = field(default_factory=dict)
+
+    def list_files(self) -> Iterator[tuple[str, str]]:
+        """Yield the name and the text of each file."""
+        yield from ((file_name(document), to_json(document)) for document in self.documents)
+        if SPEC_FILE in self.sources:
+            yield SPEC_FILE, self.sources[SPEC_FILE]
+
+
+def compile_alerts(catalog: Catalog, policy: Policy) -> Alerts:
+    """Return the monitors and SLOs of the checks that the policy covers."""
+    checks = tuple(filter(policy.covers, catalog.checks.values()))
+    documents = [monitor for check in checks for monitor in build_monitors(check, policy)]
+    findings, sources = catalog.findings, dict(catalog.sources)
+    if checks and policy.objective is not None:
+        sources[SPEC_FILE] = write_spec(checks, policy)
+        compiled = compile_specs({SPEC_FILE: sources[SPEC_FILE]}, Options(backends=(Backend.DATADOG,)))
+        documents += compiled.documents
+        # Infos say how the spec is converted, and its reader has not written it.
+        findings += tuple(each for each in compiled.findings if each.severity is not Severity.INFO)
+    if has_errors(findings):
+        return Alerts(findings=findings, sources=sources)
+    return Alerts(checks, tuple(documents), findings, sources)
+
+
+def write_spec(checks: Sequence[Check], policy: Policy) -> str:
+    """Return the text of a spec with an SLO for each check."""
+    slos = [_describe(check, policy) for check in checks]
+    return _HEADER + dump({"version": "sightline/v1", "service": "journeys", "slos": slos})
+
+
+def _describe(check: Check, policy: Policy) -> dict[str, Any]:
+    locations, handles = policy.list_locations(check), policy.list_handles(check)
+    allowed_per_day = 86_400 / check.every_s * (100 - (policy.objective or 0)) / 100
+    location = {"location": locations[0]} if len(locations) == 1 else {}
+    known = {
+        "owner": check.owner[1:] if HANDLE.fullmatch(check.owner) else escape_text(check.owner),
+        "runbook": escape_url(check.runbook),
+    }
+    return {
+        "name": f"{check.name}runs" if check.name.endswith("-") else check.name,
+        "description": f"Runs of {check.name} that passed, of those with an answer.",
+        "objective": policy.objective,
+        "sli": {"journey": {"name": check.name, "env": policy.env, **location}},
+        **{name: value for name, value in known.items() if value},
+        # The check's own monitor pages. By the ratio of so few runs, a single failure would.
+        "alerting": {"page_alert": {"disable": True}, **({"notify": handles} if handles else {})},
+        **({"guard": {"min_failures": _FEWEST_FAILURES}} if allowed_per_day < 1 else {}),
+    }

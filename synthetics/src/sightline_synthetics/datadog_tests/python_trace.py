@@ -1,0 +1,110 @@
+"""Follows the journey's own Python line by line, to report what is not a call of Playwright."""
+
+from __future__ import annotations
+
+import linecache
+import sys
+import sysconfig
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from sightline_synthetics.datadog_tests.source import VARYING, Source, read_source
+
+if TYPE_CHECKING:
+    import ast
+    from collections.abc import Callable
+    from types import FrameType
+
+_LIBRARIES = tuple({sysconfig.get_path(name) for name in ("stdlib", "platstdlib", "purelib", "platlib")})
+_OURS = ("sightline_", "playwright")
+_WITHOUT_EFFECT = frozenset({
+    "_collections_abc", "abc", "base64", "codecs", "collections", "contextlib", "copy", "dataclasses", "decimal",
+    "encodings", "enum", "functools", "importlib", "json", "logging", "os", "pathlib", "re", "string", "textwrap",
+    "typing", "urllib.parse", "warnings", "weakref", "_weakrefset", "_frozen_importlib",
+})  # fmt: skip
+
+
+class PythonTrace:
+    """Tells of the branches, `assert` statements and calls of other libraries that run in this thread.
+
+    Args:
+        on_unseen: gets the frame, what it is, and why the compiled test differs.
+        on_assert: gets the frame and the condition, before it is evaluated.
+    """
+
+    def __init__(
+        self, on_unseen: Callable[[FrameType, str, str], None], on_assert: Callable[[FrameType, ast.expr], None]
+    ) -> None:
+        self.sources: dict[str, Source] = {}
+        self._on_unseen = on_unseen
+        self._on_assert = on_assert
+        self._previous: Any = None
+
+    def start(self) -> None:
+        """Trace the functions that are called from now on."""
+        self._previous = sys.gettrace()
+        sys.settrace(self._enter)
+
+    def stop(self) -> None:
+        """Give the thread back to the previous tracer."""
+        sys.settrace(self._previous)
+
+    def _enter(self, frame: FrameType, _event: str, _argument: object) -> Any:
+        if is_journey_code(frame):
+            self._read(frame.f_code.co_filename)
+            return self._follow
+        if frame.f_back is not None and is_journey_code(frame.f_back):
+            module = str(frame.f_globals.get("__name__", ""))
+            package = module.partition(".")[0]
+            is_harmless = module.startswith(_OURS) or not _WITHOUT_EFFECT.isdisjoint({module, package})
+            if not is_harmless and not frame.f_code.co_filename.startswith("<") and frame.f_code.co_name != "__del__":
+                effect = "gives other results in each run" if package in VARYING else "may do or check something"
+                instead = "; a whole UUID that is typed or sent becomes a variable" if package == "uuid" else ""
+                self._on_unseen(frame.f_back, package, f"this library {effect}, and does not run at Datadog{instead}")
+        return None
+
+    def _read(self, file: str) -> None:
+        """Read a file, those beside it that it imports, and those of its fixtures: its values may come from them."""
+        if file in self.sources:
+            return
+        linecache.checkcache(file)
+        try:
+            source = read_source("".join(linecache.getlines(file)))
+        except SyntaxError:  # it has been edited since it was imported
+            source = Source()
+        self.sources[file] = source
+        helpers = [Path(file).parent / f"{module.replace('.', '/')}.py" for module in source.imports]
+        for helper in (*helpers, *(folder / "conftest.py" for folder in Path(file).parents)):
+            if helper.is_file():
+                self._read(str(helper))
+
+    def _follow(self, frame: FrameType, event: str, _argument: object) -> Any:
+        source = self.sources.get(frame.f_code.co_filename)
+        if event == "line" and source is not None:
+            if keyword := source.branches.get(frame.f_lineno):
+                self._on_unseen(frame, keyword, "only the path that this run took is compiled")
+            if condition := source.asserts.get(frame.f_lineno):
+                self._on_assert(frame, condition)
+        return self._follow
+
+
+def is_journey_code(frame: FrameType) -> bool:
+    """Whether a frame runs a journey or one of its helpers, and no library."""
+    return _is_journey_file(frame.f_code.co_filename, str(frame.f_globals.get("__name__")))
+
+
+def find_journey_frame(frame: FrameType | None) -> FrameType | None:
+    """Return the innermost frame of the journey's code, from `frame` outwards."""
+    while frame is not None and not is_journey_code(frame):
+        frame = frame.f_back
+    return frame
+
+
+@cache
+def _is_journey_file(file: str, module: str) -> bool:
+    if file.startswith("<") or module == "__main__":
+        return False
+    if Path(file).parent.parts[-2:] == ("synthetics", "journeys"):  # the shop's, also where they are installed
+        return True
+    return not file.startswith(_LIBRARIES) and not module.startswith(_OURS)
