@@ -97,9 +97,7 @@ def measured(what: str, path: Path) -> None:
     import boto3  # type: ignore[import-untyped]  # noqa: F401 - boto3 ships no types; it belongs to the idle process
     import cryptography.hazmat.primitives.ciphers.aead
 
-    from sightline_vault.snapshots import (
-        sealed_data,  # noqa: F401 - part of the idle process
-    )
+    from sightline_vault.snapshots import aws, s3, sealed_data, verification  # noqa: F401 - part of the idle process
 
     del cryptography
     idle, began = memory("VmRSS"), time.process_time()

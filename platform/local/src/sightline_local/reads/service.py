@@ -48,7 +48,7 @@ _NEIGHBOURS = f"""
 )
 SELECT edge, coalesce(time_ns, 0) FROM (SELECT callee, {EDGE} AS edge FROM nearby GROUP BY caller, callee)
 LEFT JOIN waiting ON target = hash(callee) ORDER BY 2 DESC, edge.calls DESC, edge
-"""  # noqa: S608 - only constants
+"""
 
 _MAX_GROUPS = 20
 # Only numbers are aggregated: a million different messages would not fit into the memory.
@@ -64,7 +64,7 @@ WITH failed AS (
 )
 SELECT {SPAN_ERROR}, resource, status_code, traces, first_ns, start_ns, trace_hi, trace_lo, span_id
 FROM grouped JOIN spans ON spans.rowid = newest ORDER BY traces DESC, first_ns
-"""  # noqa: S608 - only constants
+"""
 
 _MAX_ROWS = 50
 _VERSIONS = f"""

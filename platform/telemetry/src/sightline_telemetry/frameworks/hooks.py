@@ -73,7 +73,7 @@ def _patch_uvicorn(active: "Active", module: Any) -> None:
 
     # After its shutdown, uvicorn raises SIGTERM again with the handler that it found before it loaded the app.
     @around(module.Server, "shutdown")
-    async def shutdown(original: Any, *args: Any, **kwargs: Any) -> None:
+    async def flush_after(original: Any, *args: Any, **kwargs: Any) -> None:
         try:
             await original(*args, **kwargs)
         finally:
