@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Mapping
+from pathlib import Path
 
 from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
 from sightline_dashboards import checks
 from sightline_dashboards.loader import SAMPLES, Loader
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-    from pathlib import Path
-
-    from sightline_datadog.documents import Document
+from sightline_datadog.documents import Document
 
 
 def list_keys(directory: Path = SAMPLES) -> tuple[list[str], list[Diagnostic], Mapping[str, str]]:

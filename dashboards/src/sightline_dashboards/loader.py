@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.python_files import PythonFiles
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.ownership import KEY
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 SAMPLES = Path(__file__).resolve().with_name("boards")
 """The directory of the shop's dashboard."""

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import os
 import uuid
+from collections.abc import Mapping, Sequence
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from sightline_core.diagnostics import ordered
 from sightline_core.errors import SightlineError
@@ -21,9 +22,6 @@ from sightline_synthetics.journeys.model import Suite
 from sightline_synthetics.journeys.worker_pool import START_SILENCE_S, Setup, WorkerLostError, WorkerProcess
 from sightline_synthetics.probes.loader import load_probes
 from sightline_synthetics.suites.layout import read_layout
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 VARIABLE = "SIGHTLINE_JOURNEYS"
 

@@ -11,14 +11,11 @@ import json
 import re
 import sys
 from bisect import bisect_right
+from collections.abc import Collection, Iterable, Sequence
 from functools import cache, lru_cache
 from html.entities import html5
 from itertools import accumulate
-from typing import TYPE_CHECKING
 from urllib.parse import quote_plus, unquote
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
 
 Span = tuple[int, int]
 

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_synthetics.secret_search import SecretSearch, Span
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 REDACTED = "[redacted]"
 DIRECTORY = "SIGHTLINE_SECRETS_DIR"

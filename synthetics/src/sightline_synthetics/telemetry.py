@@ -4,24 +4,18 @@ from __future__ import annotations
 
 import os
 import time
-from contextlib import contextmanager
+from collections.abc import Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
-from sightline_synthetics.results import Verdict
+from sightline_synthetics.results import RunResult, Verdict
 from sightline_synthetics.run_counts import label_run, list_counters
 from sightline_telemetry import telemetry as sending
 from sightline_telemetry import traffic_tokens
 from sightline_telemetry.settings import from_env
 from sightline_telemetry.signals import JOURNEY_DURATION
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from contextlib import AbstractContextManager
-
-    from sightline_synthetics.results import RunResult
-    from sightline_telemetry.telemetry import Telemetry
-    from sightline_telemetry.tracing import SpanHandle
+from sightline_telemetry.telemetry import Telemetry
+from sightline_telemetry.tracing import SpanHandle
 
 SERVICE = "journeys"
 TOKEN_LIFE_S = 600

@@ -3,18 +3,12 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Container, Mapping
 
-from sightline_aws.needs import VERSION, AwsNeeds
+from sightline_aws.needs import VERSION, AwsNeeds, Grant
 from sightline_core.codes import Code
-from sightline_core.spec import Codes, read_spec_text
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Mapping
-
-    from sightline_aws.needs import Grant
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec
+from sightline_core.diagnostics import Diagnostic
+from sightline_core.spec import Codes, Spec, read_spec_text
 
 INVALID = Code(
     "NEED001",

@@ -5,8 +5,8 @@ from __future__ import annotations
 import io
 import os
 import sys
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -17,9 +17,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.installation import DISTRIBUTION, extra_of, missing_extra
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import log
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 
 @click.group(

@@ -5,12 +5,10 @@ from __future__ import annotations
 import ast
 import pkgutil
 import re
+from collections.abc import Iterator
 from importlib.util import find_spec
 from pathlib import Path
-from typing import TYPE_CHECKING, Self
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+from typing import Self
 
 
 class Code(str):

@@ -8,15 +8,12 @@ from __future__ import annotations
 import contextlib
 import os
 import sys
-from typing import TYPE_CHECKING, TextIO
+from collections.abc import Mapping, Sequence
+from typing import TextIO
 
 from sightline_core.diagnostic_printer import render, summary
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs import log
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
 
 _CODES = {
     "bold": "1",

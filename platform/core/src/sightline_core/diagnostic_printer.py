@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from textwrap import wrap
-from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, Span, ordered, split_lines
 from sightline_core.outputs import log
 from sightline_core.outputs.log import visible
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
 
 _COLOURS = {
     Severity.ERROR: "\x1b[1;31m",

@@ -5,16 +5,13 @@ from __future__ import annotations
 import json
 import os
 import sys
+from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, TextIO
+from typing import BinaryIO, TextIO
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import format_size
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator
-    from typing import BinaryIO
 
 STDIN, STDIN_NAME = "-", "<stdin>"
 YAML = frozenset({".yaml", ".yml"})

@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.programs import ProgramResult, find_program, run_program
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def run_git(folder: Path, *arguments: str) -> ProgramResult:

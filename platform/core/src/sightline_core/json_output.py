@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import dataclasses
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Related, Severity, Span
 from sightline_core.outputs import log
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 VERSION = 1
 

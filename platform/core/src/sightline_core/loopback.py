@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 import ipaddress
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 VENDOR_PREFIXES = ("DD_", "DATADOG_", "OTEL_")
 

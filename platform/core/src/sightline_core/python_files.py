@@ -5,15 +5,12 @@ from __future__ import annotations
 import importlib.util
 import sys
 import traceback
+from collections.abc import Iterator
 from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
 from types import ModuleType
-from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Span
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 class PythonFiles:

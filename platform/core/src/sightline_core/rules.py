@@ -13,17 +13,13 @@
 from __future__ import annotations
 
 import pkgutil
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypeVar
+from typing import Any, Generic, ParamSpec, TypeVar
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from sightline_core.diagnostics import Related, Span
+from sightline_core.diagnostics import Diagnostic, Related, Severity, Span, page
 
 P = ParamSpec("P")
 T = TypeVar("T")

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Container, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, ordered
 from sightline_core.errors import SightlineError
@@ -15,15 +17,10 @@ from sightline_datadog import external_tools
 from sightline_datadog import reader as reading
 from sightline_datadog.checks import check
 from sightline_datadog.document_files import TEST_ENDINGS, list_documents
+from sightline_datadog.documents import Document
 from sightline_datadog.external_documents import ExternalDocument, mask, not_checked, read_external
+from sightline_datadog.json_positions import Places
 from sightline_datadog.references import check_references
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Sequence
-    from pathlib import Path
-
-    from sightline_datadog.documents import Document
-    from sightline_datadog.json_positions import Places
 
 
 def check_paths(

@@ -5,22 +5,17 @@ from __future__ import annotations
 import json
 import os
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Sequence
+from pathlib import Path
 from urllib.parse import quote
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.project.discovery import is_project_file
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.reader import ENDINGS
 from sightline_datadog.reader import read_text as read_documents
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.documents import Document
 
 TEST_ENDINGS = (".test.yaml", ".test.yml")
 _TEST_FIELD = re.compile(r"""\btests["']?\s*:""")

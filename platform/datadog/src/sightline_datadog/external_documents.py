@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
@@ -18,9 +19,6 @@ from sightline_datadog.importer.resources import Resource, ResourcePlaces, list_
 from sightline_datadog.importer.terraform import read_resources
 from sightline_datadog.json_positions import Places, Within
 from sightline_datadog.schema.findings import to_finding
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 NOT_CHECKED = Code(
     "DDC051",

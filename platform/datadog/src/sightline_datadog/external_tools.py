@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.diagnostics import has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.yaml_document import load_all
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SHOW_PLAN = "run `terraform plan -out=tfplan && terraform show -json tfplan > plan.json`, and use plan.json"
 CONFIGURATION = (".tf", ".tf.json", ".tofu")

@@ -8,14 +8,12 @@ text are recognised by their name (`documents.NATURAL`).
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.normalise import drop_server_fields
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 PROJECT = r"[A-Za-z0-9_.-]+"
 """The pattern of a project's name."""

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 from urllib.parse import unquote
 
 from sightline_core.codes import Code
@@ -14,13 +15,8 @@ from sightline_core.yaml_document import load_all
 from sightline_core.yaml_errors import MAX_DEPTH
 from sightline_datadog.documents import CREATE_ORDER, ID_FIELDS, Document, Kind
 from sightline_datadog.external_tools import explain_unrendered, is_manifest, is_terraform
-from sightline_datadog.json_positions import JsonPlaces, Within
+from sightline_datadog.json_positions import JsonPlaces, Places, Within
 from sightline_datadog.ownership import KEY
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_datadog.json_positions import Places
 
 BAD_NAME = Code(
     "DDC004",

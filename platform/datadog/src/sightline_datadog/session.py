@@ -3,23 +3,17 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
+from sightline_core.console import Console
 from sightline_core.progress import progress_line
 from sightline_datadog import settings
+from sightline_datadog.documents import Document, Kind
+from sightline_datadog.settings import Target
 from sightline_datadog.sync.cache import Cache, no_cache, open_cache
-from sightline_datadog.sync.remote import read_remote
-from sightline_datadog.transport import ClientTransport
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from sightline_core.console import Console
-    from sightline_datadog.documents import Document, Kind
-    from sightline_datadog.settings import Target
-    from sightline_datadog.sync.remote import RemoteObject
-    from sightline_datadog.transport import Transport
+from sightline_datadog.sync.remote import RemoteObject, read_remote
+from sightline_datadog.transport import ClientTransport, Transport
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import require_encryption, secret_variable
 from sightline_core.loopback import is_loopback
 from sightline_datadog.sites import check_address, check_site
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 LOCAL = "http://127.0.0.1:4280"
 """The default address of the local backend."""

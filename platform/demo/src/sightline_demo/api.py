@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 from urllib.parse import urlencode
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, NoAnswerError
 from sightline_core.loopback import require_loopback
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 READ_TIMEOUTS_S = (5.0, 15.0)
 """The timeout of the first attempt of a read, and that of later ones."""

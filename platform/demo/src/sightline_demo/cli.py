@@ -6,7 +6,7 @@ import contextlib
 import sys
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 import click
 
@@ -19,9 +19,7 @@ from sightline_demo import launcher, runner, summary
 from sightline_demo.folder import create_run_folder
 from sightline_demo.interrupt import DemoInterruptedError, Interrupt
 from sightline_demo.options import QUICK_WARM_UP_S, WARM_UP_S, Mode, Options
-
-if TYPE_CHECKING:
-    from sightline_demo.step_result import Outcome
+from sightline_demo.step_result import Outcome
 
 
 @click.command()

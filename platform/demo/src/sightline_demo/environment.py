@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from sightline_core.loopback import require_loopback, without_vendor_env
 from sightline_core.project.discovery import DISABLE_VARIABLE
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 RUN_MARK = "SIGHTLINE_DEMO_RUN"
 """Every process of a run has this variable, by which left-over processes are found."""

@@ -5,14 +5,11 @@ Unlike RSS, PSS can be added up: a page shared by ten processes counts a tenth f
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import psutil
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 HOW = "PSS of all processes of the run except the browser, under load (/proc/<pid>/smaps_rollup)"
 

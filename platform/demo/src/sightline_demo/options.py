@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal
-
-if TYPE_CHECKING:
-    from pathlib import Path
+from pathlib import Path
+from typing import Literal
 
 Mode = Literal["otel", "ddtrace", "mixed"]
 SERVICES = ("catalog", "payments", "cart", "orders", "fulfilment", "storefront")

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from sightline_demo import traffic
+from sightline_demo.context import RunContext
+from sightline_demo.step_result import Outcome
 from sightline_demo.steps import s1_start, s2_push, s3_shop, s4_journey, s5_fault, s6_summary
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_demo.context import RunContext
-    from sightline_demo.step_result import Outcome
 
 HEARTBEAT_S = 30.0
 

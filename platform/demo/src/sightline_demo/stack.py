@@ -3,19 +3,14 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from sightline_core.renamed_arguments import renamed_arguments
 from sightline_demo.api import Api
-from sightline_demo.context import command, module
+from sightline_demo.context import RunContext, command, module
 from sightline_demo.environment import require_loopback_addresses
 from sightline_demo.options import SERVICES
 from sightline_demo.supervisor import ProcessSpec
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_demo.context import RunContext
 
 __all__ = ["BACKEND", "BROKER", "SERVICES", "service_env", "specs", "telemetry_env"]
 

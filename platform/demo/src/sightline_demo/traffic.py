@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_demo.context import command
+from sightline_demo.context import RunContext, command
 from sightline_demo.supervisor import ProcessSpec
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_demo.context import RunContext
 
 USERS = 12
 

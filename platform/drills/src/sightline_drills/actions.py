@@ -12,8 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient
-from sightline_core.http_client import is_http_url, without_credentials
+from sightline_core.http_client import HttpClient, is_http_url, without_credentials
 from sightline_core.loopback import is_loopback
 from sightline_core.outputs import shell
 from sightline_core.variables import VARIABLE, substitute

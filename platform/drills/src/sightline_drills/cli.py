@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 from click.core import ParameterSource
@@ -27,12 +28,7 @@ from sightline_drills.actions import ActionRunner
 from sightline_drills.batch import Batch
 from sightline_drills.report import build_report, describe_duration, format_results
 from sightline_drills.shop.options import SHOP_DRILLS, ShopOptions
-from sightline_drills.spec import read_drills
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_drills.spec import Drill
+from sightline_drills.spec import Drill, read_drills
 
 DEFAULT_FILES = ("drills.yaml", "drills.yml")
 

@@ -7,21 +7,15 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
+from typing import Annotated, Any, ClassVar, Literal
 
-from sightline_core.diagnostics import has_errors, ordered
+from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.durations import Form, parse_seconds
-from sightline_core.spec import Codes, Doc, Named, Parsed, ParseError, Pattern, Range, read_spec_text, spec_class
+from sightline_core.spec import Codes, Doc, Named, Parsed, ParseError, Pattern, Range, Spec, read_spec_text, spec_class
 from sightline_core.variables import VARIABLE
 from sightline_drills.codes import INVALID
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec
 
 VERSION = "sightline/drills/v1"
 MAX_DURATION_S = 86_400

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.diagnostics import has_errors, ordered
 from sightline_eks.access import validation as access
@@ -12,9 +12,6 @@ from sightline_eks.gitops import validation as gitops
 from sightline_eks.infrastructure import validation as infrastructure
 from sightline_eks.model.reader import Reading, read_fleet
 from sightline_eks.vault import full_spec as vault
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def load(folder: Path) -> Reading:

@@ -11,7 +11,6 @@ import time
 from dataclasses import asdict
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -22,12 +21,9 @@ from sightline_core.http_client import without_credentials
 from sightline_core.json_output import dumps, envelope
 from sightline_core.loopback import is_loopback
 from sightline_datadog import settings
-from sightline_investigation.model import Question
+from sightline_investigation.model import Question, Report
 from sightline_investigation.output.markdown import format_markdown
 from sightline_investigation.output.text import format_text
-
-if TYPE_CHECKING:
-    from sightline_investigation.model import Report
 
 _FILES = click.Path(exists=True, path_type=Path)
 _SOURCES = {"files": "files in", "local": "local backend at", "datadog": "Datadog's API at"}

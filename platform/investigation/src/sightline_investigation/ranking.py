@@ -3,14 +3,9 @@
 from __future__ import annotations
 
 from collections import defaultdict, deque
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable, Sequence
 
-from sightline_investigation.model import Cause
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
-
-    from sightline_investigation.model import Change, Signal
+from sightline_investigation.model import Cause, Change, Signal
 
 MAX_CAUSES = 3
 MAX_CHANGES = 4

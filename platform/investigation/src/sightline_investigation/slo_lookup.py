@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
 from sightline_datadog.documents import Kind
 from sightline_datadog.ownership import read_mark
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 
 def find_slo(slos: Iterable[Mapping[str, Any]], wanted: str) -> Mapping[str, Any]:

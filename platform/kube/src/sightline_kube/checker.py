@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import ordered
+from sightline_core.diagnostics import Diagnostic, ordered
+from sightline_core.rules import Finding, Rule
 from sightline_kube import podsecurity, suppressions
+from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_kube.reader import read_bundle
 from sightline_kube.rules import rules
-
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.rules import Finding, Rule
-    from sightline_kube.manifests import Bundle, Manifest
 
 
 @dataclass(frozen=True, slots=True)

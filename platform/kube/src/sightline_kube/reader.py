@@ -4,18 +4,13 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_right
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.typed_values import Path, dig
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.yaml_document import Located
 
 NO_OBJECT = Code(
     "KUBE001",

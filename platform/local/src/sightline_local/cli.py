@@ -6,9 +6,10 @@ import json
 import os
 import re
 import shutil
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode
 
 import click
@@ -23,9 +24,6 @@ from sightline_core.loopback import is_loopback
 from sightline_core.option_types import DurationOption
 from sightline_core.outputs.tables import format_table
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 DEFAULT_DATA = Path(".run") / "local"
 ADDRESS = "http://127.0.0.1:4280"

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from sightline_datadog.evaluate.corrections import matches_slo
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
-from sightline_local.config.objects import Index
+from sightline_local.config.objects import Body, Index, Objects
 from sightline_local.tag_index import SelectorIndex, list_required_tags
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_local.config.objects import Body, Objects
 
 KIND = "slo_correction"
 CORRECTIONS_BY_SLO = Index(KIND, lambda correction: [correction["attributes"].get("slo_id")])

@@ -5,10 +5,13 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import signal
+import socket
 import sys
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
@@ -24,11 +27,6 @@ from sightline_local.intake import Intake
 from sightline_local.listeners import create_server, listen
 from sightline_local.store import Store
 from sightline_local.store.retention import Retention
-
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Callable
-    from pathlib import Path
 
 LOOPBACK = "127.0.0.1"
 OTLP_GRPC_PORT = 4317

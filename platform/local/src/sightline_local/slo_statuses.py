@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.slos import read_slo, statuses
+from sightline_datadog.evaluate.interface import Sources
+from sightline_datadog.evaluate.slo import Status
+from sightline_datadog.evaluate.slos import Slo, read_slo, statuses
 from sightline_local.store.query_batches import batch_queries
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Sources
-    from sightline_datadog.evaluate.slo import Status
-    from sightline_datadog.evaluate.slos import Slo
 
 
 def compute_statuses(

@@ -8,14 +8,12 @@ from __future__ import annotations
 import re
 from bisect import bisect_left
 from collections import Counter
+from collections.abc import Callable, Collection, Hashable, Iterable
 from itertools import chain
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import Generic, TypeVar
 
 from sightline_core.indexes import TermIndex
 from sightline_datadog.query import tree
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Hashable, Iterable
 
 Item = TypeVar("Item")
 _KEY = re.compile(r"[@\w./-]+")

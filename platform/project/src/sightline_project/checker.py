@@ -3,30 +3,24 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import has_errors, ordered
+from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.formats.report import Case, Report
 from sightline_core.project import codes
+from sightline_core.project.model import Environment, Part, Project
 from sightline_core.quantities import count_of
+from sightline_datadog.documents import Document
 from sightline_project.compiler import compile_environment
-from sightline_project.parts import list_files, read_external, report_failure, require_path
+from sightline_project.parts import CompiledPart, list_files, read_external, report_failure, require_path
 from sightline_project.platform_parts import check_platform
 from sightline_project.results import PartResult
 from sightline_slo.evaluate.alert import burn_rate_alerts
+from sightline_slo.model import Slo
 from sightline_slo.testing import boundaries
 from sightline_slo.testing.runner import run
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.project.model import Environment, Part, Project
-    from sightline_datadog.documents import Document
-    from sightline_project.parts import CompiledPart
-    from sightline_slo.model import Slo
 
 
 def check_project(project: Project, environments: Sequence[Environment]) -> Report:

@@ -2,29 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Severity, has_errors, ordered
+from sightline_core.diagnostics import Diagnostic, Severity, has_errors, ordered
 from sightline_core.indexes import group_by
 from sightline_core.project import codes
+from sightline_core.project.model import Environment, Project
 from sightline_core.suggestions import suggestion
 from sightline_core.variables import VARIABLE
 from sightline_datadog.checks import check
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.references import UNKNOWN_REFERENCE, check_references
 from sightline_project.parts import CompiledPart, compile_part
 from sightline_slo import model
 from sightline_slo.backends.datadog.gates import Gating, gates
 from sightline_slo.commands.gates import MAX_DURATION_S
 from sightline_slo.specs.variables import check_implied_env
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.project.model import Environment, Project
-    from sightline_datadog.documents import Document
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from sightline_core.diagnostics import has_errors
+from sightline_core.project.model import Environment, Project
+from sightline_datadog.documents import Document
 from sightline_project.compiler import compile_environment
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.project.model import Environment, Project
-    from sightline_datadog.documents import Document
 
 
 def find_declared(project: Project, env: Environment, owner: str) -> Sequence[Document] | None:

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.project.discovery import is_project_file, list_candidates
+from sightline_core.project.model import Project
 from sightline_core.project.reader import read_project
-
-if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.project.model import Project
 
 
 def find_file() -> Path | None:

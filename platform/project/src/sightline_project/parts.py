@@ -4,33 +4,27 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, YAML_AND_JSON, list_below, read_text, read_texts
 from sightline_core.installation import require_extra
 from sightline_core.project import codes
 from sightline_core.project.discovery import is_project_file
+from sightline_core.project.model import Part
 from sightline_core.project.spec import DashboardsSpec, JourneysSpec, SlosSpec
 from sightline_core.suggestions import suggestion
 from sightline_datadog import document_files
 from sightline_datadog.checker import check_paths
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_slo.commands._push_steps import KINDS as SLO_KINDS
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.files.specs import make_selector
-from sightline_slo.model import Backend
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.project.model import Part
-    from sightline_datadog.documents import Document
-    from sightline_slo.model import Slo
+from sightline_slo.model import Backend, Slo
 
 
 @dataclass(frozen=True, slots=True)

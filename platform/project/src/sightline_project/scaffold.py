@@ -3,20 +3,15 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.git import query_git
 from sightline_core.installation import portable_requirement
+from sightline_core.project.model import Project
 from sightline_core.project.reader import read_project
-from sightline_project.scaffold_texts import render_dashboard, render_project, render_workflow
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_core.project.model import Project
-    from sightline_project.scaffold_texts import Service
+from sightline_project.scaffold_texts import Service, render_dashboard, render_project, render_workflow
 
 _FOLDERS = ("slos", "dashboards")
 

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from flask import request
 from werkzeug.routing import BaseConverter
 
 from sightline_service.problems import Problem, invalid
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 # JSON may contain NUL, which PostgreSQL cannot store, and lone surrogates, which UTF-8 cannot encode.

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 PORTS = {"storefront": 4300, "catalog": 4301, "cart": 4302, "orders": 4303, "payments": 4304, "fulfilment": 4305}
 """The default port of each service of the shop."""

@@ -9,12 +9,10 @@ from __future__ import annotations
 import contextlib
 import socket
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from gunicorn.workers import gthread
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 READ_WITHIN_S = 10.0
 """Time limit for receiving a request; handling it may take longer."""

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 import hashlib
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def write_file(file: Path, content: bytes, *, mode: int | None = None) -> None:

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import base64
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_signing import dsse
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _MOST_CONTAINERS = 1_000_000
 """More than the largest SBOM has. Parsed, empty objects take thirty times their size."""

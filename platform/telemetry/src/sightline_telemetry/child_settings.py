@@ -3,13 +3,11 @@
 Most programs configure telemetry below `if __name__ == "__main__"`, which a spawned child of `multiprocessing` skips.
 """
 
+from collections.abc import Callable
 from multiprocessing import current_process
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_telemetry.settings import Settings
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _KEY = "sightline"
 

@@ -10,15 +10,13 @@ import re
 import socket
 import threading
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Sequence
+from typing import Any
 from urllib.parse import urlsplit
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_vault.model.derived_names import STATSD_PORT
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
 
 LOOKUP_EVERY_S = 30.0
 _FIRST_LOOKUP_S = 3.0

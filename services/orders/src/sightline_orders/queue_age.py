@@ -4,22 +4,17 @@ from __future__ import annotations
 
 import json
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping
 
 from redis.exceptions import RedisError
 from sqlalchemy import select
 
 from sightline_orders.store import STREAM
 from sightline_orders.tables import SHARED_TABLES
-from sightline_service.database import OUTAGES
+from sightline_service.database import OUTAGES, Database
 from sightline_telemetry import get_logger
+from sightline_telemetry.metrics import Metrics
 from sightline_telemetry.signals import QUEUE_AGE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_service.database import Database
-    from sightline_telemetry.metrics import Metrics
 
 INTERVAL_S = 2.0
 GROUP = "fulfilment"

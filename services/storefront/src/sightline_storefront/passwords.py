@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from werkzeug.security import check_password_hash
 
 from sightline_core.errors import SightlineError
 from sightline_telemetry import scrub
 from sightline_telemetry.secret_variables import read_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 VARIABLE = "SIGHTLINE_ACCOUNTS"
 # Not scrypt: it takes 32 MB for each attempt, which would be a large part of the service's memory.

@@ -6,15 +6,13 @@ import hmac
 import ipaddress
 import threading
 import time
-from typing import TYPE_CHECKING, Literal
+from collections.abc import Callable, Mapping
+from typing import Literal
 
 from flask import Response, request
 
 from sightline_storefront.passwords import check_password
 from sightline_telemetry import get_logger
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 COOKIE = "shop_customer"
 LIFETIME_S = 12 * 3600

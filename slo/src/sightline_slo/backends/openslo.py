@@ -2,17 +2,26 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Sequence
+from typing import Any
 
 from sightline_core.yaml_writer import dump
 from sightline_slo.backends.output import Loss, Output, plain
-from sightline_slo.model import Backend, Events, Guard, Monitors, Ratio, Severity, TimeSlice
+from sightline_slo.model import (
+    Backend,
+    Events,
+    Guard,
+    Monitors,
+    Query,
+    Ratio,
+    Severity,
+    Sli,
+    Slo,
+    Spec,
+    TimeSlice,
+    Window,
+)
 from sightline_slo.windows.notation import prometheus as spell
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_slo.model import Query, Sli, Slo, Spec, Window
 
 _OPERATORS = {">": "gt", ">=": "gte", "<": "lt", "<=": "lte"}
 _LONGEST_DESCRIPTION = 1050

@@ -2,23 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import TYPE_CHECKING
 
 from sightline_core.durations import format_duration
 from sightline_slo.backends.prometheus import maintenance
 from sightline_slo.backends.prometheus.label_conflicts import PREFIX, find_overwritten
 from sightline_slo.backends.prometheus.rules import labels
 from sightline_slo.checks.alerts import TEMPLATE_HELP, find_bad_templates
-from sightline_slo.model import Backend, Events, Monitors, Ratio, TimeSlice, Window
+from sightline_slo.model import Backend, Events, Maintenance, Monitors, Ratio, Slo, TimeSlice, Window
 from sightline_slo.windows import DATADOG, catalogues
 from sightline_slo.windows.notation import prometheus as spelled
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_slo.model import Maintenance, Slo
 
 
 class Fidelity(StrEnum):

@@ -3,19 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.sync.metrics import new_configuration
 from sightline_slo.backends.datadog.documents import documents
 from sightline_slo.backends.output import Output, to_json
-from sightline_slo.model import Backend
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_datadog.documents import Document
-    from sightline_slo.model import Spec
+from sightline_slo.model import Backend, Spec
 
 _SLO, _MONITOR = "datadog_service_level_objective", "datadog_monitor"
 _METRIC, _CORRECTION = "datadog_metric_tag_configuration", "datadog_slo_correction"

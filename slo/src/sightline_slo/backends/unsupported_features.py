@@ -2,18 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_slo.backends.output import FORMATS, output
 from sightline_slo.backends.support import datadog_windows, find_unsupported_windows, has_seconds, verdict
-from sightline_slo.model import Backend
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_slo.model import Slo
+from sightline_slo.model import Backend, Slo
 
 UNSUPPORTED = Code(
     "SLO021",

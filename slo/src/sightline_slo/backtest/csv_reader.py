@@ -7,15 +7,12 @@ import datetime as dt
 import itertools
 import json
 import re
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import check_size, stream_lines
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-    from pathlib import Path
 
 _SEPARATORS = ",;\t|"
 _HEADER_WITHIN = 20

@@ -3,20 +3,15 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_slo.checks.objectives import is_percentage
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo
 from sightline_slo.promql.templates import find_template_error
 from sightline_slo.windows import fastest
 from sightline_slo.windows.notation import prometheus
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_slo.model import Slo
 
 
 @rule(

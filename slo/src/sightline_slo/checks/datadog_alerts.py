@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
 
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import format_duration
 from sightline_core.rules import Finding, rule
 from sightline_slo import model
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_slo.model import Slo
+from sightline_slo.model import Slo
 
 _HOUR_S = 3600
 

@@ -2,18 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
 
 from sightline_core.rules import Finding, rule
 from sightline_datadog.names import normalize_tag
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo
 from sightline_slo.telemetry.metrics import PROCESS_TAGS, label
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_slo.model import Slo
-
 
 RESERVED = ("service", "slo", "sightline_key", "sightline_project", "severity", "window", "long_window", "short_window")
 

@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_slo.model import Backend
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_slo.model import Alert, Slo
+from sightline_slo.model import Alert, Backend, Slo
 
 
 @rule(

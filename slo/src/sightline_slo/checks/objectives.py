@@ -2,19 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
 
 from sightline_core.diagnostics import Related
 from sightline_core.durations import format_duration
 from sightline_core.rules import Finding, rule
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo
 from sightline_slo.windows import DATADOG, catalogues
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_slo.model import Slo
-
 
 DECIMALS = 3
 

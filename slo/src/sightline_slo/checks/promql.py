@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_slo.model import Backend, Events, TimeSlice
+from sightline_slo.model import Backend, Events, Query, Slo, TimeSlice
 from sightline_slo.promql import find_normalized_error
 from sightline_slo.promql.labels import find_label, find_selected
 from sightline_slo.promql.ratios import find_ratios, has_fallback, never_zero, without_fallback
@@ -21,13 +22,6 @@ from sightline_slo.promql.tree import (
     parse_query,
     result_labels,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from typing import Any
-
-    from sightline_slo.model import Query, Slo
-
 
 _SPACES = re.compile(r"\s+")
 

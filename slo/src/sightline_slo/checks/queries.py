@@ -3,18 +3,12 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_slo.model import Backend, Events
+from sightline_slo.model import Backend, Events, Slo
 from sightline_slo.promql.tree import parse_query, result_labels
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_slo.model import Slo
-
 
 _BRACES = re.compile(r"\{((?:[^{}\"]|\"(?:[^\"\\]|\\.)*\")*)\}")
 _PART = re.compile(r"(?:[^,\"]|\"(?:[^\"\\]|\\.)*\")+")

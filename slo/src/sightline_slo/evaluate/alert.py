@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from sightline_datadog.evaluate.monitor import cadence_s
 from sightline_slo.backends.support import datadog_windows
-from sightline_slo.model import Backend, TrafficAlert
-
-if TYPE_CHECKING:
-    from sightline_slo.model import Severity, Slo
+from sightline_slo.model import Backend, Severity, Slo, TrafficAlert
 
 Comparator = Literal[">", ">=", "<", "<="]
 Join = Literal["and", "or", "long", "short"]

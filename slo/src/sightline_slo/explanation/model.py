@@ -3,19 +3,13 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.evaluate import detection
-from sightline_slo.evaluate.alert import burn_rate_alerts
-from sightline_slo.model import Backend, Events, Monitors, Severity
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_slo.evaluate.alert import BurnRateAlert
-    from sightline_slo.model import Slo
+from sightline_slo.evaluate.alert import BurnRateAlert, burn_rate_alerts
+from sightline_slo.model import Backend, Events, Monitors, Severity, Slo
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,15 +4,11 @@ from __future__ import annotations
 
 import math
 from html import escape
-from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.explanation.curve import TIMES_S, bounds, points
-from sightline_slo.explanation.model import format_percent
+from sightline_slo.explanation.model import Explanation, format_percent
 from sightline_slo.model import Severity
-
-if TYPE_CHECKING:
-    from sightline_slo.explanation.model import Explanation
 
 WIDTH, HEIGHT = 720, 380
 LEFT, RIGHT, TOP, BOTTOM = 70, 90, 48, 48

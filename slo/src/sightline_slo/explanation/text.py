@@ -4,19 +4,14 @@ from __future__ import annotations
 
 import math
 import textwrap
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import format_table
 from sightline_core.outputs.times import abbreviate_elapsed
 from sightline_slo.explanation.curve import TIMES_S, bounds, points
-from sightline_slo.explanation.model import describe, describe_traffic, format_percent
+from sightline_slo.explanation.model import Explanation, describe, describe_traffic, format_percent
 from sightline_slo.model import Severity
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_slo.explanation.model import Explanation
 
 SIGNS = {Severity.PAGE: "●", Severity.TICKET: "○"}
 HEIGHT = 12

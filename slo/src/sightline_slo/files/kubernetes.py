@@ -4,12 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import field, replace
-from typing import TYPE_CHECKING
 
 from sightline_core.spec import spec_class
-
-if TYPE_CHECKING:
-    from sightline_core.yaml_document import Located
+from sightline_core.yaml_document import Located
 
 
 @spec_class

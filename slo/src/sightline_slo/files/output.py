@@ -9,15 +9,13 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_slo.files.staged_files import Staging
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from pathlib import Path
 
 MANIFEST = ".sightline-slo"
 _NAME = re.compile(r"(corrections/)?[^/\0]+")

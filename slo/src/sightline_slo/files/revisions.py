@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, check_size
 from sightline_core.git import run_git
 from sightline_slo.files.specs import make_selector
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 
 def at_revision(

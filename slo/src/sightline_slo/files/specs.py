@@ -4,16 +4,12 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, read_texts
 from sightline_core.project.discovery import is_project_file
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
 
 KUSTOMIZATION = "kustomization"
 """The name of the file that lists a directory's manifests for Kustomize. It may lack `apiVersion` and `kind`."""

@@ -10,14 +10,12 @@ import contextlib
 import os
 import shutil
 import threading
+from pathlib import Path
 from queue import Queue
-from typing import TYPE_CHECKING, Self
+from types import TracebackType
+from typing import Self
 
 from sightline_core import atomic_files
-
-if TYPE_CHECKING:
-    from pathlib import Path
-    from types import TracebackType
 
 _PREFIX = ".sightline-slo-"
 

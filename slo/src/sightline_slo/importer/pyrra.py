@@ -6,11 +6,15 @@ Parts that Sightline does not support are reported in notes. See https://github.
 from __future__ import annotations
 
 import dataclasses
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.durations import format_duration, parse_duration, parse_seconds
 from sightline_core.spec import read_spec
+from sightline_core.yaml_document import Located
 from sightline_slo.checks.labels import OURS
+from sightline_slo.files.kubernetes import MetadataSpec
 from sightline_slo.importer.pyrra_spec import (
     PROMETHEUS,
     AlertingSpec,
@@ -27,13 +31,6 @@ from sightline_slo.importer.spec_writer import Imported, non_empty, slug
 from sightline_slo.promql.tree import parse_normalized
 from sightline_slo.specs import codes
 from sightline_slo.specs.native.spec import CODES
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.yaml_document import Located
-    from sightline_slo.files.kubernetes import MetadataSpec
 
 API, KIND = "pyrra.dev/v1alpha1", "ServiceLevelObjective"
 PREFIX = "pyrra.dev/"

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import operator
+from collections.abc import Iterator
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_slo.promql.tree import normalize_query, parse_normalized
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _COMPARISONS = {
     ">": operator.gt,

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_slo.promql import normalize_matchers
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _WHOLE_BUCKET = re.compile(r"""[{,]\s*(le|quantile)\s*=~?\s*["'`](\d+)["'`]""")
 _WINDOW = re.compile(r"\{\{-? *\.window *-?\}\}")

@@ -5,16 +5,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import UTC, datetime
 from html import escape
-from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import format_time
 from sightline_slo.status.model import SloStatus, State
 from sightline_slo.status.table import HEAD, cells, counted, span
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 WIDTH, HEIGHT = 640, 200
 LEFT, RIGHT, TOP, BOTTOM = 52, 12, 12, 28

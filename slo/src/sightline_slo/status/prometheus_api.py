@@ -4,17 +4,13 @@ from __future__ import annotations
 
 import os
 from base64 import b64encode
-from typing import TYPE_CHECKING, Any, TypeVar
+from collections.abc import Callable, Mapping
+from typing import Any, TypeVar
 from urllib.parse import unquote, urlencode, urlsplit, urlunsplit
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient, is_http_url, require_encryption, secret_variable
+from sightline_core.http_client import HttpClient, Response, is_http_url, require_encryption, secret_variable
 from sightline_core.outputs.urls import without_credentials
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_core.http_client import Response
 
 Parsed = TypeVar("Parsed")
 

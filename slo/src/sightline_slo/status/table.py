@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import format_table
 from sightline_slo.status.model import SloStatus, State
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
 
 HEAD = ("state", "SLO", "objective", "SLI", "budget left", "burn rate", "exhausted in", "alerts")
 STYLES = {State.BREACHED: "red", State.NO_DATA: "dim", State.WARNING: "yellow", State.OK: "green"}

@@ -5,24 +5,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from sightline_slo.evaluate.engine import intervals
 from sightline_slo.evaluate.history import STEP_S, History
 from sightline_slo.model import Severity
-from sightline_slo.suggestions.api import RequestError
-from sightline_slo.suggestions.discovery import AMBIGUOUS, COARSE_STEP_S, DAY_S, NotMeasurableError, is_health_check
+from sightline_slo.suggestions.api import Api, RequestError
+from sightline_slo.suggestions.discovery import (
+    AMBIGUOUS,
+    COARSE_STEP_S,
+    DAY_S,
+    Entry,
+    NotMeasurableError,
+    is_health_check,
+)
 from sightline_slo.suggestions.objectives import DEFAULT_OBJECTIVE, HOUR_S, Proposal, Traffic, choose_objective, propose
 from sightline_slo.telemetry.traces import Spans
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from sightline_slo.suggestions.api import Api
-    from sightline_slo.suggestions.discovery import Entry
 
 WINDOWS_S = (1200, *(hours * HOUR_S for hours in (1, 2, 3, 6, 12, 24, 36, 48, 96, 168)))
 BUSY_WINDOW_S, BUSY_PER_MINUTE = 300, 5

@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from sightline_slo.evaluate.alert import BurnRateAlert
 from sightline_slo.evaluate.engine import Engine, intervals
-from sightline_slo.model import Backend, Severity
+from sightline_slo.evaluate.history import History
+from sightline_slo.model import Backend, Severity, Window
 from sightline_slo.suggestions.discovery import DAY_S, PERIOD_S
 from sightline_slo.windows import DATADOG, catalogues
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Window
 
 OBJECTIVES = (99.99, 99.95, 99.9, 99.5, 99.0, 98.0, 95.0)
 """Below 95, the fast page needs nearly all requests to fail."""

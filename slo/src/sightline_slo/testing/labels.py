@@ -3,18 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import promql_parser
 from promql_parser import MatchOp
 
-from sightline_slo.model import Events
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_slo.model import Query, Sli
+from sightline_slo.model import Events, Query, Sli
 
 _WINDOW = re.compile(r"\{\{ *\.window *\}\}")
 _ATOMS = re.compile(r"\\d|\\w|\\(.)|\[(.)[^\]]*\]|\.|\(|\)|[^.\\\[()]")

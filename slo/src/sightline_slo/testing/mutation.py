@@ -6,23 +6,16 @@ generated from the changed alerts.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
-from typing import TYPE_CHECKING
 
-from sightline_slo.evaluate.alert import BurnRateAlert, burn_rate_alerts, list_alerts
+from sightline_slo.evaluate.alert import AnyAlert, BurnRateAlert, burn_rate_alerts, list_alerts
+from sightline_slo.evaluate.engine import Engine
 from sightline_slo.evaluate.history import STEP_S
-from sightline_slo.model import Backend, Severity, TrafficAlert
-from sightline_slo.testing.model import lead_time
+from sightline_slo.model import Backend, Severity, Slo, TrafficAlert
+from sightline_slo.testing.model import Scenario, TestCase, lead_time
 from sightline_slo.testing.runner import make_engine, observe, problems
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_slo.evaluate.alert import AnyAlert
-    from sightline_slo.evaluate.engine import Engine
-    from sightline_slo.model import Slo
-    from sightline_slo.testing.model import Scenario, TestCase
 
 SIZES = {
     "burn rate": 0.1,

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
+from pathlib import Path
 
 import click
 
@@ -12,14 +13,9 @@ from sightline_core.console import Console
 from sightline_core.diagnostics import has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
+from sightline_synthetics.checks import Check
 from sightline_synthetics.commands import options
 from sightline_synthetics.schedule import options as schedule
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_synthetics.checks import Check
 
 _APPLY_LIMIT = 200 * 1024
 """`kubectl apply` copies an object into an annotation, which may have 256 KiB."""

@@ -6,9 +6,9 @@ import os
 import shlex
 import shutil
 import tempfile
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -20,9 +20,6 @@ from sightline_core.http_client import is_http_url, without_credentials
 from sightline_core.installation import require_extra
 from sightline_synthetics import checks
 from sightline_synthetics.commands import options
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 @click.command()

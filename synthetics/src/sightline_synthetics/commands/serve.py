@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -12,9 +12,6 @@ from sightline_core.installation import require_extra
 from sightline_core.option_types import DurationOption
 from sightline_synthetics.commands import options
 from sightline_synthetics.schedule import options as schedule
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("serve")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -13,9 +13,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_synthetics.commands import options
 from sightline_synthetics.schedule.options import state_option
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("spool")

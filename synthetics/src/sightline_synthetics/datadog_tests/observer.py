@@ -7,26 +7,29 @@ import functools
 import inspect
 import json
 import sys
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Self
+from types import FrameType
+from typing import Any, Self
 
 from playwright import sync_api
 from playwright.sync_api import APIResponse, Error, Locator
 
-from sightline_synthetics.datadog_tests.locators import locate
+from sightline_synthetics.datadog_tests.locators import Element, locate
 from sightline_synthetics.datadog_tests.python_trace import PythonTrace, find_journey_frame, is_journey_code
-from sightline_synthetics.datadog_tests.recording import OUTSIDE_STEPS, Assert, Call, Request, ResponsePart, Unseen
+from sightline_synthetics.datadog_tests.recording import (
+    OUTSIDE_STEPS,
+    Assert,
+    Call,
+    Event,
+    Request,
+    ResponsePart,
+    Unseen,
+)
 from sightline_synthetics.datadog_tests.translation import translate
 from sightline_synthetics.datadog_tests.values import Values
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from types import FrameType
-
-    from sightline_synthetics.datadog_tests.locators import Element
-    from sightline_synthetics.datadog_tests.recording import Event
 
 _CLASSES = (
     "Page", "Frame", "Locator", "Keyboard", "Mouse", "Touchscreen", "ElementHandle", "BrowserContext",

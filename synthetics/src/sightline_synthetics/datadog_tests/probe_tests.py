@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from sightline_synthetics.datadog_tests import requests
 from sightline_synthetics.datadog_tests.common_fields import complete
 from sightline_synthetics.datadog_tests.model import (
     Compiled,
+    Destination,
     Item,
+    Json,
     StepReport,
     UnsupportedError,
     approximated,
@@ -19,13 +20,18 @@ from sightline_synthetics.datadog_tests.model import (
 )
 from sightline_synthetics.datadog_tests.requests import write_assertion, write_json_equality, write_request
 from sightline_synthetics.datadog_tests.values import check_plain, name_variable, refer_to
-from sightline_synthetics.probes.model import REDIRECTS, SECRET, DnsProbe, HttpProbe, TcpProbe, TlsProbe, join_address
+from sightline_synthetics.probes.model import (
+    REDIRECTS,
+    SECRET,
+    DnsProbe,
+    HttpProbe,
+    Probe,
+    TcpProbe,
+    TlsProbe,
+    join_address,
+)
 from sightline_synthetics.probes.request import encode_url, escape_secret, guess_type
 from sightline_synthetics.probes.values import is_ip_address
-
-if TYPE_CHECKING:
-    from sightline_synthetics.datadog_tests.model import Destination, Json
-    from sightline_synthetics.probes.model import Probe
 
 RECORD_TYPES = ("A", "AAAA", "CNAME", "MX", "NS", "TXT")
 LONGEST_TIMEOUT_S = 60

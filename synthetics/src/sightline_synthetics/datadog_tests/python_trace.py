@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
+import ast
 import linecache
 import sys
 import sysconfig
+from collections.abc import Callable
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from types import FrameType
+from typing import Any
 
 from sightline_synthetics.datadog_tests.source import VARYING, Source, read_source
-
-if TYPE_CHECKING:
-    import ast
-    from collections.abc import Callable
-    from types import FrameType
 
 _LIBRARIES = tuple({sysconfig.get_path(name) for name in ("stdlib", "platstdlib", "purelib", "platlib")})
 _OURS = ("sightline_", "playwright")

@@ -3,16 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from dataclasses import asdict
-from typing import TYPE_CHECKING
+from pathlib import Path
 
-from sightline_synthetics.datadog_tests.model import Fidelity
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from sightline_synthetics.datadog_tests.model import Compiled, Item, Json
+from sightline_synthetics.datadog_tests.model import Compiled, Fidelity, Item, Json
 
 
 def format_report(compiled: Compiled, file: Path | None) -> Iterator[str]:

@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 VARYING = frozenset({"random", "secrets", "uuid", "datetime", "faker", "pyotp"})
 """Modules whose results differ from run to run."""

@@ -5,24 +5,17 @@ from __future__ import annotations
 import functools
 import json
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
 
 from sightline_datadog.checks.browser_steps import LONGEST_WAIT_S
 from sightline_synthetics.datadog_tests import requests
 from sightline_synthetics.datadog_tests.actions import ACTIONS, compile_file_name
 from sightline_synthetics.datadog_tests.assertions import compile_assertion, is_assertion
 from sightline_synthetics.datadog_tests.draft import Draft
-from sightline_synthetics.datadog_tests.model import Fidelity, Item, StepReport, UnsupportedError
-from sightline_synthetics.datadog_tests.recording import OUTSIDE_STEPS, Assert, Call, Request, Unseen
-from sightline_synthetics.datadog_tests.values import VARIABLE
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_synthetics.datadog_tests.model import Json
-    from sightline_synthetics.datadog_tests.recording import Event
-    from sightline_synthetics.datadog_tests.values import Values
+from sightline_synthetics.datadog_tests.model import Fidelity, Item, Json, StepReport, UnsupportedError
+from sightline_synthetics.datadog_tests.recording import OUTSIDE_STEPS, Assert, Call, Event, Request, Unseen
+from sightline_synthetics.datadog_tests.values import VARIABLE, Values
 
 _READS = frozenset({
     "all", "all_inner_texts", "all_text_contents", "aria_snapshot", "bounding_box", "content", "cookies", "count",

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 import json
 import sqlite3
+from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import asdict, dataclass
 from itertools import groupby
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_timestamp
 from sightline_synthetics.delivery.items import KEPT, Item, State
 from sightline_synthetics.delivery.report import MEANINGS, Tally, describe_kinds
 from sightline_synthetics.delivery.spool import Spool
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 _HEADINGS = {State.WAITING: "waiting for the intake", State.SENDING: "being sent", **MEANINGS}
 

@@ -3,18 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from sightline_core.quantities import format_size
 from sightline_datadog.intake import Answer, Connection, Outcome
-from sightline_synthetics.delivery.items import Kind
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_synthetics.delivery.items import Item
+from sightline_synthetics.delivery.items import Item, Kind
 
 MAX_EVIDENCE_BYTES = 32 * 2**20
 

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_synthetics.delivery.items import Kind, State
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 MEANINGS = {
     State.EXPIRED: "too old for the intake, kept locally",

@@ -8,18 +8,16 @@ from __future__ import annotations
 import secrets
 import sqlite3
 import threading
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import astuple
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.delivery.items import KEPT, Item, Kind, Standing, State
 from sightline_synthetics.delivery.report import Tally
 from sightline_synthetics.run_counts import Health
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
 
 MAX_BYTES = 256 * 2**20
 KEEP_S = 7 * 86_400

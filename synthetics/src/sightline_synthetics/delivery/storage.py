@@ -7,18 +7,13 @@ import os
 import sqlite3
 import threading
 import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
-from sightline_synthetics.delivery.items import KEPT, State
+from sightline_synthetics.delivery.items import KEPT, Item, Standing, State
 from sightline_synthetics.delivery.spool import Spool
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-    from pathlib import Path
-
-    from sightline_synthetics.delivery.items import Item, Standing
 
 _MEMORY_BYTES = 64 * 2**20
 

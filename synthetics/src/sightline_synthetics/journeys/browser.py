@@ -8,9 +8,9 @@ import shutil
 import signal
 import sys
 import time
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 import psutil
@@ -19,9 +19,6 @@ from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
 from sightline_core.programs import require_program
 from sightline_core.suggestions import suggestion
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
 
 VARIABLE = "SIGHTLINE_CHROMIUM"
 # The headless shell comes first, because it needs a third of the CPU time.

@@ -5,18 +5,15 @@ from __future__ import annotations
 import inspect
 import signal
 import threading
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.python_files import PythonFiles
 from sightline_synthetics.codes import UNUSABLE
 from sightline_synthetics.journeys.model import Journey
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
 
 IMPORT_TIMEOUT_S = 30
 

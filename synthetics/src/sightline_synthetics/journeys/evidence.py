@@ -6,10 +6,7 @@ import re
 import shutil
 import time
 from contextlib import suppress
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from pathlib import Path
+from pathlib import Path
 
 _STAMP = "%Y%m%dT%H%M%SZ"
 _RUN = re.compile(r"(\d{8}T\d{6}Z)-[0-9a-f]{32}")

@@ -6,16 +6,14 @@ import inspect
 import json
 import re
 import traceback
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from playwright.sync_api import Error as PlaywrightError
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys.observations import Kind
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 _LONGEST_MESSAGE = 1000
 _MOST_LINES = 10

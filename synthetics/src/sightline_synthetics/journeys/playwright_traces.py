@@ -9,19 +9,15 @@ import io
 import json
 import re
 import zipfile
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.parse import unquote_plus
 
-from sightline_synthetics.secret_values import REDACTED
+from sightline_synthetics.secret_values import REDACTED, Redactor
 from sightline_telemetry import scrub
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
-
-    from sightline_synthetics.secret_values import Redactor
 
 _SECRET_NAME = re.compile(r"(?i)authorization|cookie|passw|secret|token|api[-_]?key|signature|x-sightline-traffic")
 _SECRET_FIELD = re.compile(r'(?i)"\w{0,40}(?:token|secret|password|api_?key)"\s{0,3}:\s{0,3}"([^"\\]{8,4096})"')

@@ -3,13 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
-from sightline_synthetics.journeys.observations import Kind, Role
+from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Kind, Observation, Role
 from sightline_synthetics.results import Cause, Reason
-
-if TYPE_CHECKING:
-    from sightline_synthetics.journeys.observations import ErrorAnswer, Failure, Observation
 
 STOPPED_SHARE = 0.4
 """From this share of a wait, a pause of the runner explains a timeout."""

@@ -19,19 +19,17 @@ import threading
 import time
 import traceback
 from collections import deque
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from itertools import islice
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import greenlet
 import psutil
 
 from sightline_synthetics.journeys.failures import OverBudgetError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 TICK_S = 0.2
 _STOPPED = frozenset({psutil.STATUS_STOPPED, psutil.STATUS_TRACING_STOP})

@@ -11,22 +11,19 @@ import os
 import socket
 import sys
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from multiprocessing.connection import Connection
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_synthetics.journeys.attempt import Attempt
 from sightline_synthetics.journeys.channel import Channel
 from sightline_synthetics.journeys.functions import Functions
+from sightline_synthetics.journeys.messages import Done, Order
 from sightline_synthetics.journeys.patches import wrap
 from sightline_synthetics.journeys.session import Session
 from sightline_synthetics.journeys.watchdog import Watchdog
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_synthetics.journeys.messages import Done, Order
 
 
 class Worker:

@@ -8,12 +8,9 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import MutableMapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import MutableMapping
 
 VARIABLE = "SIGHTLINE_LOAD_CHANNEL"
 

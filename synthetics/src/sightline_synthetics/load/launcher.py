@@ -5,9 +5,9 @@ from __future__ import annotations
 import socket
 import sys
 import time
+from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
@@ -15,12 +15,7 @@ from sightline_core.http_client import HttpClient
 from sightline_core.loopback import without_vendor_env
 from sightline_core.outputs.urls import mask_logins, remove_login
 from sightline_synthetics.load.ledger import Ledger
-from sightline_synthetics.load.settings import PREFIX
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_synthetics.load.settings import LoadSettings
+from sightline_synthetics.load.settings import PREFIX, LoadSettings
 
 LOCUSTFILE = Path(__file__).with_name("locustfile.py")
 WORKERS_WITHIN_S = 120

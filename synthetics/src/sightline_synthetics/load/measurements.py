@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Iterable
 from dataclasses import astuple, dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_synthetics.load.timeline import Interval, Timeline
 from sightline_synthetics.load.timings import Timings
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 MAX_ENDPOINTS = 500
 MAX_ERRORS = 100

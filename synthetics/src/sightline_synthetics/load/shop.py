@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 from urllib.parse import quote
 
 from sightline_synthetics.load.shopper import Checkout, CheckoutStatus
 from sightline_synthetics.load.visits import Card
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 CARDS = {
     Card.GOOD: "4242424242424242",

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from sightline_synthetics.load.ledger import Fact
-from sightline_synthetics.load.visits import Card, Intent
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from sightline_synthetics.load.visits import Visit
+from sightline_synthetics.load.visits import Card, Intent, Visit
 
 TRIES = 4
 RETRY_S = 0.5

@@ -10,16 +10,14 @@ import signal
 import socket
 import subprocess
 import time
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_synthetics.load import channel
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
 
 _POLL_S = 0.1
 _SLACK_S = 5.0

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import MutableMapping
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from sightline_core.http_client import find_origin
 from sightline_telemetry import load_runs, traffic_tokens
-
-if TYPE_CHECKING:
-    from collections.abc import MutableMapping
 
 _find_origin = lru_cache(maxsize=256)(find_origin)
 

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import hmac
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from sightline_synthetics.probes.model import Probe
 from sightline_synthetics.secret_values import MissingSecretError, read_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 class Heartbeats(Protocol):

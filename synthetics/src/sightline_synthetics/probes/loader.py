@@ -10,22 +10,19 @@ import re
 from bisect import bisect_left
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from sightline_core import files
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.errors import SightlineError
-from sightline_core.spec import Codes, read_spec
+from sightline_core.spec import Codes, Spec, read_spec
 from sightline_core.yaml_document import load_all
 from sightline_synthetics.probes import spec
 from sightline_synthetics.probes.heartbeat import HeartbeatProbe
 from sightline_synthetics.probes.json_paths import parse_path, shorten_path
 from sightline_synthetics.probes.model import DnsProbe, HttpProbe, Probe, TcpProbe, TlsProbe
 from sightline_synthetics.probes.values import is_ip_address
-
-if TYPE_CHECKING:
-    from sightline_core.spec import Spec
 
 T = TypeVar("T")
 _HEADER_NAME = re.compile(r"[A-Za-z0-9!#$%&'*+.^_`|~-]+")

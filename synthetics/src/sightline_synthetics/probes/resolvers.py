@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import socket
 import time
+from collections.abc import Sequence
 from itertools import cycle
-from typing import TYPE_CHECKING
 
 import dns.exception
 import dns.message
@@ -14,9 +14,6 @@ import dns.rcode
 import dns.resolver
 
 from sightline_synthetics.probes.failures import blame_runner
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 Server = tuple[str, int]
 _RESEND_AFTER_S = 2.0

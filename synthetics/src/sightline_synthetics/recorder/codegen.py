@@ -8,19 +8,16 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import psutil
 from playwright.sync_api import sync_playwright
 
 from sightline_core.errors import SightlineError
 from sightline_synthetics.journeys import browser
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
 
 _ELSEWHERE = "or record on another machine with `playwright codegen --target python -o FILE URL`, and use --from FILE"
 _WITH_WINDOWS = ("chromium", "chromium-browser", "google-chrome")

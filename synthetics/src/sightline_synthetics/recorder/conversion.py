@@ -16,20 +16,15 @@ import keyword
 import sys
 import tokenize
 from collections import Counter
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import find_origin, is_http_url, without_credentials
-from sightline_synthetics.recorder.redaction import hide_secrets
-from sightline_synthetics.recorder.script import read_script, read_text, split_call
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_synthetics.recorder.redaction import HiddenField
-    from sightline_synthetics.recorder.script import Script
+from sightline_synthetics.recorder.redaction import HiddenField, hide_secrets
+from sightline_synthetics.recorder.script import Script, read_script, read_text, split_call
 
 _LONGEST_NAME = 60
 

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 from itertools import count
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.project.discovery import find_folder
 from sightline_synthetics.catalog import VARIABLE, load_catalog
 from sightline_synthetics.recorder.conversion import name_function
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def prepare_file(name: str, directory: Path | None, environ: Mapping[str, str]) -> Path:

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import ast
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import reduce
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote, quote_plus
 
 from sightline_synthetics.recorder.script import read_text, split_call
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 _KINDS = {
     "PASSWORD": r"pass ?(word|phrase|code|wort|wd)|\b(pass|pwd?|psw)\b|kennwort|mot de passe|contraseña|senha|"

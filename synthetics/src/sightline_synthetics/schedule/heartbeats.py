@@ -3,16 +3,11 @@
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 import sqlalchemy as sql
 
-from sightline_synthetics.schedule.storage import HEARTBEATS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_synthetics.schedule.storage import Storage
+from sightline_synthetics.schedule.storage import HEARTBEATS, Storage
 
 
 class StoredHeartbeats:

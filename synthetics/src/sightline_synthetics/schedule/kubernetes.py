@@ -5,8 +5,9 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_kube.builders import (
     CONTAINER_SECURITY,
@@ -18,9 +19,6 @@ from sightline_kube.builders import (
 )
 from sightline_kube.network_policies import build_network_policy, build_ports
 from sightline_synthetics.schedule.options import DATABASE_VARIABLE
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 PORT = 4290
 USER = 10_001

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import fields, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import sqlalchemy as sql
 
 from sightline_synthetics.results import Cause
 from sightline_synthetics.schedule.slots import Slot, State, list_gap
-from sightline_synthetics.schedule.storage import SLOTS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
-
-    from sightline_synthetics.schedule.storage import Storage
+from sightline_synthetics.schedule.storage import SLOTS, Storage
 
 KEEP_S = 7 * 86_400
 CLOCK_BACK_S = 120

@@ -9,9 +9,11 @@ import datetime as dt
 import os
 import re
 import zoneinfo
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
-from typing import TYPE_CHECKING, Annotated, ClassVar
+from pathlib import Path
+from typing import Annotated, ClassVar
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, has_errors, ordered, page
@@ -21,10 +23,6 @@ from sightline_core.spec import Codes, Doc, Parsed, ParseError, Pattern, Range, 
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_synthetics import checks
 from sightline_synthetics.schedule.windows import Recurrence, Window
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-    from pathlib import Path
 
 FILE = "maintenance.yaml"
 LONGEST_RECURRING_S = 31 * 86_400

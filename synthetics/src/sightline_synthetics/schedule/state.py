@@ -6,15 +6,12 @@ import fcntl
 import os
 import socket
 import uuid
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 SPOOL = "spool.db"
 EVIDENCE = "evidence"

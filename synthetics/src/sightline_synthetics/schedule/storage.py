@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import sqlite3
 import time
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import sqlalchemy as sql
 from sqlalchemy.exc import ArgumentError, SQLAlchemyError
@@ -13,10 +14,6 @@ from sqlalchemy.exc import ArgumentError, SQLAlchemyError
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
 from sightline_service.database import Database
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 VERSION = 1
 FILE = "schedule.db"

@@ -5,14 +5,11 @@ from __future__ import annotations
 import datetime as dt
 import logging
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from apscheduler.executors.pool import ThreadPoolExecutor  # type: ignore[import-untyped,unused-ignore]  # no types
 from apscheduler.schedulers.background import BackgroundScheduler  # type: ignore[import-untyped,unused-ignore]  # same
 from apscheduler.triggers.base import BaseTrigger  # type: ignore[import-untyped,unused-ignore]  # same
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 SILENT_S = 120
 """A job that has not returned for this long is stuck."""

@@ -5,12 +5,9 @@ from __future__ import annotations
 import ast
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_synthetics.directory import list_files
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _TESTS = re.compile(rb"(?m)^[ \t]*(?:async )?def test|^class Test|^test_\w+ =")
 _PYTEST_FILE = re.compile(r"test_.*\.py|.*_test\.py|conftest\.py|pytest\.(?:ini|toml)")

@@ -5,21 +5,18 @@ from __future__ import annotations
 import glob
 import os
 import sys
+from collections.abc import Generator, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from types import ModuleType
+from typing import Any
 
 import pytest
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.outputs.urls import remove_login
 from sightline_synthetics.journeys.discovery import IMPORT_TIMEOUT_S, JourneyFiles, limit_time, report_unusable
 from sightline_synthetics.suites.layout import read_layout
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator
-    from types import ModuleType
-
-    from sightline_core.diagnostics import Diagnostic
 
 # These come with Sightline. ddtrace's would report each run as a CI test, and locust's takes the option `--host`.
 _BLOCKED_PLUGINS = ("ddtrace", "ddtrace.pytest_bdd", "ddtrace.pytest_benchmark", "locust")

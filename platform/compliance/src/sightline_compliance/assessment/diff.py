@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING
 
-from sightline_compliance.assessment.model import ADVERSE, State, Status
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_compliance.assessment.model import Assessment
+from sightline_compliance.assessment.model import ADVERSE, Assessment, State, Status
 
 _RANK = {Status.NOT_SATISFIED: 0, Status.NO_EVIDENCE: 1, Status.DECLARED: 2, Status.PARTLY_PROVEN: 3, Status.PROVEN: 4}
 

@@ -2,15 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
-from sightline_compliance.assessment.model import Status, spell
+from sightline_compliance.assessment.model import Assessment, Status, spell
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_compliance.assessment.model import Assessment
 
 _NOTICE_DAYS = 30
 

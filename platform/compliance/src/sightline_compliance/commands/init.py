@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -10,9 +10,6 @@ from sightline_compliance.commands import _options
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("init", help=__doc__)

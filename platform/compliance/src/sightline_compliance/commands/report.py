@@ -5,8 +5,8 @@ The exit code is 0 whatever the status of the controls; it is 3, and nothing is 
 
 from __future__ import annotations
 
+from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -14,9 +14,6 @@ from sightline_compliance.commands import _options
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
-
-if TYPE_CHECKING:
-    from datetime import datetime
 
 
 @click.command("report", help=__doc__)

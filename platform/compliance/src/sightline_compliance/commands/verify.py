@@ -5,7 +5,7 @@ Exit codes: 1 if something was changed, added or removed, 3 if there is no run.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -15,9 +15,6 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs.times import format_timestamp
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("verify", help=__doc__)

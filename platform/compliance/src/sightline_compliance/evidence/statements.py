@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import asdict
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_compliance.evidence.model import Declared, Definition, Observation, Outcome, Run, Scope
 from sightline_compliance.project.values import parse_time
 from sightline_core.diagnostics import ADDRESS
 from sightline_core.outputs.times import format_timestamp
 from sightline_signing.intoto import Statement, Subject
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 OBSERVATION = f"{ADDRESS}/compliance/observation/v1"
 RUN = f"{ADDRESS}/compliance/run/v1"

@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.project.development import Development
 from sightline_compliance.project.operations import Operations
 from sightline_core.files import read_bytes
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from datetime import datetime
 
 T = TypeVar("T")
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
-from typing import TYPE_CHECKING
+from datetime import date, timedelta
+from pathlib import Path
 
 from sightline_compliance.project.spec import VERSION
 from sightline_core.errors import SightlineError
@@ -11,10 +11,6 @@ from sightline_core.files import read_text
 from sightline_core.yaml_writer import format_string
 from sightline_signing.files import write_file
 from sightline_signing.key_files import generate
-
-if TYPE_CHECKING:
-    from datetime import date
-    from pathlib import Path
 
 _KEY = "compliance.key"
 _IGNORED = (f"/{_KEY}", "/compliance-report/")

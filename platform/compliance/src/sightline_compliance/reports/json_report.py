@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_compliance.assessment.model import Assessment, Evidence, Verdict
 from sightline_compliance.assessment.notices import list_notices
 from sightline_compliance.evidence.statements import describe_declaration
 from sightline_core.outputs.times import format_timestamp
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_compliance.assessment.model import Assessment, Evidence, Verdict
 
 
 def describe_overview(assessment: Assessment) -> dict[str, Any]:

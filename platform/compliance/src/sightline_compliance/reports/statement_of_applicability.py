@@ -4,13 +4,9 @@ from __future__ import annotations
 
 import csv
 import io
-from typing import TYPE_CHECKING
 
-from sightline_compliance.assessment.model import State, Status, spell
+from sightline_compliance.assessment.model import Assessment, Evidence, State, Status, Verdict, spell
 from sightline_core.outputs.log import visible
-
-if TYPE_CHECKING:
-    from sightline_compliance.assessment.model import Assessment, Evidence, Verdict
 
 _HEADER = (
     "Control",

@@ -5,14 +5,8 @@ https://docs.github.com/en/actions/reference/workflow-commands-for-github-action
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-from sightline_core.diagnostics import Severity
-from sightline_core.formats.report import words
-
-if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.formats.report import Report
+from sightline_core.diagnostics import Diagnostic, Severity
+from sightline_core.formats.report import Report, words
 
 NAME = "github"
 QUIET = False

@@ -6,16 +6,12 @@ https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_core.diagnostics import Severity, split_lines
-from sightline_core.formats.report import words
+from sightline_core.diagnostics import Diagnostic, Severity, Span, split_lines
+from sightline_core.formats.report import Report, words
 from sightline_core.installation import version
 from sightline_core.json_output import dumps
-
-if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic, Span
-    from sightline_core.formats.report import Report
 
 NAME = "sarif"
 QUIET = True

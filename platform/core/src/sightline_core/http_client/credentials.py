@@ -5,12 +5,9 @@ A header's value is ASCII (RFC 9110, 5.5), and HTTP libraries would print an inv
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def secret_variable(environ: Mapping[str, str], *names: str) -> str:

@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 import random
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 IDEMPOTENT = frozenset({"GET", "HEAD", "PUT", "DELETE"})
 """The methods that can be repeated. POST is not one, because it could create two objects."""

@@ -7,14 +7,11 @@ They become code spans or code blocks, in which GitHub shows everything as it is
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Sequence
 from html import escape
-from typing import TYPE_CHECKING
 
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import pad_cells
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 _TICKS = re.compile("`+")
 SHORT = 160

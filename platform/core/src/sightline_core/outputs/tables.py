@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING
+from collections.abc import Container, Iterable
 
 from sightline_core.outputs.log import visible
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable
 
 
 def format_table(

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from difflib import SequenceMatcher
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.outputs.log import visible
 from sightline_core.plan.excerpts import shorten_pair
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
 
 ABSENT: Any = type("Absent", (), {"__repr__": lambda _self: "(absent)"})()
 """The value of a missing field. None is a value of its own."""

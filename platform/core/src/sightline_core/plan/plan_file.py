@@ -8,19 +8,16 @@ from __future__ import annotations
 
 import hashlib
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core import atomic_files
+from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.errors import SightlineError
 from sightline_core.plan.diff import canonical
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_core.codes import Code
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,17 +5,12 @@ from __future__ import annotations
 import os
 import re
 import stat
+from collections.abc import Iterable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_core.project.model import Environment
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_core.project.model import Part, Project
+from sightline_core.project.model import Environment, Part, Project
 
 FILE_NAMES = ("sightline.yaml", "sightline.yml", ".sightline.yaml")
 DISABLE_VARIABLE = "SIGHTLINE_NO_PROJECT"

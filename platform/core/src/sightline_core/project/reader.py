@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_core.diagnostics import has_errors, ordered
+from sightline_core.diagnostics import Diagnostic, Span, has_errors, ordered
 from sightline_core.project import codes
 from sightline_core.project.model import Environment, Part, Project
 from sightline_core.project.spec import (
@@ -17,22 +18,16 @@ from sightline_core.project.spec import (
     VERSION,
     DashboardsSpec,
     EnvironmentSpec,
+    GateSpec,
     JourneysSpec,
     PartSpec,
     PlatformSpec,
     ProjectSpec,
     SlosSpec,
 )
-from sightline_core.spec import Codes, field_names, read_spec_text
+from sightline_core.spec import Codes, Spec, field_names, read_spec_text
 from sightline_core.suggestions import suggestion
 from sightline_core.variables import VARIABLE, substitute
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic, Span
-    from sightline_core.project.spec import GateSpec
-    from sightline_core.spec import Spec
 
 _AREAS = {"slos": SlosSpec, "monitors": PartSpec, "dashboards": DashboardsSpec, "journeys": JourneysSpec}
 

@@ -3,20 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import MISSING, fields, is_dataclass, replace
 from functools import cache
 from types import NoneType, UnionType
-from typing import TYPE_CHECKING, Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
 
 from sightline_core.spec.markers import Doc, Each, Named, Parsed, Pattern, Range
-from sightline_core.spec.scalars import Anything, Choice, Flag, Number, Text
+from sightline_core.spec.scalars import Anything, Choice, Flag, Number, Shape, Text
 from sightline_core.spec.structures import Either, Field, Fields, Items, Names
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.spec.scalars import Shape
 
 _SCALARS: Mapping[Any, Shape] = {
     str: Text(),

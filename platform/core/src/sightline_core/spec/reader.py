@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+from typing import Any, Generic, TypeVar, cast
 
 from sightline_core.diagnostics import Diagnostic, Severity, Span, has_errors, page
 from sightline_core.spec.annotations import shape_of
-from sightline_core.spec.markers import WRONG
+from sightline_core.spec.markers import WRONG, Codes
 from sightline_core.suggestions import suggestion
-from sightline_core.yaml_document import load_all
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from sightline_core.spec.markers import Codes
-    from sightline_core.yaml_document import Located, Path
+from sightline_core.yaml_document import Located, Path, load_all
 
 T = TypeVar("T")
 _NAMES = {dict: "a mapping", list: "a list", str: "a string", type(None): "null"}

@@ -3,20 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import rule
 from sightline_core.suggestions import suggestion
 from sightline_datadog.checks import Fault
-from sightline_datadog.document_fields import groups, monitor_query, options
+from sightline_datadog.document_fields import Among, groups, monitor_query, options
 from sightline_datadog.documents import Document, Kind
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_datadog.document_fields import Among
-
 
 _HERE = ("options", "on_missing_data")
 

@@ -8,7 +8,7 @@ DatadogSLO of the Datadog Operator. Exit code 1 if one is invalid, 3 if there is
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -18,9 +18,6 @@ from sightline_core.formats.option import format_option, resolve_format
 from sightline_core.garbage_collector import pause_collection
 from sightline_core.quantities import count_of
 from sightline_datadog.commands._documents import paths_argument
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("check", help=__doc__)

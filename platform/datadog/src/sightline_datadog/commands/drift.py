@@ -5,15 +5,13 @@ Run it on the branch that is applied, such as main. Exit code 1 if there is drif
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import click
 
 from sightline_datadog.commands._documents import paths_argument, with_documents
 from sightline_datadog.options import drift_options
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("drift", help=__doc__)

@@ -6,15 +6,13 @@ unless --allow-empty is set. Exit code 1 if there are changes.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import click
 
 from sightline_datadog.commands._documents import paths_argument, with_documents
 from sightline_datadog.options import plan_options
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("plan", help=__doc__)

@@ -6,15 +6,13 @@ unless --allow-empty is set.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import click
 
 from sightline_datadog.commands._documents import paths_argument, with_documents
 from sightline_datadog.options import push_options
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("push", help=__doc__)

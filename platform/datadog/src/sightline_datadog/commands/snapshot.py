@@ -8,7 +8,6 @@ authors, timestamps or secrets.
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -17,11 +16,8 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.quantities import count_of
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.options import cache_option, json_option, project_option
-
-if TYPE_CHECKING:
-    from sightline_datadog.documents import Document
 
 
 @click.command("snapshot", help=__doc__)

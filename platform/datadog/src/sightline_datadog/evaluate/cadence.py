@@ -9,16 +9,14 @@ from __future__ import annotations
 import datetime as dt
 import heapq
 import zoneinfo
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.recurrence import occurrences
 from sightline_datadog.evaluate.search_alert import window_of
 from sightline_datadog.evaluate.windows import read_window
 from sightline_datadog.query import alerts, read_monitor_query, tree
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 MINUTE_S = 60
 

@@ -5,20 +5,16 @@ https://docs.datadoghq.com/monitors/types/composite/#how-composite-monitors-work
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
 from sightline_datadog.evaluate.series_arithmetic import pair_nested
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_datadog.query import alerts, read_monitor_query, tree
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.evaluate.interface import Group, Sources
-    from sightline_datadog.query.alerts import Composite
+from sightline_datadog.query.alerts import Composite
 
 SEVERITY: dict[State | None, int] = {State.OK: 1, State.NO_DATA: 2, State.WARN: 3, State.ALERT: 4}
 """The order of states in `&&` and `||`."""

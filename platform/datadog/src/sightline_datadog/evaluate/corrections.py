@@ -5,7 +5,8 @@ https://docs.datadoghq.com/service_level_objectives/#slo-status-corrections
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from sightline_datadog.evaluate.intervals import Interval, clip, merge
 from sightline_datadog.evaluate.recurrence import occurrences
@@ -13,9 +14,6 @@ from sightline_datadog.evaluate.tag_filters import by_key, matches
 from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 
 def matches_slo(query: str, slo: Mapping[str, Any]) -> bool:

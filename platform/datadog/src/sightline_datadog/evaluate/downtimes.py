@@ -6,17 +6,14 @@ https://docs.datadoghq.com/monitors/downtimes/#downtime-scope-syntax
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
+from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.states import State
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group
 
 _AND = re.compile(r"\s+AND\s+|\s*,\s*")
 _ONE_OF = re.compile(r"([^\s():]+):\((.*)\)")

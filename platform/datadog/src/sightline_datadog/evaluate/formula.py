@@ -5,16 +5,13 @@ Datadog calls this `as_count_eval_path`: https://docs.datadoghq.com/monitors/gui
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.functions import FILLING, POINTWISE, refuse_unknown
 from sightline_datadog.evaluate.pointwise_formulas import fills
 from sightline_datadog.evaluate.series_arithmetic import operate
 from sightline_datadog.query import tree
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 __all__ = ["NotEvaluatedError", "compute_on_sums", "refuse_functions"]
 

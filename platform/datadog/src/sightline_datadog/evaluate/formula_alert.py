@@ -5,11 +5,13 @@ The queries are in `options.variables`, and search events or metrics.
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate import count_formulas, functions, pointwise_formulas, search_alert
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
 from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.evaluate.series_arithmetic import Lines, Value, aggregate_window, combine, resolve_shifts
 from sightline_datadog.evaluate.thresholds import Thresholds, read_thresholds
@@ -17,11 +19,6 @@ from sightline_datadog.evaluate.windows import Window, bounds
 from sightline_datadog.query import alerts, parse_metric_query, tree
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
 
 _NOW = 0
 _EVENTS = frozenset({"logs", "events", "rum", "spans", "audit", "ci_pipelines", "ci_tests", "database_queries"})

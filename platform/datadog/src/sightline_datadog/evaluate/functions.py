@@ -7,15 +7,12 @@ from __future__ import annotations
 
 import math
 from bisect import bisect_left
+from collections.abc import Callable, Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.series_arithmetic import BEFORE, Line, Lines, Value, aggregate_window, each_point
 from sightline_datadog.query import tree
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
 
 POINTWISE: dict[str, Callable[[float, float], float | None]] = {
     "abs": lambda value, _: abs(value),

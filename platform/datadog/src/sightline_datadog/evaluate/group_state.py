@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_datadog.evaluate.monitor_options import RENOTIFY_ENDS_S
+from sightline_datadog.evaluate.interface import Group
+from sightline_datadog.evaluate.monitor_options import RENOTIFY_ENDS_S, Rules
 from sightline_datadog.evaluate.states import Evaluation, GroupState, Notification, Occasion, State, Transition
-
-if TYPE_CHECKING:
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.monitor_options import Rules
 
 FOREVER = float("inf")
 _BAD = frozenset({State.ALERT, State.WARN, State.NO_DATA})

@@ -7,22 +7,18 @@ from __future__ import annotations
 
 import html
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from sightline_datadog.evaluate import message_template as template
 from sightline_datadog.evaluate.message_eval import NoValueError, evaluate
 from sightline_datadog.evaluate.message_handles import Handle, handles, without_handles
 from sightline_datadog.evaluate.message_values import Known, known, number
-from sightline_datadog.evaluate.states import Occasion, State
+from sightline_datadog.evaluate.states import Notification, Occasion, State
 from sightline_datadog.ownership import without_mark
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.evaluate.states import Notification
 
 TITLES = {
     State.ALERT: "Triggered",

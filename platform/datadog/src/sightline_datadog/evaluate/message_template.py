@@ -6,11 +6,8 @@ It supports the part of Handlebars in https://docs.datadoghq.com/monitors/notify
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _TAG = re.compile(
     r"\{\{!--.*?--\}\}|\{\{![^}]*\}\}"

@@ -5,16 +5,12 @@ They are documented at https://docs.datadoghq.com/monitors/notify/variables/.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_datadog.evaluate.states import Occasion, State
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.evaluate.states import Notification
+from sightline_datadog.evaluate.states import Notification, Occasion, State
 
 _OPTIONAL = ("event", "log", "span", "rum", "host", "ci", "error", "issue", "kubernetes")
 """Variables that begin with these are only known to Datadog. They are empty here."""

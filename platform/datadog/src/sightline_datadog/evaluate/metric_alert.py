@@ -6,28 +6,24 @@ window, and the formula is applied to the sums. Otherwise it is applied to each 
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.durations import format_duration
 from sightline_datadog.evaluate import count_formulas, pointwise_formulas, windows
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.formula import refuse_functions
 from sightline_datadog.evaluate.functions import refuse_unknown
-from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
 from sightline_datadog.evaluate.no_data import missing, no_data_delay_s
 from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.evaluate.pointwise_formulas import Span
 from sightline_datadog.evaluate.series_arithmetic import aggregate_window, resolve_shifts
+from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.states import Evaluation
 from sightline_datadog.evaluate.thresholds import Thresholds, judge, read_thresholds
 from sightline_datadog.query import tree
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.evaluate.interface import Group, Sources
-    from sightline_datadog.evaluate.source import MetricSource
 
 INTERVAL_S = 10
 FULL_GAPS = 3

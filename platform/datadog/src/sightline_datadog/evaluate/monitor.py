@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from sightline_datadog.evaluate.cadence import cadence_s
 from sightline_datadog.evaluate.composite import SEVERITY, CompositeWatch
@@ -15,13 +16,9 @@ from sightline_datadog.evaluate.metric_alert import read_metric_alert
 from sightline_datadog.evaluate.search_alert import read_search_alert
 from sightline_datadog.evaluate.service_check import CheckWatch
 from sightline_datadog.evaluate.slo_alert import SloWatch
+from sightline_datadog.evaluate.source import MetricSource
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_datadog.query import alerts, parse_monitor_query, read_monitor_query, tree
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_datadog.evaluate.source import MetricSource
 
 __all__ = ["Monitor", "cadence_s", "evaluate", "evaluate_monitor", "prepare", "slo_id_of"]
 

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.durations import Form, parse_seconds
 from sightline_datadog.evaluate.cadence import cadence_of
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.query import alerts, read_monitor_query, tree
 from sightline_datadog.query.monitor import window_seconds
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 GROUP_RETENTION_S = 24 * 3600
 """https://docs.datadoghq.com/monitors/configuration/#group-retention-time: 24 hours unless set."""

@@ -5,13 +5,11 @@ https://docs.datadoghq.com/monitors/configuration/#no-data
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.states import Evaluation, State
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 
 def missing(options: Mapping[str, Any], reason: str, zero: Callable[[], Evaluation] | None) -> Evaluation:

@@ -5,23 +5,19 @@ https://docs.datadoghq.com/monitors/types/log/
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
 from sightline_datadog.evaluate.no_data import missing
+from sightline_datadog.evaluate.states import Evaluation
 from sightline_datadog.evaluate.thresholds import Thresholds, judge, read_thresholds
 from sightline_datadog.evaluate.windows import Window, bounds, cumulative_window
+from sightline_datadog.query.alerts import SearchAlert
 from sightline_datadog.query.monitor import parse_duration
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group, Sources
-    from sightline_datadog.evaluate.states import Evaluation
-    from sightline_datadog.query.alerts import SearchAlert
-    from sightline_datadog.query.tree import Call
+from sightline_datadog.query.tree import Call
 
 _METHODS = frozenset(
     {"count", "cardinality", "avg", "sum", "min", "max", "median", "pc75", "pc90", "pc95", "pc98", "pc99"}

@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError, number_of
 from sightline_datadog.evaluate.formula import compute_on_sums
-from sightline_datadog.evaluate.source import SumRequest
+from sightline_datadog.evaluate.source import MetricSource, SumRequest
 from sightline_datadog.query import parse_metric_query, tree
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.source import MetricSource
 
 TIMEFRAMES = {"7d": 7 * 86400, "30d": 30 * 86400, "90d": 90 * 86400}
 SloState = Literal["ok", "warning", "breached", "no_data"]

@@ -7,24 +7,19 @@ https://docs.datadoghq.com/service_level_objectives/burn_rate/
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.comparators import passes, words
 from sightline_datadog.evaluate.errors import NotEvaluatedError
-from sightline_datadog.evaluate.interface import MonitorResult
+from sightline_datadog.evaluate.interface import MonitorResult, Sources
 from sightline_datadog.evaluate.slo import TIMEFRAMES, Count, Target, status
-from sightline_datadog.evaluate.slos import measure, read_slo
+from sightline_datadog.evaluate.slos import Slo, measure, read_slo
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_datadog.evaluate.thresholds import Thresholds, read_thresholds
 from sightline_datadog.query import tree
 from sightline_datadog.query.monitor import format_duration
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Sources
-    from sightline_datadog.evaluate.slos import Slo
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,16 +8,13 @@ from __future__ import annotations
 import datetime as dt
 import re
 import zoneinfo
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.query.monitor import window_seconds
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.query.tree import MetricAlert
+from sightline_datadog.query.tree import MetricAlert
 
 Cumulative = Literal["", "1h", "1d", "1mo"]
 _HOUR, _DAY, _MONTH = 3600, 86400, 30 * 86400

@@ -7,16 +7,12 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient, RetryPolicy, require_encryption, secret_variable
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.http_client import Response
+from sightline_core.http_client import HttpClient, Response, RetryPolicy, require_encryption, secret_variable
 
 API = "https://api.github.com"
 PAGE = 100

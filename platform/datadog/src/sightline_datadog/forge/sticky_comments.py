@@ -6,13 +6,11 @@ It is found by the marker in its first line and by its author, because anybody c
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 AUTHOR = "github-actions[bot]"
 """The login that the token of a GitHub Actions job belongs to."""

@@ -5,17 +5,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import PurePath
+from typing import Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.importer.documents import slug
 from sightline_datadog.importer.imported_object import ImportedObject
 from sightline_datadog.importer.omissions import is_set
 from sightline_datadog.sync.endpoints import ENDPOINTS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import PurePath
 
 _ENVELOPES = ("data", "dashboards", "monitors", "tests", "slos", "definition")
 _TYPES = {endpoint.type: kind for kind, endpoint in ENDPOINTS.items() if endpoint.type}

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from copy import deepcopy
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.checks import find_issues
 from sightline_datadog.documents import Document, Kind
@@ -13,9 +14,6 @@ from sightline_datadog.schema.issues import Wrong
 from sightline_datadog.schema.loader import schema
 from sightline_datadog.schema.root_schemas import root
 from sightline_datadog.sync.endpoints import ENDPOINTS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _UNFILTERED = frozenset({"widgets", "group_widget"})
 """Widgets are kept as they are, because Datadog's specification of them is incomplete."""

@@ -6,13 +6,11 @@ Attributes are removed from their block as they are converted, so what remains w
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from sightline_datadog.importer.omissions import is_set
 from sightline_datadog.schema.loader import schema
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 Block = dict[str, Any]
 

@@ -6,7 +6,8 @@ they are.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.normalise import (
@@ -21,9 +22,6 @@ from sightline_datadog.normalise import (
     slo,
     synthetics,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 _NORMALISERS: dict[Kind, Callable[[Mapping[str, Any]], dict[str, Any]]] = {
     Kind.METRIC: metric.normalise,

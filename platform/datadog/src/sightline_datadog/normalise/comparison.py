@@ -12,21 +12,17 @@ These rules decide whether an object is updated. What an update changes is found
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Mapping
 from copy import deepcopy
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.plan.diff import Differ
 from sightline_datadog.documents import Kind
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.normalise import dashboard, downtime, monitor, normalise, powerpack, slo, synthetics
-from sightline_datadog.schema.loader import fits, schema
+from sightline_datadog.schema.loader import Walker, fits, schema
 from sightline_datadog.schema.root_schemas import root
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from sightline_datadog.schema.loader import Walker
 
 diff = Differ(
     unordered=frozenset(

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_datadog.normalise.common import sort_rule, with_defaults, without, without_null
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 SERVER_FIELDS = ("id", "created_at", "modified_at", "creator", "modifier")
 """Fields that only the server sets, as recorded in its responses."""

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_core.durations import parse_seconds
 from sightline_datadog.normalise.common import (
@@ -14,9 +15,6 @@ from sightline_datadog.normalise.common import (
     without_empty,
     without_null,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 SERVER_FIELDS = ("id", "created", "modified", "canceled", "status", "run_as")
 """Fields that only the server sets, as recorded in its responses."""

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_datadog.normalise.common import sort_texts, to_floats, without, without_empty
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 SERVER_FIELDS = (
     "id", "org_id", "creator", "created", "created_at", "modified", "deleted", "multi", "overall_state",

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_datadog.normalise.common import without, without_empty
 from sightline_datadog.normalise.dashboard import widget
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def normalise(body: Mapping[str, Any]) -> dict[str, Any]:

@@ -6,12 +6,10 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_datadog.normalise.common import sort_texts, without, without_empty
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 SERVER_FIELDS = (
     "id",

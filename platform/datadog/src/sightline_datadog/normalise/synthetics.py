@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_datadog.normalise.common import sort_texts, without, without_empty
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 SERVER_FIELDS = (
     "id", "public_id", "monitor_id", "org_id", "created_at", "modified_at", "deleted_at", "created_by", "modified_by",

@@ -6,12 +6,9 @@ The fields that keep the original spelling are explained in `tree`.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from sightline_datadog.query import tree
-
-if TYPE_CHECKING:
-    from sightline_datadog.query.tree import At, Call, Comparator, Expression, Filter
+from sightline_datadog.query.tree import At, Call, Comparator, Expression, Filter
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
 
 from sightline_core.suggestions import did_you_mean
 from sightline_datadog.query import alerts, tree
@@ -12,9 +11,7 @@ from sightline_datadog.query.metric import parse_calls, parse_expression
 from sightline_datadog.query.problems import BAD_WINDOW
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
-
-if TYPE_CHECKING:
-    from sightline_datadog.query.tree import Comparator
+from sightline_datadog.query.tree import Comparator
 
 SOURCES = {
     "audit alert": "audits",

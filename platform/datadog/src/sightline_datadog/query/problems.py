@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 SYNTAX = Code(
     "DDQ001",

@@ -8,14 +8,12 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from sightline_core.durations import NANOSECONDS
 from sightline_datadog.query import tree
 from sightline_datadog.query.search import PHRASE
-
-if TYPE_CHECKING:
-    from sightline_datadog.query.tree import Comparator
+from sightline_datadog.query.tree import Comparator
 
 FREE_TEXT, FULL_TEXT = "", "*"
 """The keys of `word` and of `*:word`."""

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from sightline_core.plan.changes import Action
 from sightline_datadog.sync.printer import DRIFTED, PLANNED
 from sightline_datadog.sync.risk import Risk
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_datadog.documents import Document
 from sightline_datadog.schema.issues import Issue, Wrong, word_issue
 from sightline_datadog.schema.loader import schema
 from sightline_datadog.schema.root_schemas import BY_TYPE, ROOTS, root
 from sightline_datadog.schema.validator import Zone
-
-if TYPE_CHECKING:
-    from sightline_datadog.documents import Document
 
 UNKNOWN = Code(
     "DDC006",

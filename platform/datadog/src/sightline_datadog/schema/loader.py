@@ -6,15 +6,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.schema import validator
 from sightline_datadog.schema.root_schemas import LENIENT
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 Shape = dict[str, Any] | None
 """The compiled schema of a value; None if the specification does not describe it."""

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_datadog.documents import Kind
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 BY_TYPE = "type"
 """The field that selects the schema if a kind has several."""

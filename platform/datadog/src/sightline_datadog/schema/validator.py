@@ -7,8 +7,9 @@ dashboard.
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Sequence
 from enum import IntEnum
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import did_you_mean
@@ -24,9 +25,6 @@ from sightline_datadog.schema.issues import (
     word_issue,
 )
 from sightline_datadog.schema.overrides import UNLISTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
 
 
 class Zone(IntEnum):

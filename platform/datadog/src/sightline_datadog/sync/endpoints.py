@@ -5,15 +5,13 @@ They follow Datadog's specifications (release 2.62.0 of its client).
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.normalise import correction, downtime, gate
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 Query = tuple[tuple[str, str], ...]
 

@@ -5,8 +5,9 @@ Each change has the fingerprint of the remote object, by which `apply` notices l
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
@@ -15,9 +16,6 @@ from sightline_core.plan.diff import from_data, to_data
 from sightline_core.plan.plan_file import PlanFormat
 from sightline_datadog.documents import Kind
 from sightline_datadog.sync.plan import Change, Plan
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 UNUSABLE = Code(
     "DDP004",

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import datetime as dt
 import json
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.plan.diff import hide_sensitive
@@ -17,9 +17,6 @@ from sightline_datadog.documents import NATURAL, Kind
 from sightline_datadog.normalise import normalise
 from sightline_datadog.ownership import read_mark
 from sightline_datadog.sync.remote import RemoteObject
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
 
 FORMAT = "sightline-datadog-snapshot"
 VERSION = 1

@@ -7,15 +7,13 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import defaultdict, deque
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.plan.diff import ABSENT, FieldChange, canonical, field_change
 from sightline_core.quantities import count_of
 from sightline_datadog.normalise.comparison import diff
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
 
 Widget = dict[str, Any]
 

@@ -7,13 +7,10 @@ Values follow promtool's notation (https://prometheus.io/docs/prometheus/latest/
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.durations import Form, format_duration, parse_seconds
 from sightline_core.spec import ParseError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 STATUSES = {"OK": 0, "WARNING": 1, "WARN": 1, "CRITICAL": 2, "UNKNOWN": 3}
 """The numbers of the statuses: https://docs.datadoghq.com/api/latest/service-checks/."""

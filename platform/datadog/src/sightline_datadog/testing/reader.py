@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
-from typing import TYPE_CHECKING, assert_never
+from pathlib import Path
+from typing import assert_never
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.files import read_text
@@ -33,18 +35,22 @@ from sightline_datadog.testing.model import (
     Expectation,
     ExpectedNotification,
     ExpectedState,
+    Fixture,
     MetricSeries,
     PlannedDowntime,
     TestFile,
 )
-from sightline_datadog.testing.spec import CODES, CheckSpec, EventsSpec, FileSpec, MetricSpec, several
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_datadog.testing.model import Fixture
-    from sightline_datadog.testing.spec import CaseSpec, ExpectationSpec, NotificationSpec
+from sightline_datadog.testing.spec import (
+    CODES,
+    CaseSpec,
+    CheckSpec,
+    EventsSpec,
+    ExpectationSpec,
+    FileSpec,
+    MetricSpec,
+    NotificationSpec,
+    several,
+)
 
 BEGINS = int(dt.datetime(2026, 1, 5, tzinfo=dt.UTC).timestamp())
 """The default start of a test: midnight of a Monday, so that hours, days and weeks begin with the test."""

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, ordered, page
 from sightline_core.formats.report import Case as Judged
@@ -12,20 +14,12 @@ from sightline_core.formats.report import Report as Formatted
 from sightline_core.indexes import group_by
 from sightline_core.quantities import count_of
 from sightline_core.suggestions import did_you_mean
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_datadog.testing import codes, timeline
 from sightline_datadog.testing.expectations import Problem, problems
-from sightline_datadog.testing.model import CheckSeries, EventSeries
+from sightline_datadog.testing.model import CheckSeries, EventSeries, Fixture, TestFile
 from sightline_datadog.testing.reader import read
-from sightline_datadog.testing.simulation import Outcome, run_cases
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_datadog.documents import Document
-    from sightline_datadog.testing.model import Fixture, TestFile
-    from sightline_datadog.testing.simulation import MonitorRun
+from sightline_datadog.testing.simulation import MonitorRun, Outcome, run_cases
 
 
 @dataclass(frozen=True, slots=True)

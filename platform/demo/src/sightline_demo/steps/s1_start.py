@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_demo import stack
+from sightline_demo.context import RunContext
 from sightline_demo.step_result import Check, Outcome
-
-if TYPE_CHECKING:
-    from sightline_demo.context import RunContext
-    from sightline_demo.supervisor import RunningProcess
+from sightline_demo.supervisor import RunningProcess
 
 TITLE = "start the local backend and six services"
 TIMEOUT_S = 60.0

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_demo import root_cause, traffic
 from sightline_demo.alerts import list_alerting_monitors
+from sightline_demo.context import RunContext
 from sightline_demo.step_result import Check, Outcome
-
-if TYPE_CHECKING:
-    from sightline_demo.context import RunContext
 
 TITLE = "customers shop: browse, cart, checkout; some leave, some cards are declined"
 TIMEOUT_S = 120.0

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.shop import shop_path
 from sightline_demo import stack
+from sightline_demo.context import RunContext
 from sightline_demo.step_result import Check, Outcome
-
-if TYPE_CHECKING:
-    from sightline_demo.context import RunContext
-    from sightline_demo.supervisor import Completed
+from sightline_demo.supervisor import Completed
 
 TITLE = "a browser searches, adds to cart and checks out"
 TIMEOUT_S = 240.0

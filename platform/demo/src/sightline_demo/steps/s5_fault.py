@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import contextlib
 import time
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_demo import faults, root_cause, traffic
 from sightline_demo.alerts import BurnRateMonitor, list_alerting_monitors, list_burn_rate_monitors
+from sightline_demo.context import RunContext
 from sightline_demo.step_result import Check, Outcome
 from sightline_demo.steps import s3_shop, s4_journey
-
-if TYPE_CHECKING:
-    from sightline_demo.context import RunContext
 
 TITLE = "payments fail; an alert fires and leads to the cause; it recovers"
 QUICK_TITLE = "payments fail; an alert fires and leads to the cause; requests succeed again"

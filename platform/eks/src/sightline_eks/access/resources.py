@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+from collections.abc import Iterator
 
 READ, WRITE, REMOVE = ("get", "list", "watch"), ("create", "update", "patch"), ("delete", "deletecollection")
 VERBS = (*READ, *WRITE, *REMOVE, "bind", "escalate", "impersonate", "approve", "sign", "attest")

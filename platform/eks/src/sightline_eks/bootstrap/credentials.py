@@ -8,24 +8,19 @@ from __future__ import annotations
 import base64
 import json
 import secrets
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.yaml_document import load_all
-from sightline_eks.bootstrap.programs import OWN_MANAGER
+from sightline_eks.bootstrap.programs import OWN_MANAGER, Cluster
 from sightline_eks.model import argocd
 from sightline_eks.model.argocd import CERT_MANAGER, NAMESPACE
 from sightline_eks.model.component import CA_ISSUER
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.reader import CA
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_eks.bootstrap.programs import Cluster
-    from sightline_eks.model.fleet import Environment
 
 Data = dict[str, str]
 REPOSITORY = "repository"

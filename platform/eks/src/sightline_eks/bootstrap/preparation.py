@@ -3,22 +3,17 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
+from sightline_core.plan.changes import Plan
 from sightline_core.programs import require_program
 from sightline_eks.bootstrap.credentials import read_issued, read_repository_credentials
 from sightline_eks.bootstrap.installer import Installer, render_chart
 from sightline_eks.bootstrap.preconditions import is_managed, verify_cluster
 from sightline_eks.bootstrap.programs import Cluster
-from sightline_eks.bootstrap.steps import Hub, Inputs, plan_steps
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_core.plan.changes import Plan
-    from sightline_eks.bootstrap.steps import Step
-    from sightline_eks.model.fleet import Environment
+from sightline_eks.bootstrap.steps import Hub, Inputs, Step, plan_steps
+from sightline_eks.model.fleet import Environment
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,13 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
-
-if TYPE_CHECKING:
-    from sightline_core.diagnostics import Span
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 
 CFN_LINT = Code(
     "EKS100",

@@ -5,19 +5,16 @@ from __future__ import annotations
 import os
 import sys
 import tempfile
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from sightline_core import atomic_files
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.programs import ProgramResult, find_program, name_variable, run_program
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
 
 TIMEOUT_SECONDS = 1800
 _INHERITED = ("PATH", "LANG", "LC_ALL", "SSL_CERT_FILE", "HTTPS_PROXY", "NO_PROXY", "LD_LIBRARY_PATH")

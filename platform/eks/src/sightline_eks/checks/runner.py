@@ -2,39 +2,33 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core import parallel
-from sightline_core.diagnostics import ordered
+from sightline_core.diagnostics import Diagnostic, ordered
 from sightline_core.errors import SightlineError
-from sightline_core.rules import rules_in
+from sightline_core.rules import Rule, rules_in
 from sightline_eks.access.rules import DECLARATION, check_access
 from sightline_eks.checks.codes import NOT_RUN, report
 from sightline_eks.checks.edits import check_edits
 from sightline_eks.checks.manifests.images import list_unresolved
 from sightline_eks.checks.programs import Outcome, ToolError, describe_missing, find_tool
-from sightline_eks.checks.readers.environment import read_rendered
+from sightline_eks.checks.readers.environment import Rendered, read_rendered
+from sightline_eks.checks.readers.files import Files
 from sightline_eks.checks.tools import sightline
 from sightline_eks.checks.tools.cfn_lint import run_cfn_lint
 from sightline_eks.checks.tools.checkov import run_checkov
 from sightline_eks.checks.tools.kubeconform import run_kubeconform
+from sightline_eks.checks.tools.schemas import Kind
 from sightline_eks.model.versions import read_builtin_versions
 from sightline_eks.operations.cost import estimate, read_prices
 from sightline_eks.operations.renderings import Rendering
-
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.rules import Rule
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.files import Files
-    from sightline_eks.checks.tools.schemas import Kind
 
 _WITHOUT = {
     "kubectl": "overlays were judged from their bases and merge patches",

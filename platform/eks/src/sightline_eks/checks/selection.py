@@ -2,26 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import zip_longest
-from typing import TYPE_CHECKING
+from pathlib import Path
 
-from sightline_core.diagnostics import Span
+from sightline_core.diagnostics import Diagnostic, Span
 from sightline_core.errors import SightlineError
 from sightline_core.suggestions import suggestion
 from sightline_eks.checks.codes import STALE, report
-from sightline_eks.checks.readers.files import find_environments, is_environment, name_environment, read_files
+from sightline_eks.checks.readers.files import Files, find_environments, is_environment, name_environment, read_files
 from sightline_eks.loader import load
+from sightline_eks.model.fleet import Environment
 from sightline_eks.render.digests import normalise_newlines, strip_digests
 from sightline_eks.render.files import SUMMARY, render_kubernetes
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_eks.checks.readers.files import Files
-    from sightline_eks.model.fleet import Environment
 
 
 @dataclass(frozen=True, slots=True)

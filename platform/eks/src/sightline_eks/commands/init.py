@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
+from sightline_core.spec import Pattern
 from sightline_eks.commands._options import RENDERED, json_option
 from sightline_eks.model import spec
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from sightline_core.spec import Pattern
 
 
 def _matching(pattern: Pattern) -> Callable[[click.Context, click.Parameter, str], str]:

@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from contextlib import closing
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal
+from pathlib import Path
+from typing import Literal
 
 from sightline_core import atomic_files, parallel, yaml_writer
 from sightline_core.errors import SightlineError
 from sightline_eks.assembly import components_of
+from sightline_eks.model.fleet import Environment
 from sightline_eks.model.reader import LOCK_VERSION
 from sightline_signing.registry.client import Registry
-from sightline_signing.registry.references import parse_image
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from pathlib import Path
-
-    from sightline_eks.model.fleet import Environment
-    from sightline_signing.registry.references import Image
+from sightline_signing.registry.references import Image, parse_image
 
 UNRESOLVED = "unresolved"
 _HEADER = "# Written by `sightline eks lock`.\n"

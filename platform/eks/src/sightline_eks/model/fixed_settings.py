@@ -5,13 +5,8 @@ A rule does not notice a weaker value here, so tests/eks/test_fixed_settings.py 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_eks.model.argocd import FOR_AGENTS
-from sightline_eks.model.component import INJECTION
-
-if TYPE_CHECKING:
-    from sightline_eks.model.component import Json
+from sightline_eks.model.component import INJECTION, Json
 
 # The stack, with CloudFormation's property names
 CLUSTER_ENDPOINT: Json = {"EndpointPublicAccess": False, "EndpointPrivateAccess": True}

@@ -15,25 +15,21 @@ import json
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Annotated
+from pathlib import Path
+from typing import Annotated
 
 from sightline_aws.reader import read_needs
 from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML, read_text
 from sightline_core.spec import Codes, Pattern, Spec, read_spec_text, spec_class
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
 from sightline_eks.model import versions
 from sightline_eks.model.fleet import Fleet, Member
 from sightline_eks.model.spec import VERSION, EnvironmentSpec
 from sightline_eks.model.validation import CONFLICT, validate
 from sightline_signing.policy.loader import read_policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_core.yaml_document import Located
-    from sightline_signing.policy.model import Policy
+from sightline_signing.policy.model import Policy
 
 LOCK, LOCK_VERSION = "images.lock", "sightline/eks-images/v1"
 CA = "outputs/ca.crt"

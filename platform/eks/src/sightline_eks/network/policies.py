@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from sightline_core.indexes import group_by
-from sightline_eks.model.component import Pods
+from sightline_eks.model.component import Addresses, Flow, Json, Pods
 from sightline_kube.network_policies import INTERNET_PEER, build_network_policy, build_pod_peer, build_ports, split_port
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_eks.model.component import Addresses, Flow, Json
 
 
 def build_policies(namespace: str, flows: Sequence[Flow]) -> tuple[Json, ...]:

@@ -4,25 +4,21 @@ from __future__ import annotations
 
 import json
 import posixpath
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import YAML_AND_JSON, read_text
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
+from sightline_eks.model.component import Json
 from sightline_eks.render.files import SUMMARY, TEMPLATE
+from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
+from sightline_kube.typed_values import Path as Place
 from sightline_kube.typed_values import items, mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.yaml_document import Located
-    from sightline_eks.model.component import Json
-    from sightline_kube.manifests import Bundle
-    from sightline_kube.typed_values import Path as Place
 
 RENDER_AGAIN = "run `sightline eks render`"
 

@@ -8,12 +8,9 @@ from __future__ import annotations
 import hashlib
 import json
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from sightline_core.json_output import dumps
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 DIGESTS = "digests"
 _FIELD = re.compile(r',\n  "digests": \{[^{}]*\}(?=\n\}\n\Z)')

@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.outputs import shell
+from sightline_core.yaml_document import Located
+from sightline_eks.model.component import Json
 from sightline_eks.vault.codes import OPERATOR_KEY
 from sightline_eks.vault.derived_spec import PENDING
-
-if TYPE_CHECKING:
-    from sightline_core.yaml_document import Located
-    from sightline_eks.model.component import Json
 
 _KEY, _FILE = "pgp_key", "pgp_key_file"
 _PUBLIC = re.compile(r"-----BEGIN PGP PUBLIC KEY BLOCK-----\n((?!-----).*\n)+-----END PGP PUBLIC KEY BLOCK-----")

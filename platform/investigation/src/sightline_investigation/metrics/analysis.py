@@ -2,26 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from sightline_investigation.metrics import details
 from sightline_investigation.metrics.degradation import count_refusals, find_degradations, find_inner_changes
-from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Split, divide
+from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Metrics, Split, divide
 from sightline_investigation.metrics.shifts import MIN_REQUESTS, compare_errors, compare_latency
 from sightline_investigation.metrics.volume import Volumes
-from sightline_investigation.model import Event, Gap, Report, Window
+from sightline_investigation.model import Change, Event, Gap, Question, Report, Window
 from sightline_investigation.onset import find_onset
 from sightline_investigation.ranking import MIN_SCORE, find_paths, rank
 from sightline_investigation.resource_usage import Usage, compare_usage
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from sightline_investigation.metrics.series import Metrics
-    from sightline_investigation.model import Change, Question
 
 BASELINE_MS = 3_600_000
 """The length of the baseline, unless the window is longer."""

@@ -3,23 +3,17 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 import numpy as np
 
-from sightline_investigation.metrics.series import ENTRIES, RESOURCE, STATUS
-from sightline_investigation.metrics.shifts import compare_errors, compare_latency
-from sightline_investigation.model import Change
+from sightline_investigation.metrics.series import ENTRIES, RESOURCE, STATUS, Metrics, Series, Split
+from sightline_investigation.metrics.shifts import Shift, compare_errors, compare_latency
+from sightline_investigation.model import Change, Question
 from sightline_investigation.ranking import find_paths
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
-
-    from sightline_investigation.metrics.series import Metrics, Series, Split
-    from sightline_investigation.metrics.shifts import Shift
-    from sightline_investigation.model import Question
 
 Symptom = Literal["errors", "latency"]
 SUPPORTING = 0.5

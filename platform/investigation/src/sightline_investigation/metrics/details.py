@@ -2,21 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from sightline_investigation.metrics.degradation import REFUSED, SUPPORTING, count_refusals
-from sightline_investigation.metrics.series import ENTRIES, RESOURCE, add_series, divide
+from sightline_investigation.metrics.series import ENTRIES, RESOURCE, Metrics, Series, Split, Values, add_series, divide
 from sightline_investigation.metrics.shifts import compare_latency
-from sightline_investigation.model import Change, Chart, Event, Impact, Requests, TagValue
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_investigation.metrics.series import Metrics, Series, Split, Values
-    from sightline_investigation.model import Unit
+from sightline_investigation.model import Change, Chart, Event, Impact, Requests, TagValue, Unit
 
 _MIN_DIFFERENCE = 0.3
 _ROLLOUT_MS = 900_000

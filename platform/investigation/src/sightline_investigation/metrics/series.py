@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
 
 from sightline_investigation.ranking import find_paths
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 Values = NDArray[np.float64]
 Role = Literal["server", "consumer", "client", "producer", "other"]

@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from sightline_investigation.metrics.degradation import SUPPORTING, add_culprits
-from sightline_investigation.metrics.series import Split
+from sightline_investigation.metrics.series import Metrics, Split, Values
 from sightline_investigation.metrics.shifts import Shift, compare_counts, compare_errors, compare_latency
-from sightline_investigation.model import Change
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from sightline_investigation.metrics.series import Metrics, Values
-    from sightline_investigation.model import Signal
+from sightline_investigation.model import Change, Signal
 
 _CERTAIN, _LIKELY, _POSSIBLE = 10.0, 5.0, 1.5
 _MIN_SILENCE_MS = 60_000

@@ -4,17 +4,13 @@ from __future__ import annotations
 
 from contextlib import closing
 from dataclasses import replace
-from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
 import msgspec
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
-from sightline_investigation.model import Report
-
-if TYPE_CHECKING:
-    from sightline_investigation.model import Question
+from sightline_investigation.model import Question, Report
 
 _HELP = "start it with `sightline local serve`; or set DD_SITE for Datadog, or use --files"
 

@@ -2,23 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_investigation.model import Event, Gap, Impact, Report, Requests, Window
+from sightline_investigation.model import Cause, Change, Event, Gap, Impact, Question, Report, Requests, Window
 from sightline_investigation.ranking import find_paths, list_roots, rank
 from sightline_investigation.spans.charts import chart_finding, chart_requests
-from sightline_investigation.spans.comparison import compare
+from sightline_investigation.spans.comparison import Comparison, compare
 from sightline_investigation.spans.examples import find_log, find_request, find_span, find_tags
 from sightline_investigation.spans.findings import score_rates, score_shares
-from sightline_investigation.spans.precedence import normalize_route
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from sightline_investigation.model import Cause, Change, Question
-    from sightline_investigation.spans.comparison import Comparison
-    from sightline_investigation.spans.precedence import Evidence
+from sightline_investigation.spans.precedence import Evidence, normalize_route
 
 MIN_REQUESTS = 10
 """With fewer in the window or the baseline, "nothing changed" would be a guess."""

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_investigation.model import Change, Gap, Window
+from sightline_investigation.model import Change, Event, Gap, Question, Window
 from sightline_investigation.onset import find_split
 from sightline_investigation.ranking import MIN_SCORE
 from sightline_investigation.resource_usage import compare_usage
@@ -18,16 +19,9 @@ from sightline_investigation.spans.errors import compare_errors, find_origins
 from sightline_investigation.spans.findings import MAX_SCORE, Finding
 from sightline_investigation.spans.logs import compare_untraced_logs, load_logs
 from sightline_investigation.spans.periods import Periods, choose_env, propose_periods
-from sightline_investigation.spans.precedence import weigh
-from sightline_investigation.spans.sample import list_calls, load_sample
+from sightline_investigation.spans.precedence import Evidence, weigh
+from sightline_investigation.spans.sample import Totals, list_calls, load_sample
 from sightline_investigation.spans.steps import compare_steps
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from sightline_investigation.model import Event, Question
-    from sightline_investigation.spans.precedence import Evidence
-    from sightline_investigation.spans.sample import Totals
 
 COMMON_SLOWDOWN = 2
 _MIN_COVERAGE_S = 5

@@ -5,15 +5,13 @@ from __future__ import annotations
 import os
 import re
 import tempfile
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import duckdb
 from arro3.core import RecordBatchReader
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 MS = 1_000_000
 """In nanoseconds."""

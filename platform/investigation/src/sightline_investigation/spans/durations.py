@@ -4,22 +4,17 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from statistics import median
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
 
-from sightline_investigation.model import Change
+from sightline_investigation.model import Change, Signal
 from sightline_investigation.ranking import MIN_SCORE
-from sightline_investigation.spans.database import MS
+from sightline_investigation.spans.database import MS, Database
 from sightline_investigation.spans.findings import SUPPORTING, Finding, score_shares
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_investigation.model import Signal
-    from sightline_investigation.spans.database import Database
 
 _QUANTILES = {0.5: "median", 0.75: "p75", 0.9: "p90", 0.95: "p95", 0.98: "p98", 0.995: "p99.5"}
 _MIN_SLOW = 3

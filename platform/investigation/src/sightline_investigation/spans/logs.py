@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_investigation.model import Change
+from sightline_investigation.spans.database import Database
 from sightline_investigation.spans.findings import Finding, score_rates
 from sightline_investigation.spans.sample import select_period, select_window
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_investigation.spans.database import Database
 
 MAX_LINES = 60_000
 """With a trace, and without one."""

@@ -14,13 +14,10 @@ The table `spans` has, besides the columns of the input:
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from sightline_investigation.spans import peers
-from sightline_investigation.spans.database import IN_ENV, MS
-
-if TYPE_CHECKING:
-    from sightline_investigation.spans.database import Database
+from sightline_investigation.spans.database import IN_ENV, MS, Database
 
 MAX_SPANS = 40_000
 """Of the window, and of the baseline. Quiet services and failed spans add up to `_EXTRA_TRACES` each."""

@@ -3,21 +3,15 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
-from sightline_investigation.model import Change, Event
+from sightline_investigation.model import Change, Event, Window
 from sightline_investigation.resource_usage import Usage
-from sightline_investigation.spans.database import MS
+from sightline_investigation.spans.database import MS, Database
 from sightline_investigation.spans.findings import Finding, score_rates
 from sightline_investigation.spans.periods import EXPORT_DELAY, MINUTE
-from sightline_investigation.spans.sample import select_period, select_window
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_investigation.model import Window
-    from sightline_investigation.spans.database import Database
-    from sightline_investigation.spans.sample import Totals
+from sightline_investigation.spans.sample import Totals, select_period, select_window
 
 RECENT = 10 * MINUTE
 """A deployment may come this long before the onset."""

@@ -4,18 +4,13 @@ from __future__ import annotations
 
 import math
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator
+from typing import NamedTuple
 
-from sightline_investigation.model import Change
-from sightline_investigation.spans.database import MS
+from sightline_investigation.model import Change, Signal
+from sightline_investigation.spans.database import MS, Database
 from sightline_investigation.spans.findings import Finding, score_evidence, weigh_shares
 from sightline_investigation.spans.periods import EXPORT_DELAY, MINUTE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_investigation.model import Signal
-    from sightline_investigation.spans.database import Database
 
 _MIN_RATIO = 5
 """By which the share of the unusual requests must rise: the mix of requests varies."""

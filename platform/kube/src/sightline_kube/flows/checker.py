@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import has_errors
+from sightline_core.diagnostics import Diagnostic, has_errors
 from sightline_kube.flows.comparison import compare, find_reaches, table
 from sightline_kube.flows.declarations import read_declared
 from sightline_kube.flows.endpoints import read_world
 from sightline_kube.flows.mutations import Baseline, diagnostics, mutants
 from sightline_kube.flows.reachability import Graph
+from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_kube.manifests import Bundle
 
 
 @dataclass(frozen=True, slots=True)

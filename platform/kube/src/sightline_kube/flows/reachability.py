@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from sightline_core.indexes import RangeIndex
-from sightline_kube.flows.endpoints import Addresses, Endpoint, Pod
-from sightline_kube.flows.networks import inside, size, to_range
-from sightline_kube.flows.policies import DIRECTIONS
+from sightline_kube.flows.endpoints import Addresses, Endpoint, Pod, World
+from sightline_kube.flows.networks import Network, inside, size, to_range
+from sightline_kube.flows.policies import DIRECTIONS, Peer, Policy, PortEntry, Rule
 from sightline_kube.flows.ports import ALL, HIGHEST, Ports
 from sightline_kube.label_selectors import PodIndex
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from sightline_kube.flows.endpoints import World
-    from sightline_kube.flows.networks import Network
-    from sightline_kube.flows.policies import Peer, Policy, PortEntry, Rule
 
 INGRESS, EGRESS = DIRECTIONS
 Pair = tuple[Endpoint, Endpoint]

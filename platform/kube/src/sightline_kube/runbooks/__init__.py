@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, ordered, page
 from sightline_kube.runbooks import links, sections
 from sightline_kube.runbooks.commands import check_script
+from sightline_kube.runbooks.links import Shelf
 from sightline_kube.runbooks.markdown import read_page
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_kube.runbooks.links import Shelf
 
 NO_LANGUAGE = Code(
     "RUN006",

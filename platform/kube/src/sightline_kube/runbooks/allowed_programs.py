@@ -6,11 +6,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 Verbs = dict[str, "Verbs"]
 """Sub-commands by name, each with its own sub-commands."""

@@ -3,22 +3,17 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 from urllib.parse import unquote
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.files import read_bytes
 from sightline_core.suggestions import KnownNames, did_you_mean
-from sightline_kube.runbooks.markdown import read_page
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Span
-    from sightline_kube.runbooks.markdown import Page
+from sightline_kube.runbooks.markdown import Page, read_page
 
 NOWHERE = Code(
     "RUN005",

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_datadog.checks import check
 from sightline_datadog.documents import Document, Kind
 from sightline_local.api.responses import Refusal
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _TAKEN = frozenset({"DDC006", "DDC014"})
 """The vendor ignores unknown fields and rewrites tags. Both are mistakes in a file, so `check` refuses them."""

@@ -5,14 +5,12 @@ from __future__ import annotations
 import datetime as dt
 import functools
 import zoneinfo
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.durations import Form, parse_seconds
 from sightline_datadog.evaluate.errors import NotEvaluatedError
 from sightline_datadog.evaluate.recurrence import occurrences
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 DURATION = Form("mhdw", "[1-9][0-9]{0,5}")
 """How long a recurrence of the newer form lasts: `90m`, `1w`."""

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Mapping
+from typing import Any
 
 from sightline_local.api.responses import Refusal
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
 
 MAX_TAGS = 80
 MAX_ITEMS = 1000

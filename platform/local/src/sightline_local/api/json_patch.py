@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import copy
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from sightline_local.api import fields
 from sightline_local.api.responses import Refusal
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 _OPERATIONS = ("add", "copy", "move", "remove", "replace", "test")
 _MOST = 100

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.query import parse_monitor_query, tree
 from sightline_local.api import fields
 from sightline_local.api.document_checks import refuse_invalid
 from sightline_local.api.responses import Refusal
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 TYPES = frozenset(
     {

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
+from sightline_datadog.evaluate.interface import Group
 from sightline_datadog.evaluate.state_machine import worst_group, worst_state
-from sightline_datadog.evaluate.states import State
+from sightline_datadog.evaluate.states import GroupState, State
 from sightline_local.api.json_api import iso
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.states import GroupState
 
 SHOWN = {
     State.OK: "OK",

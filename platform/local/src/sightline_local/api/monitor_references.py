@@ -7,14 +7,9 @@ DataDog/terraform-provider-datadog#439.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable
 
-from sightline_local.config.objects import Index
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from sightline_local.config.objects import Body, Objects
+from sightline_local.config.objects import Body, Index, Objects
 
 _NUMBER = re.compile(r"\d+")
 _USERS = {

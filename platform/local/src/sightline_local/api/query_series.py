@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate import functions, pointwise_formulas
 from sightline_datadog.evaluate.errors import NotEvaluatedError
+from sightline_datadog.evaluate.interface import Group, Sources
 from sightline_datadog.evaluate.percentiles import compute_percentiles
 from sightline_datadog.evaluate.series_arithmetic import Line, Lines, Value, combine, resolve_shifts
 from sightline_datadog.query import alerts, parse_formula, parse_metric_query, tree
@@ -16,11 +18,6 @@ from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 from sightline_local.api import slo_measures
 from sightline_local.store.query_batches import batch_queries
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group, Sources
 
 MOST_POINTS = 350
 """Where a query does not say how far apart its points are, a window has no more of them.

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_datadog.query import canonical, parse_metric_query, tree
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def shown(slo: Mapping[str, Any]) -> dict[str, Any]:

@@ -5,18 +5,15 @@ How it stood in all is part of either.
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.slo import Count, MetricSlo
 from sightline_datadog.evaluate.slos import Slo, down_of, measure, measure_groups, read_slo
 from sightline_datadog.query import parse_metric_query, tree
 from sightline_local.api.slo_overall_status import EMPTY
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Sources
 
 _STEPS = (60, 300, 600, 1800, 3600, 7200, 14400, 28800, 86400, 172800, 604800)
 _BUCKETS = 12

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
+from sightline_datadog.evaluate.interface import Sources
+from sightline_datadog.evaluate.slo import Status
 from sightline_local.slo_statuses import compute_statuses
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Sources
-    from sightline_datadog.evaluate.slo import Status
 
 EMPTY = "The denominator is zero valued"
 """What the vendor says of an SLO without events."""

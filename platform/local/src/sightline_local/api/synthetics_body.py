@@ -5,16 +5,14 @@ from __future__ import annotations
 import secrets
 import string
 import uuid
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_datadog.documents import Kind
 from sightline_local.api import fields, users
 from sightline_local.api.document_checks import refuse_invalid
 from sightline_local.api.json_api import iso
 from sightline_local.api.responses import Refusal
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 _MONITOR_OPTIONS = {"notify_audit": False, "new_host_delay": 300, "include_tags": True}
 

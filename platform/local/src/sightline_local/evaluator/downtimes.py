@@ -3,19 +3,15 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
 
 from sightline_datadog.evaluate.downtimes import Downtime, end_states, muting, silenced
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
+from sightline_datadog.evaluate.interface import Group
 from sightline_local.api.downtime_match import list_required_keys, meets
-from sightline_local.api.downtime_schedules import present
+from sightline_local.api.downtime_schedules import Stretch, present
 from sightline_local.tag_index import SelectorIndex
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from sightline_datadog.evaluate.interface import Group
-    from sightline_local.api.downtime_schedules import Stretch
 
 _PLAIN_TAG = re.compile(r"\w[\w./:-]*")
 

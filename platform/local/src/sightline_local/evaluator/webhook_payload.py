@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.evaluate.message import TITLES, message
+from sightline_datadog.evaluate.states import Notification as Told
 from sightline_datadog.evaluate.states import Occasion, State
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_datadog.evaluate.states import Notification as Told
 
 _TYPES = {State.ALERT: "error", State.WARN: "warning", State.OK: "success"}
 

@@ -10,15 +10,13 @@ import logging
 import math
 import threading
 from collections import OrderedDict
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from opentelemetry.proto.metrics.v1 import metrics_pb2
 
 from sightline_local.intake.otlp_points import read_number
 from sightline_local.store.series import LIMIT
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _EXPIRY_S = 3600  # `delta_ttl`
 _LOG = logging.getLogger(__name__)

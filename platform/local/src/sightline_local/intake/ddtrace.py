@@ -6,10 +6,11 @@ span only (`_dd.p.tid`) and applies to all of its spans.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping, Sequence, Sized
 from itertools import chain
 from math import isfinite
 from operator import add
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 from orjson import dumps
@@ -20,9 +21,6 @@ from sightline_local.intake.ids import LATEST_NS, U64, parse_hex_id, parse_statu
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
 from sightline_local.intake.span_details import EVENTS, LINKS, Event, Link, read_structs, write_events, write_links
 from sightline_local.store.columns import SpanColumns
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence, Sized
 
 TOP = "_dd.top_level"
 _MEASURED = "_dd.measured"

@@ -6,7 +6,8 @@ https://github.com/DataDog/datadog-agent, `pkg/proto/pbgo/trace/idx`
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 import msgspec
 import orjson
@@ -15,11 +16,7 @@ from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.ddtrace import Span, build_columns
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
 from sightline_local.intake.span_details import EVENTS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_local.store.columns import SpanColumns
+from sightline_local.store.columns import SpanColumns
 
 _KINDS = ("", "internal", "server", "client", "producer", "consumer")
 _PAYLOAD_TAGS = {6: "runtime-id", 7: "env", 8: "_dd.hostname", 9: "version"}

@@ -5,13 +5,10 @@ https://docs.datadoghq.com/getting_started/tagging/
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from sightline_datadog.names import normalize_tag
 from sightline_local.hostname import HOSTNAME
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _HOST = "host:"
 _INTERNAL = "dd.internal."

@@ -5,15 +5,13 @@ All versions are stored with the tags of version 0.5: `_dd.span_links` and `even
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 import msgspec
 import orjson
 
 from sightline_local.intake.item_limits import MAX_OBJECTS, check_counts, count_msgpack
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 LINKS = "_dd.span_links"
 EVENTS = "events"

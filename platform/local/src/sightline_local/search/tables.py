@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import product
-from typing import TYPE_CHECKING
 
 from sightline_local.store.records import ALIASES
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _MAX_MIXED_DOTS = 5
 

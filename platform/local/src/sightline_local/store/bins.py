@@ -8,11 +8,8 @@ bounds. Bins of an OpenTelemetry histogram keep the sender's bounds, `(low, high
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from functools import lru_cache
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 Bin = tuple[float, float]
 Limits = tuple[float, float]

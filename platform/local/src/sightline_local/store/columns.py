@@ -5,15 +5,13 @@ There is no object per span: at 100,000 spans a second, creating the objects wou
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from itertools import compress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from arro3.core import Array, DataType, RecordBatch
 
 from sightline_local.store.schema import LOG_COLUMNS, SPAN_COLUMNS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 _TEXT = DataType.utf8()
 _U64 = DataType.uint64()

@@ -5,14 +5,12 @@ from __future__ import annotations
 import re
 import shutil
 import threading
+from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple
+from pathlib import Path
+from typing import NamedTuple
 
 from sightline_core import atomic_files
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 FILES = ("screenshot.png", "console.log", "network.har", "trace.zip")
 RUN_ID = re.compile(r"[0-9a-f]{32}")

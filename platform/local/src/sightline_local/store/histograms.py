@@ -6,13 +6,11 @@ https://docs.datadoghq.com/metrics/types/?tab=histogram
 from __future__ import annotations
 
 import math
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from sightline_local.store.bins import find_bin
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 LIMIT = 10_000  # different values in one slice; beyond it, new ones are rounded to three digits
 

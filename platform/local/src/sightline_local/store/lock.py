@@ -5,12 +5,9 @@ from __future__ import annotations
 import fcntl
 import os
 import sys
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 class DirectoryLock:

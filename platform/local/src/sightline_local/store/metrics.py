@@ -9,17 +9,12 @@ from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from sightline_local.store.bins import ANY, Bin, Limits, build_bins, find_bin, summarise
 from sightline_local.store.exponential_histograms import Exponential
-from sightline_local.store.histograms import Samples
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from sightline_local.store.histograms import HistogramSeries
+from sightline_local.store.histograms import HistogramSeries, Samples
 
 SLICE_S = 10
 LIMIT = 300_000  # values that may wait; beyond it, new values are rejected

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import duckdb
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 # DuckDB fixes what a transaction sees when it first reads a table, not at BEGIN.
 _BEGIN = "BEGIN TRANSACTION READ ONLY; FROM facts LIMIT 0"

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from sightline_datadog.evaluate.tag_filters import by_key, matches
+from sightline_datadog.query import tree
 from sightline_local.tag_index import TagIndex
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from sightline_datadog.query import tree
 
 Kind = Literal["count", "gauge", "distribution"]
 

@@ -5,13 +5,16 @@ from __future__ import annotations
 import contextlib
 import threading
 import time
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import duckdb
 
 from sightline_core.errors import SightlineError
 from sightline_local.store import maintenance, schema
+from sightline_local.store.columns import LogColumns, SpanColumns
 from sightline_local.store.events import StoreEvents
 from sightline_local.store.evidence import Evidence
 from sightline_local.store.lock import DirectoryLock
@@ -26,12 +29,6 @@ from sightline_local.store.service_checks import StoreChecks
 from sightline_local.store.trace_metrics import OperationWriter
 from sightline_local.store.units import Units
 from sightline_local.store.writer import Writer
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_local.store.columns import LogColumns, SpanColumns
 
 _FILE = "telemetry.duckdb"
 _LOG_BYTES = 256_000_000

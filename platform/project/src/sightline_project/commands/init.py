@@ -11,7 +11,7 @@ import re
 import sys
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -20,12 +20,10 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
+from sightline_core.project.model import Project
 from sightline_project.loader import find_file, load_project
 from sightline_project.scaffold import build_workflow, list_service_files, start_project
 from sightline_project.scaffold_texts import Service, describe_service, to_name
-
-if TYPE_CHECKING:
-    from sightline_core.project.model import Project
 
 DEFAULT_OPERATION = "http.request"
 _TAG = (r"[A-Za-z0-9][A-Za-z0-9_./:-]{0,99}", "use up to 100 letters, digits and _ . / : -")

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Collection, Iterator
 from importlib.util import find_spec
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.installation import EXTRAS, install_command
 from sightline_eks.checks.programs import describe_missing, find_tool
 from sightline_project.doctor.verdicts import Verdict
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
 
 _EXTRAS = {"journeys": "browser", "compliance": "compliance", "eks": "eks", "signing": "signing", "vault": "vault"}
 _PROGRAMS = {

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Iterator, Sequence
 
 from sightline_core.errors import SightlineError
 from sightline_datadog import settings
-from sightline_datadog.documents import Kind
+from sightline_datadog.documents import Document, Kind
 from sightline_project.compiler import compile_environment
 from sightline_project.doctor.access import check_keys, check_reading, check_writing
 from sightline_project.doctor.installation import check_installation, has_extra
@@ -15,11 +15,6 @@ from sightline_project.doctor.missing_data import DataCheck
 from sightline_project.doctor.verdicts import Verdict
 from sightline_project.loader import find_file, load_project
 from sightline_project.parts import read_external, report_failure
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
-
-    from sightline_datadog.documents import Document
 
 _NOT_CHECKED = Verdict("unknown", "data", "no permission and no query was checked")
 

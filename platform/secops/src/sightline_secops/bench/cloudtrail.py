@@ -10,21 +10,17 @@ from __future__ import annotations
 import re
 import tempfile
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 import orjson
 
 from sightline_core.errors import SightlineError
 from sightline_secops.events.records import read_records
 from sightline_secops.events.stream import EventStream
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_secops.model.events import Event
+from sightline_secops.model.events import Event
 
 Half = Literal["first", "second", "whole"]
 Record = Mapping[str, Any]

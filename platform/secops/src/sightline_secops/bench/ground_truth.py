@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Literal
+from pathlib import Path
+from typing import Annotated, Literal
 
 import msgspec
 
 from sightline_core import files
 from sightline_core.errors import SightlineError
 from sightline_secops.model.settings import Settings
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 LOGS, TRUTH = "logs", "truth.json"
 """The folder and the file of a labelled set."""

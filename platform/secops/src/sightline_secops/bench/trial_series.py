@@ -6,21 +6,17 @@ import multiprocessing
 import os
 import signal
 import statistics
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 import numpy as np
 
 from sightline_secops.bench.generator import POISONING, Episodes, generate
 from sightline_secops.bench.metrics import Figure, estimate_share
-from sightline_secops.bench.trial import Trial, run_trial
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_secops.bench.trial import Finding
-    from sightline_secops.model.settings import Settings
+from sightline_secops.bench.trial import Finding, Trial, run_trial
+from sightline_secops.model.settings import Settings
 
 Scenario = Literal["normal", "threefold", "changes"]
 """`changes` has a roll-out and slow poisoning besides the episodes."""

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from sightline_core.option_types import DurationOption
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 STATE = Path("secops-state")
 FOLDER = click.Path(file_okay=False, path_type=Path)

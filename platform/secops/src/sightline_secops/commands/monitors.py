@@ -5,7 +5,7 @@ They alert on what `watch --datadog` sends. Create them with `sightline datadog 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -13,9 +13,6 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.option_types import DurationOption
 from sightline_secops.commands._options import FOLDER, STATE, json_option
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("monitors", help=__doc__)

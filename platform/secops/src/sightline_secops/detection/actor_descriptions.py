@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from itertools import groupby
-from typing import TYPE_CHECKING
 
 from sightline_core.outputs.times import format_elapsed
-from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, ROLE
+from sightline_secops.detection.clock import Clock
+from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, ROLE, Profile
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.marks import MARKS
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.profiles import Profile
-    from sightline_secops.model.events import Event
+from sightline_secops.model.events import Event
 
 NO_HISTORY = "Nothing has been learned about this actor yet."
 _USUAL = {

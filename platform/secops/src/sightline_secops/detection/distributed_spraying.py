@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from sightline_secops.detection.clock import HOUR
 from sightline_secops.detection.event_features import MANY_ADDRESSES
 from sightline_secops.detection.password_spraying import restore_event
 from sightline_secops.detection.volume import NO_EXCESS, Excess, saturate
-
-if TYPE_CHECKING:
-    from sightline_secops.model.events import Event
+from sightline_secops.model.events import Event
 
 _MAX_ACCOUNTS, _MAX_WAITING = 8192, 5
 _LEAST_HOURS = 24

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import ipaddress
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from sightline_secops.detection.evidence import weigh_risk
 from sightline_secops.detection.profiles import FOLDER, NETWORK, PLACE, ROLE
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.marks import MARKS
-
-if TYPE_CHECKING:
-    from sightline_secops.model.events import Event
-    from sightline_secops.model.techniques import Meaning
+from sightline_secops.model.events import Event
+from sightline_secops.model.techniques import Meaning
 
 AVERAGE_RISK = 0.3
 """Stands in for the tables when they are switched off."""

@@ -4,19 +4,26 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
+from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.event_features import name_groups, name_habit, weigh_event
 from sightline_secops.detection.group_mobility import follow_move
-from sightline_secops.detection.profile_store import NAME_BYTES
-from sightline_secops.detection.profiles import ACTION, FOLDER, NETWORK, PLACE, RISKY, RISKY_FROM, ROLE, Meter
+from sightline_secops.detection.profile_store import NAME_BYTES, Memory
+from sightline_secops.detection.profiles import (
+    ACTION,
+    FOLDER,
+    NETWORK,
+    PLACE,
+    RISKY,
+    RISKY_FROM,
+    ROLE,
+    Edge,
+    Habit,
+    Meter,
+    Profile,
+)
 from sightline_secops.detection.volume import find_limits
-
-if TYPE_CHECKING:
-    from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.profile_store import Memory
-    from sightline_secops.detection.profiles import Edge, Habit, Profile
-    from sightline_secops.model.events import Event
+from sightline_secops.model.events import Event
 
 _GAINS = {ACTION: 4.0, NETWORK: 48.0, PLACE: 8.0, ROLE: 4.0, FOLDER: 16.0}
 """What a first-seen edge adds to the factor 1, if the actor is entirely regular."""

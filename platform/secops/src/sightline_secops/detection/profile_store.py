@@ -5,9 +5,9 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass, field
 from itertools import islice
-from typing import TYPE_CHECKING, TypeVar
+from typing import TypeVar
 
-from sightline_secops.detection.clock import DAY
+from sightline_secops.detection.clock import DAY, Clock
 from sightline_secops.detection.event_features import (
     MANY_ADDRESSES,
     find_network,
@@ -16,10 +16,7 @@ from sightline_secops.detection.event_features import (
     name_habit,
 )
 from sightline_secops.detection.profiles import ACTION, FACETS, FOLDER, NETWORK, PLACE, RISKY, Edge, Habit, Profile
-
-if TYPE_CHECKING:
-    from sightline_secops.detection.clock import Clock
-    from sightline_secops.model.events import Event
+from sightline_secops.model.events import Event
 
 MAX_BYTES = 160_000_000
 PROFILE_BYTES, HABIT_BYTES, EDGE_BYTES, NAME_BYTES = 1100, 900, 260, 100

@@ -4,12 +4,8 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
-from sightline_secops.detection.clock import DAY, LONGEST_WINDOW
-
-if TYPE_CHECKING:
-    from sightline_secops.detection.clock import Clock
+from sightline_secops.detection.clock import DAY, LONGEST_WINDOW, Clock
 
 ACTION, NETWORK, PLACE, ROLE, RISKY, FOLDER = FACETS = range(6)
 """The facets of a profile. `RISKY` is a part of `ACTION`: who often looks around may still change little."""

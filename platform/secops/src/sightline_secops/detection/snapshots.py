@@ -6,10 +6,11 @@ import gzip
 import io
 import json
 import zlib
+from collections.abc import Iterator
 from dataclasses import dataclass, field, fields
 from itertools import islice
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_secops.detection.cases import Case, Docket, Entry
@@ -19,9 +20,6 @@ from sightline_secops.detection.incident_budget import Budget, Day
 from sightline_secops.detection.password_spraying import Crowd
 from sightline_secops.detection.profile_store import Memory
 from sightline_secops.detection.profiles import Edge, Habit, Meter, Moves, Profile
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _HEADER = b"sightline/secops-detector/v1\n"
 _CLASSES: dict[str, Any] = {

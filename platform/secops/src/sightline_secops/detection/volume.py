@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
+from sightline_secops.detection.clock import Clock
 from sightline_secops.detection.event_features import is_guess
-from sightline_secops.detection.profiles import ACTION
-
-if TYPE_CHECKING:
-    from sightline_secops.detection.clock import Clock
-    from sightline_secops.detection.profiles import Habit, Profile
-    from sightline_secops.model.events import Event
+from sightline_secops.detection.profiles import ACTION, Habit, Profile
+from sightline_secops.model.events import Event
 
 SLOT = 300.0
 MOST = 100.0

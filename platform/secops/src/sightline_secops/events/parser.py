@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from sightline_secops.events.sources import cloudtrail, kubernetes, sign_in, vault
-from sightline_secops.events.sources.parse_result import PARTIAL
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_secops.events.sources.parse_result import Parsed
-    from sightline_secops.model.events import Event, Source
+from sightline_secops.events.sources.parse_result import PARTIAL, Parsed
+from sightline_secops.model.events import Event, Source
 
 _NOT_CALLS = ("digestStartTime", "insightDetails", "detail-type")
 """Fields of CloudTrail's digest files and Insights events, and of EventBridge's other events."""

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing
-from typing import TYPE_CHECKING
 
+from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.envelopes import Record
 from sightline_secops.events.inputs.discovery import Progress
 from sightline_secops.events.inputs.merged_reader import Merger
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from sightline_secops.events.counts import Rejected
 
 __all__ = ["Record", "read_records"]
 

@@ -7,16 +7,13 @@ which order the records of one reorder buffer arrive, nor that CloudTrail's time
 from __future__ import annotations
 
 from functools import lru_cache
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import msgspec
 
 from sightline_secops.events.lru_table import Recent, digest
-from sightline_secops.events.sources.parse_result import PARTIAL, make_event
+from sightline_secops.events.sources.parse_result import PARTIAL, Parsed, make_event
 from sightline_secops.model.events import ActorKind, Event
-
-if TYPE_CHECKING:
-    from sightline_secops.events.sources.parse_result import Parsed
 
 CAPACITY = 8 << 20
 """In bytes, for each of two generations: about 20,000 sessions."""

@@ -7,27 +7,23 @@ import math
 import os
 import time
 import zlib
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from contextlib import closing
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
 from sightline_core.errors import SightlineError
 from sightline_secops.events import clock_skew
 from sightline_secops.events.counts import Counts, Rejected
+from sightline_secops.events.formats.reader import Chunk
 from sightline_secops.events.inputs.discovery import Progress
+from sightline_secops.events.inputs.file_reader import ReadingJob
 from sightline_secops.events.inputs.merged_reader import Merger
 from sightline_secops.events.parser import parse_linked
 from sightline_secops.events.reorder_buffer import Buffer, Held, Packed
-from sightline_secops.events.sources.parse_result import PARTIAL
+from sightline_secops.events.sources.parse_result import PARTIAL, Parsed
 from sightline_secops.model.events import Event
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
-
-    from sightline_secops.events.formats.reader import Chunk
-    from sightline_secops.events.inputs.file_reader import ReadingJob
-    from sightline_secops.events.sources.parse_result import Parsed
 
 __all__ = ["Counts", "EventStream", "Rejected", "unpack"]
 

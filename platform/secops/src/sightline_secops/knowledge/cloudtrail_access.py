@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_secops.knowledge.cloudtrail_rules import Call, Rules
 from sightline_secops.knowledge.policies import is_foreign, judge_policy
 from sightline_secops.knowledge.typed_values import as_list, find, find_numbers, find_texts, get, get_text, is_on
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 RULES = Rules()
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_secops.knowledge.cloudtrail_rules import Call, Rules
 from sightline_secops.knowledge.policies import is_foreign
@@ -17,9 +17,6 @@ from sightline_secops.knowledge.typed_values import (
     is_off,
     is_on,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 RULES = Rules()
 

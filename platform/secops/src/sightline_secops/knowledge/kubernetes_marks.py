@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import posixpath
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
 from sightline_secops.knowledge.typed_values import as_list, as_number, as_texts, find, find_texts, get, get_text, is_on
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
 
 _WORKLOADS = (
     "pods",

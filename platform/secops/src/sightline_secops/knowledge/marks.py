@@ -6,16 +6,13 @@ that a user chose, or from the user agent. It describes the request, whether or 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
 
 from sightline_secops.knowledge import cloudtrail_marks, kubernetes_marks, vault_marks
 from sightline_secops.knowledge.tables import load_table
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from sightline_secops.model.events import Source
-    from sightline_secops.model.techniques import Meaning
+from sightline_secops.model.events import Source
+from sightline_secops.model.techniques import Meaning
 
 MARKS: Mapping[str, Meaning] = load_table("marks")
 """The risk of a mark is that of an event that has it, whatever its action."""

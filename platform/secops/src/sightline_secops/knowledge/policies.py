@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 from urllib.parse import unquote
 
 from sightline_secops.knowledge.typed_values import as_list, as_texts, get
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _ACCOUNT = re.compile(r"(?:arn:[a-z-]+:[a-z0-9-]+:[a-z0-9-]*:)?([0-9]{12})(?::|\Z)")
 _MAX_DOCUMENT = 200_000

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from functools import cache
 from importlib import resources
 from itertools import product
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import yaml
 
 from sightline_secops.model.techniques import Meaning, Technique
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 _DATA = resources.files(__package__) / "data"
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)

@@ -7,12 +7,10 @@ marks come from those. The text of a policy is readable only if the audit device
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from sightline_secops.knowledge.typed_values import as_list, as_number, as_texts, get, get_text, is_on
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _MONTH_S = 32 * 86400  # Vault's default and longest lifetime of a token, unless it is configured.
 _WRITES = ("create ", "update ", "patch ")

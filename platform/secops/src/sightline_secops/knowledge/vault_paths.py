@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING
 
 from sightline_secops.knowledge.tables import read_data
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _FIXED_MOUNTS = ("sys/", "identity/", "cubbyhole/", "auth/token/")
 _SAME_TYPE = {"generic": "kv", "oidc": "jwt", "openldap": "ldap", "system": "sys"}

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
-from sightline_secops.model.events import ActorKind, Outcome, Source  # noqa: TC001 - msgspec reads the types
-from sightline_secops.model.techniques import Technique  # noqa: TC001 - msgspec reads the types
+from sightline_secops.model.events import ActorKind, Outcome, Source
+from sightline_secops.model.techniques import Technique
 
 Severity = Literal["medium", "high", "critical"]
 Status = Literal["raised", "shadow", "over-budget", "suppressed"]

@@ -8,9 +8,11 @@ from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import msgspec
 
@@ -23,15 +25,8 @@ from sightline_secops.model.feedback import Feedback
 from sightline_secops.runtime.feedback_journal import Journal, check_feedback
 from sightline_secops.runtime.health import Health, build_series
 from sightline_secops.runtime.intake_bodies import build_event, build_log
-from sightline_secops.runtime.outbox import Outbox
-from sightline_secops.runtime.state import open_state
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from pathlib import Path
-
-    from sightline_secops.runtime.outbox import Channel, Item
-    from sightline_secops.runtime.state import State
+from sightline_secops.runtime.outbox import Channel, Item, Outbox
+from sightline_secops.runtime.state import State, open_state
 
 _CONSOLE = "/api/local/v1/security"
 _MOST_ITEMS = 100

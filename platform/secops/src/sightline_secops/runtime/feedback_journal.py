@@ -6,16 +6,14 @@ import fcntl
 import math
 import os
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal
+from pathlib import Path
+from typing import Literal
 
 import msgspec
 
 from sightline_core.errors import SightlineError
 from sightline_secops.model.feedback import MAX_DAYS, Feedback
 from sightline_secops.runtime.state import JOURNAL
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _CLOCKS_DIFFER_S = 300
 

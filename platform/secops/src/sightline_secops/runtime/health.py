@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.names import normalize_tag
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 SERVICE = "sightline-secops"
 RUNNING = "sightline.secops.running"

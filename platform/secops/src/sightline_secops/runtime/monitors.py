@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
 
 from sightline_core.outputs import shell
 from sightline_datadog.monitors import build_monitor
 from sightline_secops.runtime.health import REJECTED, RUNNING, SERVICE, SILENCE
 from sightline_secops.sigma.plain_text import disarm
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
 
 
 def render_monitors(env: str, handles: Sequence[str], silence_s: float, folder: Path) -> dict[str, str]:

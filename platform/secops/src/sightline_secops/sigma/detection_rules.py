@@ -9,7 +9,8 @@ from __future__ import annotations
 import hashlib
 import json
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
 from sigma.backends.datadog import DatadogBackend
 from sigma.conversion.state import ConversionState
@@ -28,15 +29,10 @@ from sigma.types import (
 )
 
 from sightline_datadog.names import normalize_tag
+from sightline_secops.model.events import Source
 from sightline_secops.sigma.plain_text import disarm
-from sightline_secops.sigma.rules import Skipped, describe_error
+from sightline_secops.sigma.rules import Rule, Skipped, describe_error
 from sightline_secops.sigma.sources import find_paths
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_secops.model.events import Source
-    from sightline_secops.sigma.rules import Rule
 
 _LOGS = {
     "cloudtrail": ("cloudtrail", "@userIdentity.arn"),

@@ -7,20 +7,16 @@ import ipaddress
 import json
 import re
 import sqlite3
+from collections.abc import Iterable, Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_secops.events.sources.fields import find_text
+from sightline_secops.model.events import Event, Source
 from sightline_secops.sigma.fields import Fields
 from sightline_secops.sigma.matches import MAX_ACTORS, Match
-from sightline_secops.sigma.rules import Skipped, describe_error
+from sightline_secops.sigma.rules import Rule, Skipped, describe_error
 from sightline_secops.sigma.sql import SCHEMA, clean, to_sql
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from sightline_secops.model.events import Event, Source
-    from sightline_secops.sigma.rules import Rule
 
 _MOST_RECORDS = 4000
 _MOST_CHARACTERS = 8_000_000

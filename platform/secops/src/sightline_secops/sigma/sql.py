@@ -7,7 +7,8 @@ the backend joins the tests, and each test is replaced here.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from sigma.backends.sqlite import sqliteBackend
 from sigma.conditions import ConditionOR
@@ -27,9 +28,6 @@ from sigma.types import (
     SigmaTimestampPart,
     SpecialChars,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 SCHEMA = """
 CREATE TABLE records (id INTEGER PRIMARY KEY);

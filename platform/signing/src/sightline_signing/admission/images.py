@@ -8,12 +8,10 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from sightline_signing.policy.patterns import matches, to_regex
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 CONTAINERS = ("containers", "initContainers", "ephemeralContainers")
 _HAS_HOST = "^([^/]*[.:][^/]*|localhost)/"

@@ -6,21 +6,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 from itertools import combinations
-from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_signing.admission.requirements import read_table
-from sightline_signing.policy.model import IdentitySigner, KeySigner
+from sightline_signing.admission.requirements import Requirement, read_table
+from sightline_signing.policy.model import IdentitySigner, KeySigner, Policy, TrustedSigner
 from sightline_signing.policy.patterns import matches
 from sightline_signing.predicates import SIGNATURE, list_result_fields
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_signing.admission.requirements import Requirement
-    from sightline_signing.policy.model import Policy, TrustedSigner
 
 UNMEASURED = Code(
     "SIG020",

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_signing.canonical import canonical
 from sightline_signing.dsse import VerificationError, strict_json
 from sightline_signing.predicates import NAMES, PROVENANCE, SBOM, SUMMARY, VEX, name_predicate_type
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
 
 _MARKS = {
     PROVENANCE: ("buildDefinition", "write it with `sightline slsa provenance`"),

@@ -6,15 +6,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.urls import mask_logins
 from sightline_core.programs import require_program, run_program
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
 
 TESTED_VERSION = "v3.1.1"
 _INSTALL = (

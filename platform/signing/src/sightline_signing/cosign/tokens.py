@@ -7,24 +7,20 @@ from __future__ import annotations
 
 import base64
 import json
+from collections.abc import Mapping
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.http_client import HttpClient, RetryPolicy, require_encryption, secret_text, secret_variable
 from sightline_core.outputs.times import format_timestamp
-from sightline_signing.policy.model import GITHUB_ISSUER
+from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner
 from sightline_signing.policy.patterns import matches
 from sightline_signing.unverified_json import pick_text
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_signing.policy.model import IdentitySigner
 
 AUDIENCE = "sigstore"
 _VARIABLE = "SIGSTORE_ID_TOKEN"

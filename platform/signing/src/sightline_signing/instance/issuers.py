@@ -6,14 +6,10 @@ https://github.com/sigstore/fulcio/blob/v1.8.8/docs/oidc.md
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_signing.instance import codes
-from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner
-
-if TYPE_CHECKING:
-    from sightline_signing.policy.model import Policy
+from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, Policy
 
 Issuers = dict[str, dict[str, str]]
 

@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_aws.cloudformation import format_template
 from sightline_core.diagnostics import Diagnostic, Severity, ordered, page
@@ -16,21 +17,15 @@ from sightline_signing.instance import codes, manifests
 from sightline_signing.instance.aws import make_template
 from sightline_signing.instance.backup import make_backup, make_restore
 from sightline_signing.instance.ci import render_ci
-from sightline_signing.instance.issuers import derive_issuers
+from sightline_signing.instance.issuers import Issuers, derive_issuers
 from sightline_signing.instance.network import declare_flows, make_policies
 from sightline_signing.instance.scripts import render_scripts
 from sightline_signing.instance.servers import LOGS
 from sightline_signing.instance.values import make_values
 from sightline_signing.monitoring.files import render_monitoring
+from sightline_signing.policy.instance import Instance
 from sightline_signing.policy.loader import load_policy
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from sightline_signing.instance.issuers import Issuers
-    from sightline_signing.policy.instance import Instance
-    from sightline_signing.policy.model import Policy
+from sightline_signing.policy.model import Policy
 
 
 @dataclass(frozen=True, slots=True)

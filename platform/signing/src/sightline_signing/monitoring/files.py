@@ -9,7 +9,8 @@ admission/agent.yaml            the options of the Datadog Agent's two checks
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from sightline_core import yaml_writer
 from sightline_datadog.document_files import file_name, to_json
@@ -17,11 +18,7 @@ from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS
 from sightline_signing.monitoring.monitor_tests import list_tests
 from sightline_signing.monitoring.monitors import Routing, build_document, list_monitors
 from sightline_signing.monitoring.slos import build_slos
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_signing.policy.model import Policy
+from sightline_signing.policy.model import Policy
 
 TESTS, SLOS, AGENT = "admission/monitors.test.yaml", "admission/slos.yaml", "admission/agent.yaml"
 _ABOUT_AGENT = """\

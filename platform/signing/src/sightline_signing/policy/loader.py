@@ -4,27 +4,20 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
-from sightline_core.diagnostics import has_errors, ordered
+from sightline_core.diagnostics import Diagnostic, has_errors, ordered
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_core.spec import Codes, read_spec_text
+from sightline_core.spec import Codes, Spec, read_spec_text
 from sightline_signing.policy import validation
-from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, KeySigner, Policy, Trust
+from sightline_signing.policy.model import GITHUB_ISSUER, IdentitySigner, KeySigner, Policy, Trust, TrustedSigner
 from sightline_signing.policy.public_keys import read_public_key
-from sightline_signing.policy.spec import VERSION, PolicySpec
+from sightline_signing.policy.spec import VERSION, PolicySpec, SignerSpec
 from sightline_signing.policy.validation import validate
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec
-    from sightline_signing.policy.model import TrustedSigner
-    from sightline_signing.policy.spec import SignerSpec
 
 _URI = re.compile(r"[a-z0-9]+://")
 

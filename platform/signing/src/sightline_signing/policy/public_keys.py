@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import hashlib
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.installation import require_extra
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _EXPORT = "export the public key with `sightline signing key`"
 

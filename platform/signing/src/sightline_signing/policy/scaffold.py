@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping, Sequence
 from textwrap import indent
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core import yaml_writer
 from sightline_signing.policy.spec import VERSION
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 _POLICY = """\
 # Who may sign what. `sightline sign`, `verify` and `signing render` read this file: review changes to it like code.

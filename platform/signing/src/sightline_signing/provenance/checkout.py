@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
 from sightline_core.git import query_git, run_git
 from sightline_core.programs import require_program
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 _SCP = re.compile(r"(?:[^/]*@)?([\w.-]{2,}):(?!//)/?([^@\\]+)")
 """Git's short form for SSH, as in `git@github.com:acme/shop.git`."""

@@ -3,29 +3,25 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 from dataclasses import dataclass, field
+from datetime import datetime
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
+from sightline_signing.policy.model import Policy
 from sightline_signing.policy.spec import Rule
 from sightline_signing.predicates import SUMMARY
-from sightline_signing.provenance.reader import TYPES, read_provenance
+from sightline_signing.provenance.reader import TYPES, Provenance, read_provenance
 from sightline_signing.unverified_json import parse_json, pick, pick_list, pick_text, split_documents, unwrap
 from sightline_signing.verification.bundles import read_bundle
 from sightline_signing.verification.claims import Collector
 from sightline_signing.verification.conditions import check_repository
 from sightline_signing.verification.refusals import RefusalError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from datetime import datetime
-    from pathlib import Path
-
-    from sightline_signing.policy.model import Policy
-    from sightline_signing.provenance.reader import Provenance
-    from sightline_signing.verification.results import Claim
+from sightline_signing.verification.results import Claim
 
 _SUFFIXES = frozenset({".json", ".jsonl", ".sigstore", ".bundle", ".slsa", ".intoto"})
 _MOST_FILES = 1000

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import ADDRESS
 from sightline_core.errors import SightlineError
 from sightline_signing.provenance.checkout import name_repository
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 GITHUB_BUILD = "https://actions.github.io/buildtypes/workflow/v1"
 GITLAB_BUILD = "https://gitlab.com/gitlab-org/gitlab-runner/-/blob/v{}/PROVENANCE.md"

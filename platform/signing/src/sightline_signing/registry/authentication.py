@@ -12,22 +12,18 @@ from __future__ import annotations
 import base64
 import json
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_core.http_client import secret_text
+from sightline_core.http_client import Response, secret_text
 from sightline_core.programs import require_program, run_program
 from sightline_signing.registry.manifests import read_object
 from sightline_signing.registry.references import DOCKER_HUB, normalise_host
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_core.http_client import Response
 
 _DOCKER_HUB_KEY = "https://index.docker.io/v1/"
 _TOKEN_USER = "<token>"  # noqa: S105 - the user name that marks an identity token

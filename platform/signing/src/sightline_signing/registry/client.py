@@ -5,27 +5,32 @@ https://github.com/opencontainers/distribution-spec/blob/main/spec.md#pull
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import NoAnswerError, find_origin
+from sightline_core.http_client import NoAnswerError, Response, find_origin
 from sightline_signing.registry.allowed_addresses import resolve_target
-from sightline_signing.registry.authentication import build_token_request, find_login, parse_challenge, read_token
-from sightline_signing.registry.limits import LIMITS, BadAnswerError
-from sightline_signing.registry.manifests import TYPES, check_digest, compute_digest, parse_manifest
+from sightline_signing.registry.authentication import (
+    Login,
+    build_token_request,
+    find_login,
+    parse_challenge,
+    read_token,
+)
+from sightline_signing.registry.limits import LIMITS, BadAnswerError, Limits
+from sightline_signing.registry.manifests import (
+    TYPES,
+    Descriptor,
+    Manifest,
+    check_digest,
+    compute_digest,
+    parse_manifest,
+)
+from sightline_signing.registry.references import Image
 from sightline_signing.registry.transport import Transport
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_core.http_client import Response
-    from sightline_signing.registry.authentication import Login
-    from sightline_signing.registry.limits import Limits
-    from sightline_signing.registry.manifests import Descriptor, Manifest
-    from sightline_signing.registry.references import Image
 
 _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
 

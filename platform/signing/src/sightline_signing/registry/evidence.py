@@ -6,20 +6,15 @@ https://github.com/sigstore/cosign/blob/main/specs/SIGNATURE_SPEC.md
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_signing.registry.client import Registry
-from sightline_signing.registry.limits import LIMITS
+from sightline_signing.registry.limits import LIMITS, Limits
+from sightline_signing.registry.references import Image
 from sightline_signing.registry.search import Search
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_signing.registry.limits import Limits
-    from sightline_signing.registry.references import Image
 
 
 @dataclass(frozen=True, slots=True)

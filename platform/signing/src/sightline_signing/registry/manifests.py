@@ -7,14 +7,12 @@ from __future__ import annotations
 
 import hashlib
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_signing.registry.limits import BadAnswerError
 from sightline_signing.registry.references import DIGEST
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 INDEX = "application/vnd.oci.image.index.v1+json"
 TYPES = (

@@ -8,26 +8,20 @@ https://github.com/opencontainers/distribution-spec/blob/main/spec.md#listing-re
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from sightline_core import parallel
 from sightline_core.errors import SightlineError
+from sightline_core.http_client import Response
 from sightline_core.quantities import format_size
 from sightline_signing.registry.allowed_addresses import resolve_target
-from sightline_signing.registry.client import Request
+from sightline_signing.registry.client import Registry, Request
 from sightline_signing.registry.limits import BadAnswerError
-from sightline_signing.registry.manifests import INDEX, read_descriptors, read_object
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from sightline_core.http_client import Response
-    from sightline_signing.registry.client import Registry
-    from sightline_signing.registry.manifests import Descriptor
-    from sightline_signing.registry.references import Image
+from sightline_signing.registry.manifests import INDEX, Descriptor, read_descriptors, read_object
+from sightline_signing.registry.references import Image
 
 _BUNDLE = "application/vnd.dev.sigstore.bundle"
 """The start of the media type of each version."""

@@ -5,22 +5,16 @@ from __future__ import annotations
 import io
 import threading
 import time
+from collections.abc import Mapping
 from concurrent.futures import Future, wait
 from contextlib import closing
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient, NoAnswerError, RetryPolicy
+from sightline_core.http_client import HttpClient, NoAnswerError, Response, RetryPolicy
 from sightline_core.loopback import is_loopback
 from sightline_core.quantities import format_size
-from sightline_signing.registry.limits import BadAnswerError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_core.http_client import Response
-    from sightline_signing.registry.limits import Limits
+from sightline_signing.registry.limits import BadAnswerError, Limits
 
 _RETRY = RetryPolicy(attempts=2, first_s=0.2, longest_s=3)
 _NETWORK_HELP = "check the network, and HTTPS_PROXY if you need a proxy"

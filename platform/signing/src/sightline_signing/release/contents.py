@@ -3,21 +3,16 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from pathlib import Path
 
+from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.files import LARGEST, read_text
 from sightline_signing.files import hash_file
 from sightline_signing.release import codes
-from sightline_signing.release.manifest import SUFFIX, is_plain_file, list_folder, parse_manifest
+from sightline_signing.release.manifest import SUFFIX, File, Manifest, is_plain_file, list_folder, parse_manifest
 from sightline_signing.verification.refusals import make_finding
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_core.codes import Code
-    from sightline_signing.release.manifest import File, Manifest
 
 _BUNDLE = re.compile(r"(.+)\.sigstore\.jsonl?", re.DOTALL)
 _SHOWN = 10

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
-from sightline_signing.release.archives import UnlistableError, list_members
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from pathlib import Path
-
-    from sightline_signing.release.archives import Member
+from sightline_signing.release.archives import Member, UnlistableError, list_members
 
 KINDS = ("missing", "content", "mode", "owner", "attributes", "order", "time", "packing")
 """In the order of the output: first the kinds that say most about the cause."""

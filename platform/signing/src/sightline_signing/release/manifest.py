@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Sequence
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Annotated
+from pathlib import Path
+from typing import Annotated
 
 from sightline_core.errors import SightlineError
 from sightline_core.spec import Codes, Pattern, Range, read_spec_text, spec_class
 from sightline_signing.files import hash_file, write_file
 from sightline_signing.policy.spec import Digest, Name
 from sightline_signing.release import codes
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
 
 VERSION = "sightline/release/v1"
 SUFFIX = ".release.json"

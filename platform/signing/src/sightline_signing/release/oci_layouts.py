@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_signing.files import hash_file
 from sightline_signing.registry.references import DIGEST
-from sightline_signing.release.differences import compare_files, compare_values, read_json, report_missing
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from sightline_signing.release.differences import Difference, Place
+from sightline_signing.release.differences import (
+    Difference,
+    Place,
+    compare_files,
+    compare_values,
+    read_json,
+    report_missing,
+)
 
 _PARTS = ("manifests", "config", "layers")
 _DEEPEST = 4

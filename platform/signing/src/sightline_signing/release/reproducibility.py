@@ -3,19 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
-from sightline_signing.release.differences import KINDS, Difference, compare_files, report_missing
+from sightline_signing.release.differences import KINDS, Difference, Place, compare_files, report_missing
 from sightline_signing.release.manifest import EVIDENCE, SUFFIX, is_plain_file, list_folder
 from sightline_signing.release.oci_layouts import compare_layouts, is_layout
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from pathlib import Path
-
-    from sightline_signing.release.differences import Place
 
 _KEPT = 20
 _DEEPEST = 100

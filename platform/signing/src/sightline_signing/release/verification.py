@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from datetime import datetime
+from pathlib import Path
 
 from packaging.version import InvalidVersion, Version
 
@@ -12,21 +14,14 @@ from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
 from sightline_core.quantities import count_of
+from sightline_signing.policy.model import Policy
 from sightline_signing.registry.references import parse_image
 from sightline_signing.release import codes
 from sightline_signing.release.contents import check_file, check_unlisted, find_manifest, refuse
-from sightline_signing.release.manifest import SUFFIX, InvalidManifestError, parse_manifest
+from sightline_signing.release.manifest import SUFFIX, InvalidManifestError, Manifest, parse_manifest
 from sightline_signing.verification.files import verify_file
 from sightline_signing.verification.images import verify_image
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from datetime import datetime
-    from pathlib import Path
-
-    from sightline_signing.policy.model import Policy
-    from sightline_signing.release.manifest import Manifest
-    from sightline_signing.verification.results import Verdict
+from sightline_signing.verification.results import Verdict
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import json
 import tarfile
+from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_core.loopback import is_loopback
 from sightline_signing.registry.references import parse_image
 from sightline_signing.sbom.normal_form import SPEC_VERSION, normalise
 from sightline_signing.sbom.programs import require_tool, run_tool
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _SETTINGS = {
     "SYFT_CHECK_FOR_APP_UPDATE": "false",

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from packaging.requirements import InvalidRequirement, Requirement
 from packaging.utils import canonicalize_name
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 _EXPORT = "write a lock in pip's format with `uv export`, `pip-compile --generate-hashes` or `poetry export`"
 _COMMENT = re.compile(r"(^|\s)#.*")

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.urls import mask_logins
 from sightline_core.programs import require_program, run_program
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 _TIMEOUT_S = 4 * 3600
 """syft may have to download and unpack an image of many gigabytes."""

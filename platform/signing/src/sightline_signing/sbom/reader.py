@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from packageurl import PackageURL
 from packaging.utils import canonicalize_name
 
 from sightline_core.errors import SightlineError
 from sightline_signing.unverified_json import pick, pick_list, pick_text, read_documents
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 _FORMATS = "use the JSON of CycloneDX or SPDX 2, or a Sigstore bundle with it; `syft convert` reads other formats"
 _NAMED_SBOM = re.compile(r"bom|cdx|spdx", re.IGNORECASE)

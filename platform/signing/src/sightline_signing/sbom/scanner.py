@@ -4,23 +4,19 @@ from __future__ import annotations
 
 import json
 import tempfile
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_time
 from sightline_signing.sbom.programs import require_tool, run_tool
-from sightline_signing.sbom.vex import SUPPRESSING, choose_statement
+from sightline_signing.sbom.reader import Sbom
+from sightline_signing.sbom.vex import SUPPRESSING, VexStatement, choose_statement
 from sightline_signing.unverified_json import pick, pick_list, pick_text
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_signing.sbom.reader import Sbom
-    from sightline_signing.sbom.vex import VexStatement
 
 SEVERITIES = ("critical", "high", "medium", "low", "negligible", "unknown")
 _UPDATE = "download it with --update, or without a network run `grype db import ARCHIVE`"

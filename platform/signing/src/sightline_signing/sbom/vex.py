@@ -6,20 +6,16 @@ justifications.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_signing.predicates import VEX
-from sightline_signing.sbom.reader import parse_purl
+from sightline_signing.sbom.reader import Component, parse_purl
 from sightline_signing.unverified_json import pick, pick_list, pick_text, read_documents
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from pathlib import Path
-
-    from sightline_signing.sbom.reader import Component
 
 SUPPRESSING = ("not_affected", "fixed")
 _STATUSES = (*SUPPRESSING, "affected", "under_investigation")

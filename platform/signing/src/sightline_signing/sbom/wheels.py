@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 import zipfile
 import zlib
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from email.parser import BytesHeaderParser
 from importlib.metadata import distributions
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from packageurl import PackageURL
 from packaging.requirements import Requirement
@@ -19,10 +20,6 @@ from sightline_core.files import LARGEST
 from sightline_signing.files import hash_file
 from sightline_signing.sbom.normal_form import SPEC_VERSION
 from sightline_signing.sbom.python import Json, identify
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-    from pathlib import Path
 
 _METADATA = re.compile(r"[^/]+\.dist-info/METADATA")
 _EXTRA = re.compile(r'extra == "([^"]*)"')

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import base64
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.files import LARGEST
 from sightline_core.quantities import format_size
@@ -16,9 +17,6 @@ from sightline_signing import dsse
 from sightline_signing.predicates import SIGNATURE
 from sightline_signing.verification import codes
 from sightline_signing.verification.refusals import RefusalError, refusing
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _V01 = "application/vnd.dev.sigstore.bundle+json;version=0.1"
 _MEDIA_TYPE = re.compile(r"application/vnd\.dev\.sigstore\.bundle(\+json;version=0\.[123]|\.v0\.3\+json)")

@@ -3,32 +3,25 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
+from datetime import datetime
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING
+from pathlib import Path
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.errors import SightlineError
 from sightline_core.files import LARGEST
+from sightline_signing.policy.model import Policy
 from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ, read_bundle
-from sightline_signing.verification.claims import Collector
+from sightline_signing.verification.claims import Collector, Kind
 from sightline_signing.verification.messages import File, Message, open_regular
 from sightline_signing.verification.payloads import LARGEST_LEGACY, is_signed_payload
 from sightline_signing.verification.refusals import Rejection
-from sightline_signing.verification.results import Verdict
+from sightline_signing.verification.results import Claim, Verdict
 from sightline_signing.verification.rules import Case, judge, refuse_revoked, refuse_unmatched
 from sightline_signing.verification.signers import list_signers
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from datetime import datetime
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_signing.policy.model import Policy
-    from sightline_signing.verification.claims import Kind
-    from sightline_signing.verification.results import Claim
 
 MOST_FILES = 256
 MOST_LINES = 100

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from datetime import datetime
 from functools import partial
-from typing import TYPE_CHECKING
 
-from sightline_signing.registry.evidence import fetch_evidence
+from sightline_signing.policy.model import Policy
+from sightline_signing.registry.evidence import Evidence, fetch_evidence
+from sightline_signing.registry.references import Image
 from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ, read_bundle, read_legacy_signature
 from sightline_signing.verification.claims import Collector
@@ -13,14 +16,6 @@ from sightline_signing.verification.refusals import Rejection
 from sightline_signing.verification.results import Verdict
 from sightline_signing.verification.rules import Case, judge, refuse_revoked, refuse_unmatched
 from sightline_signing.verification.signers import list_signers
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from datetime import datetime
-
-    from sightline_signing.policy.model import Policy
-    from sightline_signing.registry.evidence import Evidence
-    from sightline_signing.registry.references import Image
 
 
 def verify_image(

@@ -5,15 +5,12 @@ from __future__ import annotations
 import hashlib
 import os
 import stat
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
+from typing import BinaryIO
 
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-    from typing import BinaryIO
 
 LARGEST_WHOLE = 64 * 1024 * 1024
 """The size of the largest file that is read into memory, which only Ed25519 needs."""

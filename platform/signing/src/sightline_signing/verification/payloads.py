@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_signing import dsse, intoto
 from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ
 from sightline_signing.verification.refusals import RefusalError, quote, refusing
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 LARGEST_LEGACY = 1024 * 1024
 _STATEMENTS = (intoto.STATEMENT, "https://in-toto.io/Statement/v0.1")

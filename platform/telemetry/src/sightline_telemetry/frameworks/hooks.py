@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from wrapt import register_post_import_hook
 
-from sightline_telemetry import logs, scope
+from sightline_telemetry import logs, scope, shutdown
 from sightline_telemetry.frameworks import jobs, web
 from sightline_telemetry.frameworks.patches import around
 

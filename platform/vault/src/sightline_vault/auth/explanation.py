@@ -2,24 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.exit_codes import ExitCode
 from sightline_core.spec import read_spec
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
 from sightline_vault.auth.diagnoses import diagnose
-from sightline_vault.auth.evidence import Evidence
+from sightline_vault.auth.evidence import Evidence, Reason
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.reader import CODES
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Span
-    from sightline_core.yaml_document import Located
-    from sightline_vault.auth.evidence import Reason
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 _TOO_MANY_REQUESTS, _SERVER_ERROR = 429, 500
 

@@ -6,13 +6,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.durations import GO, seconds_or_text
-from sightline_vault.client.client import expected
-
-if TYPE_CHECKING:
-    from sightline_vault.client.client import VaultClient
+from sightline_vault.client.client import VaultClient, expected
 
 STATE = "sys/storage/raft/autopilot/state"
 CONFIGURATION = "sys/storage/raft/autopilot/configuration"

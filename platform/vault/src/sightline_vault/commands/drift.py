@@ -5,16 +5,14 @@ Exit code 1 if there is drift.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import click
 
 from sightline_core.console import Console
 from sightline_vault.client.options import client_options
 from sightline_vault.commands._options import build_request, json_option, rights_option, spec_argument
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("drift", help=__doc__)

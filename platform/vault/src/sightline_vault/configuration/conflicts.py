@@ -2,18 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_vault.configuration.objects import CachedReader, Change, DesiredState
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.model.paths import find_overlaps
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_core.diagnostics import Span
-    from sightline_vault.configuration.objects import CachedReader, Change, DesiredState
 
 PATH_IN_USE = Code(
     "VLT207",

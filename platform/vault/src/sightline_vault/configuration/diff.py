@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import json
 import sys
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.outputs.log import visible
 from sightline_core.plan.diff import ABSENT, HIDDEN, MAX_TEXT_WIDTH, Differ, FieldChange
 from sightline_core.plan.excerpts import shorten_pair
 from sightline_vault.client.secret import Secret
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 _DIFFER = Differ(whole_lists=True)
 _WIDTH = 100

@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs import shell
 from sightline_core.plan.changes import Action, Plan
+from sightline_core.plan.diff import FieldChange
 from sightline_core.suggestions import KnownNames, suggestion
 from sightline_vault.configuration.conflicts import find_mount_conflicts, find_quota_rivals, refuse_quota
 from sightline_vault.configuration.diff import differences
-from sightline_vault.configuration.objects import Change
+from sightline_vault.configuration.objects import CachedReader, Change, DesiredObject, DesiredState, Provider
 from sightline_vault.configuration.ownership import find_foreign
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.providers.auth import REVIEWED, REVIEWER, AuthConfigs
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
-
-    from sightline_core.plan.diff import FieldChange
-    from sightline_vault.configuration.objects import CachedReader, DesiredObject, DesiredState, Provider
 
 __all__ = ["FIXED", "NOT_TO_DESTROY", "REVIEWER_LOST", "REVIEWER_MISSING", "Change", "plan"]
 

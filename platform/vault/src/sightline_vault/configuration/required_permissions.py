@@ -5,18 +5,14 @@ They are found by recording the requests of all providers for a cluster in which
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from sightline_core.indexes import TermIndex
 from sightline_vault.configuration.grants import find_grants
-from sightline_vault.configuration.objects import CachedReader
+from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.model.paths import matches
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from sightline_vault.configuration.objects import DesiredState
 
 ANY = "+"
 _GUARDED = ("sys/audit", "sys/auth/")

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import PurePath
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import Span, split_lines
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Manifest
 from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.hcl import BrokenHclError, parse
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
 
 SECTIONS = frozenset({"listener", "storage", "ha_storage", "backend", "seal", "telemetry", "service_registration"})
 """The sections by which a server configuration is recognised."""

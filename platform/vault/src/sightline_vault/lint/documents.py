@@ -3,30 +3,23 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
 from sightline_aws.reader import read_needs
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.json_output import dumps
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
+from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.typed_values import dig
 from sightline_vault.lint import rendered_folder
-from sightline_vault.lint.configurations import read_file
+from sightline_vault.lint.configurations import Part, read_file
 from sightline_vault.lint.lint_input import AwsRequirement, Model
 from sightline_vault.model import Naming, read_spec
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.render.parts import render_aws, render_network
 from sightline_vault.render.server import text as server_text
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.yaml_document import Located
-    from sightline_kube.manifests import Bundle, Manifest
-    from sightline_vault.lint.configurations import Part
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 _HEAD = re.compile(r"^(?P<json>\{\s*)?[\"']?(?P<key>version|Version|Statement|Id)[\"']?\s*:(?P<rest>.*)$", re.MULTILINE)
 # `[ \t]*` instead of `\s*`: with many blank lines, that would take minutes.

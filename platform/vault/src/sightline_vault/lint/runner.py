@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import ordered
+from sightline_core.diagnostics import Diagnostic, ordered
 from sightline_kube.checker import check_bundle, judge
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
@@ -15,12 +16,6 @@ from sightline_vault.lint.documents import add_embedded_specs, add_rendered, rea
 from sightline_vault.lint.lint_input import Estate, Wanted
 from sightline_vault.lint.rules import rules
 from sightline_vault.lint.servers import find_servers, find_unused
-
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Mapping, Sequence
-
-    from sightline_core.diagnostics import Diagnostic
 
 
 @dataclass(frozen=True, slots=True)

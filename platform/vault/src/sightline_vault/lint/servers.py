@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_kube.pods import templates
+from sightline_core.diagnostics import Span
+from sightline_kube.manifests import Bundle, Manifest
+from sightline_kube.pods import Container, PodTemplate, templates
 from sightline_kube.typed_values import dig, items, mapping
 from sightline_vault.lint.configurations import Configuration, Part, combine, locate_lines, read_part
 from sightline_vault.model.cluster import Software
 from sightline_vault.model.releases import needs_ipc_lock
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.diagnostics import Span
-    from sightline_kube.manifests import Bundle, Manifest
-    from sightline_kube.pods import Container, PodTemplate
 
 _IMAGE = re.compile(r"(?:.*/)?(?P<name>(vault|openbao)(-enterprise|-ubi|-hsm|-hsm-ubi|-fips)?)(?:[:@].*)?")
 _RUN = re.compile(r"(?:^|[\s/;&|(])(?P<program>vault|bao)\s+server(?:\s+-|\s*$)")

@@ -5,20 +5,16 @@ What the spec declares under the same name is never changed.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import Severity
-from sightline_vault.model.cluster import Mount, Policy, Role
+from sightline_core.yaml_document import Path
+from sightline_vault.model.cluster import Mount, Policy, Role, VaultClusterSpec
 from sightline_vault.model.derived_names import ADMIN_ROLE, METRICS_ROLE, SNAPSHOT_ROLE, Naming
 from sightline_vault.model.name_checks import Problem
 from sightline_vault.model.paths import granting
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.yaml_document import Path
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 CANARY_MOUNT = Mount("sightline", "kv", "canary of the restore drill", options={"version": "2"})
 CANARY = f"{CANARY_MOUNT.path}/data/canary"

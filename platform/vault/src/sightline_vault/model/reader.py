@@ -7,21 +7,17 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
-from typing import TYPE_CHECKING, TypeVar
+from pathlib import Path
+from typing import TypeVar
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, read_spec_text
-from sightline_vault.model.cluster import VERSION, Helper, Snapshots, Software, VaultClusterSpec
+from sightline_vault.model.cluster import VERSION, Cluster, Helper, Snapshots, Software, VaultClusterSpec
 from sightline_vault.model.defaults import find_gaps, with_defaults
 from sightline_vault.model.name_checks import Problem, with_supported_tags
 from sightline_vault.model.validation import BAD_SPEC, problems
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_vault.model.cluster import Cluster
 
 BAD_FORM = Code(
     "VLT001",

@@ -6,13 +6,11 @@ Those of the KMS probe are in `seal.probe`, and those of `audit-ship` in `audit.
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 from importlib import resources
-from typing import TYPE_CHECKING, Any, Literal
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+from typing import Any, Literal
 
 SNAPSHOT_TAKEN = "vault.snapshot.taken"
 """Count: snapshots that were stored and verified."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_aws import cloudformation
 from sightline_aws.iam import role_policy, trust_policy
@@ -13,14 +13,12 @@ from sightline_aws.policies import Arns, bucket_policy, key_policy
 from sightline_core.json_output import dumps
 from sightline_kube.builders import build_object, build_service_account
 from sightline_vault.aws import needs
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.network import declaration, network_policies
 from sightline_vault.render import server
 from sightline_vault.render.documents import yaml_text
 from sightline_vault.render.values import values
-
-if TYPE_CHECKING:
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 MANIFEST = ".sightline-vault"
 """The list of the written files."""

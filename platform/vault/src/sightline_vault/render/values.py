@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from ipaddress import ip_network
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.durations import VAULT, parse_seconds
+from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.derived_names import (
     API_PORT,
     AUDIT_FOLDER,
@@ -26,9 +27,6 @@ from sightline_vault.network import network_policies
 from sightline_vault.observability.agent import pod_annotations
 from sightline_vault.render.documents import plain, spec_text
 from sightline_vault.render.server import configuration
-
-if TYPE_CHECKING:
-    from sightline_vault.model.cluster import VaultClusterSpec
 
 ALIVE_FILE = "/tmp/alive"  # noqa: S108 - in a pod, whose /tmp is its own
 """The file that the KMS probe touches after each check."""

@@ -8,16 +8,14 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Mapping
 from dataclasses import asdict, dataclass, replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
 
 VERSION = "sightline/vault-initialisation/v1"
 ASKED, INITIALISED, DONE = "asked", "initialised", "done"

@@ -8,13 +8,10 @@ and ignores all data after the first block of zeros. Formats: <https://www.rfc-e
 from __future__ import annotations
 
 import zlib
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_vault.snapshots.errors import corrupt_error
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
 
 PIECE = 64 * 1024
 _GZIP = bytes.fromhex("1f8b0800")

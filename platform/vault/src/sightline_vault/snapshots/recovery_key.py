@@ -8,15 +8,10 @@ protobuf messages `StorageEntry` (1 key, 2 value) with a length prefix (`physica
 from __future__ import annotations
 
 import base64
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_vault.snapshots.errors import NOT_RESTORED, SnapshotError
-from sightline_vault.snapshots.sealed_data import LONGEST_VARINT, fields, open_blob, read_blob, varint
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.snapshots.sealed_data import Kms
+from sightline_vault.snapshots.sealed_data import LONGEST_VARINT, Kms, fields, open_blob, read_blob, varint
 
 ENTRY = b"core/recovery-key"
 _LONGEST_ENTRY = 16 * 2**20

@@ -10,17 +10,14 @@ from __future__ import annotations
 import base64
 import datetime as dt
 import hashlib
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, BinaryIO
+from typing import Any, BinaryIO
 
+from sightline_core.errors import SightlineError
 from sightline_vault.snapshots.archive import PIECE
 from sightline_vault.snapshots.aws import ERRORS, client, code_of, failed
 from sightline_vault.snapshots.store import Listed, LockedError, ObjectExistsError, Stat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.errors import SightlineError
 
 PART = 8 * 2**20
 """The size of a part. S3 allows 10,000 parts, so the largest file has 78 GiB."""

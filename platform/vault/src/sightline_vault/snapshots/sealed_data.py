@@ -7,16 +7,12 @@ the same. Protobuf's wire format: <https://protobuf.dev/programming-guides/encod
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from sightline_vault.snapshots.errors import SEALED_CHECKSUM, SnapshotError
-from sightline_vault.snapshots.structure import SEALED, parse_checksums
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.snapshots.structure import ValidSnapshot
+from sightline_vault.snapshots.structure import SEALED, ValidSnapshot, parse_checksums
 
 ENVELOPE = 1
 """`AwsKmsEnvelopeAesGcmEncrypt`."""

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, BinaryIO, Protocol
-
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Iterator
+from typing import BinaryIO, Protocol
 
 
 class ObjectExistsError(Exception):

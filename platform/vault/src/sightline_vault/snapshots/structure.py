@@ -8,16 +8,12 @@ from __future__ import annotations
 import hashlib
 import json
 import re
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, BinaryIO
+from typing import BinaryIO
 
-from sightline_vault.snapshots.archive import decompress, read_members
+from sightline_vault.snapshots.archive import Member, decompress, read_members
 from sightline_vault.snapshots.errors import SnapshotError, corrupt_error
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from sightline_vault.snapshots.archive import Member
 
 META = "meta.json"
 STATE = "state.bin"

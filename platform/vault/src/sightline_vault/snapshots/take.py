@@ -7,28 +7,24 @@ server was not the leader all the time.
 
 from __future__ import annotations
 
+import datetime as dt
 import hashlib
 import os
 import secrets
 import time
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, BinaryIO, cast
+from pathlib import Path
+from typing import BinaryIO, cast
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
 from sightline_signing.canonical import canonical
 from sightline_vault.snapshots.manifest import Canary, Manifest
-from sightline_vault.snapshots.source import InterruptedStreamError, find_leader
+from sightline_vault.snapshots.sealed_data import Kms
+from sightline_vault.snapshots.source import InterruptedStreamError, ServerStatus, VaultSource, find_leader
 from sightline_vault.snapshots.structure import read
 from sightline_vault.snapshots.verification import check_reading
-
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
-
-    from sightline_vault.snapshots.sealed_data import Kms
-    from sightline_vault.snapshots.source import ServerStatus, VaultSource
 
 EVERY_SECOND = RetryPolicy(attempts=30, first_s=1.0, longest_s=1.0, random=no_jitter)
 """The default retry policy: with Vault's defaults, an election takes up to 30 seconds."""

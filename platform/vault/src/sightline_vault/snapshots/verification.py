@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
+from sightline_core.diagnostics import Diagnostic
 from sightline_vault.snapshots.archive import PIECE
 from sightline_vault.snapshots.errors import SnapshotError
 from sightline_vault.snapshots.manifest import Manifest, compare
-from sightline_vault.snapshots.sealed_data import check_sealed
+from sightline_vault.snapshots.sealed_data import Kms, check_sealed
 from sightline_vault.snapshots.structure import Reading, read
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_vault.snapshots.sealed_data import Kms
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, assert_never
+from typing import Any, assert_never
 
+from sightline_core.diagnostics import Span
 from sightline_core.json_output import dumps, envelope
 from sightline_datadog.document_files import file_name, to_json
 from sightline_datadog.documents import Document, Kind
@@ -16,14 +18,8 @@ from sightline_datadog.sync.metrics import is_trace_metric
 from sightline_slo.backends.datadog.messages import tags
 from sightline_slo.backends.datadog.monitors import monitors
 from sightline_slo.backends.output import Output, plain
-from sightline_slo.model import Backend, Events, Monitors, Ratio, TimeSlice
+from sightline_slo.model import Backend, Events, Maintenance, Monitors, Query, Ratio, Slo, Spec, TimeSlice
 from sightline_slo.telemetry.metrics import DISTRIBUTIONS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_core.diagnostics import Span
-    from sightline_slo.model import Maintenance, Query, Slo, Spec
 
 
 def documents(slos: Sequence[Slo]) -> list[Document]:

@@ -6,19 +6,14 @@ a search by tags would also find the parts of composite monitors.
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.documents import Document, Kind
 from sightline_slo.backends.datadog.monitors import budget_key, traffic_key, window_key
 from sightline_slo.backends.support import datadog_windows
-from sightline_slo.model import Backend, Severity
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from sightline_slo.model import Slo
-
+from sightline_slo.model import Backend, Severity, Slo
 
 _DEFAULT = "default"
 

@@ -6,20 +6,16 @@ counts over the same long window. Only the composite monitor notifies.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import PAGE_PRIORITY, TICKET_PRIORITY, build_monitor
 from sightline_slo.backends.datadog.messages import budget_message, message, part_message, tags, title, traffic_message
 from sightline_slo.backends.output import number
 from sightline_slo.backends.support import datadog_windows
-from sightline_slo.model import Backend, Events, Severity
+from sightline_slo.model import Backend, BudgetAlert, Events, Severity, Slo, TrafficAlert, Window
 from sightline_slo.windows import notation
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_slo.model import BudgetAlert, Slo, TrafficAlert, Window
 
 PRIORITY = {Severity.PAGE: PAGE_PRIORITY, Severity.TICKET: TICKET_PRIORITY}
 _OPTIONS = {"include_tags": True, "notify_audit": False}

@@ -5,20 +5,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from sightline_core.yaml_writer import format_string
 from sightline_slo.backends.output import Output, by_service
-from sightline_slo.backends.prometheus.rules import groups
-from sightline_slo.model import Backend
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from sightline_slo.backends.prometheus.rules import Group, Rule
-    from sightline_slo.model import Slo, Spec
-
+from sightline_slo.backends.prometheus.rules import Group, Rule, groups
+from sightline_slo.model import Backend, Slo, Spec
 
 BANNER = "# Made by `sightline slo compile`; changes here are lost.\n"
 

@@ -7,17 +7,12 @@ as `exported_NAME`: https://prometheus.io/docs/prometheus/latest/configuration/c
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
-from sightline_slo.model import Backend
+from sightline_slo.model import Backend, Slo
 from sightline_slo.promql.labels import Carried, find_label
 from sightline_slo.promql.tree import normalize_query, parse_normalized
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_slo.model import Slo
 
 PREFIX = "exported_"
 

@@ -6,21 +6,17 @@ has its own alert, whose labels name the windows.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from sightline_slo.backends.output import describe_silence, number
 from sightline_slo.backends.prometheus import expressions as promql
 from sightline_slo.backends.prometheus import maintenance as calendar
 from sightline_slo.backends.prometheus.label_conflicts import find_overwritten, keep_labels
-from sightline_slo.model import Backend, Events, Ratio, TimeSlice
+from sightline_slo.model import Alert, Backend, Events, Ratio, Slo, TimeSlice, Window
 from sightline_slo.promql.templates import escape_template
 from sightline_slo.telemetry.metrics import label
 from sightline_slo.windows.notation import prometheus as spell
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_slo.model import Alert, Slo, Window
 
 Rule = dict[str, Any]
 Group = dict[str, Any]

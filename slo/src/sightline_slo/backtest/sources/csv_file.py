@@ -2,24 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import chain, islice
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import numpy as np
 
 from sightline_core.errors import SightlineError
-from sightline_slo.backtest.csv_reader import parse_number, parse_time, read_table
+from sightline_slo.backtest.csv_reader import Table, parse_number, parse_time, read_table
 from sightline_slo.backtest.sources.spool import BATCH_ROWS, Spool
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from sightline_slo.backtest.csv_reader import Table
-    from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Slo
-
+from sightline_slo.evaluate.history import History
+from sightline_slo.model import Slo
 
 HELP = "columns: time, total, bad (or good) and, for several SLOs, slo"
 _ANY = ""

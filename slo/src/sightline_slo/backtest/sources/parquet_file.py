@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from pathlib import Path
 
 import numpy as np
 
 from sightline_core.errors import SightlineError
 from sightline_slo.backtest.sources.csv_file import find_columns
 from sightline_slo.backtest.sources.spool import BATCH_ROWS, Spool
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Slo
+from sightline_slo.evaluate.history import History
+from sightline_slo.model import Slo
 
 
 class ParquetFile:

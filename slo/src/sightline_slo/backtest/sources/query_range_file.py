@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -16,13 +17,8 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.indexes import TermIndex
 from sightline_slo.backtest.resolution import spread_rows
-from sightline_slo.evaluate.history import STEP_S, from_rows
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_slo.evaluate.history import History
-    from sightline_slo.model import Slo
+from sightline_slo.evaluate.history import STEP_S, History, from_rows
+from sightline_slo.model import Slo
 
 
 class QueryRangeFile:

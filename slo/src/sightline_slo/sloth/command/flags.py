@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_core.files import read_bytes
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 _LINE_END = re.compile(r"\r?\n")
 _TRUE, _FALSE = {"1", "t", "T", "TRUE", "true", "True"}, {"0", "f", "F", "FALSE", "false", "False"}

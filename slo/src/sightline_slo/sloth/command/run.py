@@ -4,18 +4,15 @@ from __future__ import annotations
 
 import os
 import sys
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, TextIO
+from typing import TextIO
 
 from sightline_core.outputs import log
 from sightline_slo.sloth.command.flags import UsageError, Values, parse, usage
 from sightline_slo.sloth.command.settings import version
 from sightline_slo.sloth.model import SlothCrashError, SlothError
 from sightline_slo.sloth.no_traffic import SpecsToCheck
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
 
 OK, FAILED, CRASHED = 0, 1, 2
 

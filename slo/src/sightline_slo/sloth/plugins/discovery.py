@@ -5,17 +5,15 @@ from __future__ import annotations
 import importlib.util
 import os
 import re
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from types import ModuleType
+from typing import Any
 
 from sightline_core.files import read_bytes
 from sightline_slo.sloth.model import SlothError
 from sightline_slo.sloth.plugins import go_plugin_ports
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator
-    from types import ModuleType
 
 _GO_SLI = re.compile(r"\bSLIPluginID\s*(?:[\w.]+\s*)?=\s*\"([^\"]+)\"")
 _GO_SLO = re.compile(r"\bPluginID\s*(?:[\w.]+\s*)?=\s*\"([^\"]+)\"")

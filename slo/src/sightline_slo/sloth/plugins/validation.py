@@ -3,17 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from sightline_slo.promql import find_error
 from sightline_slo.sloth import templates
-from sightline_slo.sloth.model import SlothError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from sightline_slo.sloth.model import AlertMeta, Slo
+from sightline_slo.sloth.model import AlertMeta, Slo, SlothError
 
 _NAME = re.compile(r"[A-Za-z0-9][-A-Za-z0-9_.]*[A-Za-z0-9]")
 _WINDOW = re.compile(r"\{\{ *\.window *\}\}")

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from sightline_core.spec import field_names
 from sightline_slo.files.kubernetes import SERVER_FIELDS, MetadataSpec
 from sightline_slo.sloth.model import AlertMeta, KubernetesMeta, PluginUse, Slo, SlothCrashError, SlothError, Spec
 from sightline_slo.sloth.specs.decoder import Document, Kube, Sigs
 from sightline_slo.sloth.specs.yaml_parser import Notes, parse_yaml, parse_yaml_with_text
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _V1 = re.compile(r"^version: +['\"]?prometheus/v1['\"]?\r?\n? *$", re.MULTILINE)
 _CRD_KIND = re.compile(r"^kind: +['\"]?PrometheusServiceLevel['\"]? *$", re.MULTILINE)

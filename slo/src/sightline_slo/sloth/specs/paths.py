@@ -5,12 +5,9 @@ from __future__ import annotations
 import os
 import re
 import stat
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_slo.sloth.model import SlothError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _SUFFIXES = (".yml", ".yaml")
 _POSIX = re.compile(r"\[\[:(\^?)(alpha|digit|alnum|upper|lower|space|word):\]\]")

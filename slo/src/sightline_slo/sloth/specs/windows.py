@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from sightline_core.files import read_bytes
 from sightline_slo.sloth.go import formats
 from sightline_slo.sloth.model import Pair, SlothError, Windows
 from sightline_slo.sloth.specs.decoder import Document
 from sightline_slo.sloth.specs.yaml_parser import parse_yaml_with_text
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 API_VERSION, KIND = "sloth.slok.dev/v1", "AlertWindows"
 _HOUR = 3_600_000

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 import yaml
 from yaml.nodes import Node, ScalarNode, SequenceNode
 from yaml.resolver import Resolver
 
 from sightline_slo.sloth.go.formats import as_text
-from sightline_slo.sloth.go.scalars import resolve
+from sightline_slo.sloth.go.scalars import Scalar, resolve
 from sightline_slo.sloth.model import SlothError
-
-if TYPE_CHECKING:
-    from sightline_slo.sloth.go.scalars import Scalar
 
 MAX_DEPTH = 200
 MAX_NODES = 1_000_000

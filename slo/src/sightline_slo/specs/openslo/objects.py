@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_core.spec import read_spec
+from sightline_core.spec import Spec, read_spec
 from sightline_core.suggestions import suggestion
 from sightline_slo.specs import Context, codes
 from sightline_slo.specs.native.spec import CODES
 from sightline_slo.specs.openslo.spec import API, KINDS
-
-if TYPE_CHECKING:
-    from sightline_core.spec import Spec
 
 
 @dataclass(frozen=True, slots=True)

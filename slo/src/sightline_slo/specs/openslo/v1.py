@@ -3,23 +3,19 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
+from sightline_core.diagnostics import Diagnostic
+from sightline_core.spec import Spec as Written
 from sightline_core.spec import read_spec
+from sightline_core.yaml_document import Located
 from sightline_slo.model import Places, Slo, Spec
-from sightline_slo.specs import codes
+from sightline_slo.specs import Context, codes
 from sightline_slo.specs.native.spec import CODES
 from sightline_slo.specs.openslo.alerting import read_alerting
 from sightline_slo.specs.openslo.objects import Objects
 from sightline_slo.specs.openslo.sli import read_sli
-from sightline_slo.specs.openslo.spec import API, KINDS
-
-if TYPE_CHECKING:
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.spec import Spec as Written
-    from sightline_core.yaml_document import Located
-    from sightline_slo.specs import Context
-    from sightline_slo.specs.openslo.spec import ObjectiveSpec, SloObject, SloSpec
+from sightline_slo.specs.openslo.spec import API, KINDS, ObjectiveSpec, SloObject, SloSpec
 
 VERSION = f"{API}/SLO"
 RUNBOOK = "sightline/runbook"

@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.github import Repository
 from sightline_compliance.collectors.development.problems import shorten
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 from sightline_signing.unverified_json import pick, pick_list, pick_text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_compliance.project.model import Project
 
 _WILDCARD = re.compile(r"[*?/]|\[[!^][^\]]*\]|\[[^\]]*a-z[^\]]*\]")
 """A part of a pattern that an ordinary name matches: also a set of all letters, or of all but some characters."""

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
@@ -14,17 +15,12 @@ from sightline_compliance.collectors.development.inputs import (
     parse_time,
 )
 from sightline_compliance.collectors.development.problems import shorten
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of
 from sightline_signing.unverified_json import pick, pick_text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from sightline_compliance.project.model import Project
 
 
 def _open(project: Project, scanner: str) -> Repository:

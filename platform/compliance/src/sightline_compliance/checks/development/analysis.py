@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.freshness import check_report, describe_time, describe_version
@@ -12,13 +12,8 @@ from sightline_compliance.collectors.development.inputs import (
 )
 from sightline_compliance.collectors.development.problems import Problem, conclude
 from sightline_compliance.collectors.development.sarif import SEVERITIES, read_sarif
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_compliance.project.model import Project
 
 
 def _judge(project: Project, kind: str, patterns: Sequence[str]) -> Result:

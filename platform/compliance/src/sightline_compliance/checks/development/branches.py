@@ -3,28 +3,23 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.branch_protection import read_protection
-from sightline_compliance.collectors.development.commit_reviews import read_changes
+from sightline_compliance.collectors.development.commit_reviews import Pull, read_changes
 from sightline_compliance.collectors.development.github import Repository
 from sightline_compliance.collectors.development.inputs import (
     parse_time,
 )
 from sightline_compliance.collectors.development.problems import Problem, conclude, shorten
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
 from sightline_signing.unverified_json import pick, pick_text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from sightline_compliance.collectors.development.commit_reviews import Pull
-    from sightline_compliance.project.model import Project
 
 _RULES = {
     "pull_request": "changes can be pushed without a pull request",

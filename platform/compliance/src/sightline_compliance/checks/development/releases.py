@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.artifacts import list_errors, list_files, read_policy, verify_artifacts
@@ -12,13 +11,10 @@ from sightline_compliance.collectors.development.inputs import (
     expand,
 )
 from sightline_compliance.collectors.development.problems import shorten
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 from sightline_signing.predicates import NAMES, SIGNATURE
 from sightline_signing.unverified_json import pick_list
-
-if TYPE_CHECKING:
-    from sightline_compliance.project.model import Project
 
 
 @check(

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import NotConfiguredError, Result, check
 from sightline_compliance.collectors.development.credentials import find_secrets
@@ -13,11 +12,9 @@ from sightline_compliance.collectors.development.inputs import (
 )
 from sightline_compliance.collectors.development.problems import Problem, conclude
 from sightline_compliance.collectors.development.source import find_source
+from sightline_compliance.project.model import Project
 from sightline_core.files import LARGEST
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from sightline_compliance.project.model import Project
 
 _OWNER_FILES = (".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS", ".gitlab/CODEOWNERS")
 """In the order in which GitHub looks for them, and then GitLab's own."""

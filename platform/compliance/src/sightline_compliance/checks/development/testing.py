@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from sightline_compliance.checking import Check, Result, check
 from sightline_compliance.collectors.development.coverage import read_coverage
@@ -13,13 +14,8 @@ from sightline_compliance.collectors.development.inputs import (
 )
 from sightline_compliance.collectors.development.junit import read_reports
 from sightline_compliance.collectors.development.problems import match, shorten
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from sightline_compliance.project.model import Project
 
 
 def _conclude(project: Project, summary: str, problems: Sequence[str], facts: Mapping[str, Any]) -> Result:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.freshness import check_time, describe_time
@@ -12,15 +11,12 @@ from sightline_compliance.collectors.development.inputs import (
 )
 from sightline_compliance.collectors.development.problems import Problem, conclude, shorten
 from sightline_compliance.collectors.development.sarif import SEVERITIES
-from sightline_compliance.collectors.development.scans import read_scans
+from sightline_compliance.collectors.development.scans import Match, read_scans
+from sightline_compliance.project.model import Project
 from sightline_compliance.project.values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from sightline_compliance.collectors.development.scans import Match
-    from sightline_compliance.project.model import Project
 
 
 def _find_age(project: Project, each: Match, limit: int) -> str:

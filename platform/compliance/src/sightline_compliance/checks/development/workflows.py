@@ -3,19 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.problems import Problem, conclude
-from sightline_compliance.collectors.development.workflows import read_workflows
+from sightline_compliance.collectors.development.workflows import Workflow, read_workflows
+from sightline_compliance.project.model import Project
 from sightline_core.quantities import count_of
 from sightline_signing.unverified_json import pick, pick_text
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_compliance.collectors.development.workflows import Workflow
-    from sightline_compliance.project.model import Project
 
 _PINNED = re.compile(r"[^@]+@(?:[0-9a-f]{40}|sha256:[0-9a-f]{64})")
 _BY_TAG = re.compile(r"slsa-framework/slsa-github-generator/\.github/workflows/[^@]+@v[0-9]+\.[0-9]+\.[0-9]+")

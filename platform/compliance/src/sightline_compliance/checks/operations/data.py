@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.clusters import list_eks_clusters, list_environments
 from sightline_compliance.collectors.operations.finding_routes import report_subject
+from sightline_compliance.project.model import Project
 from sightline_compliance.project.values import DAY
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from sightline_compliance.project.model import Project
 
 _RENDER = "Change the spec instead of the rendered files, and render again."
 

@@ -6,19 +6,16 @@ import math
 from collections import Counter
 from contextlib import closing, suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.datadog import find_settings, query_metric
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from sightline_compliance.project.model import Project
 
 _TRIAGE_DAYS = 30
 """For how long a late verdict counts. An incident without a verdict counts whatever its age."""

@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from datetime import datetime
+from typing import Any
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.snapshot_reports import load_keys, read_envelopes
 from sightline_compliance.collectors.operations.vault import list_specs
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_compliance.project.values import parse_time
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_time
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from datetime import datetime
-
-    from sightline_compliance.project.model import Project
 
 _SKEW_S = 300
 """How far the clock of a job may be ahead."""

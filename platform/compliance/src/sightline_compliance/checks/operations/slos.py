@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
+from datetime import date
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.datadog import connect, is_in_scope
+from sightline_compliance.collectors.operations.files import Texts
 from sightline_compliance.collectors.operations.services import compile_slos, list_critical, read_slo_specs
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from sightline_compliance.collectors.operations.files import Texts
-    from sightline_compliance.project.model import Project
 
 
 @check(

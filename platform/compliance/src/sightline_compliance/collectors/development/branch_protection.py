@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
-from sightline_compliance.collectors.development.github import RefusedError
+from sightline_compliance.collectors.development.github import RefusedError, Repository
 from sightline_compliance.collectors.development.problems import Problem
 from sightline_signing.unverified_json import pick, pick_list, pick_text
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sightline_compliance.collectors.development.github import Repository
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,22 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from sightline_compliance.collectors.development.inputs import parse_xml, read_content, read_text
 from sightline_compliance.collectors.development.locks import is_lock, read_packages
 from sightline_compliance.collectors.development.packages import Package
 from sightline_compliance.collectors.development.problems import Problem
-from sightline_compliance.collectors.development.source import find_source
+from sightline_compliance.collectors.development.source import Source, find_source
+from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_compliance.collectors.development.source import Source
-    from sightline_compliance.project.model import Project
 
 _GRADLE = "gradle/verification-metadata.xml"
 _PYTHON = r"(?i)(dependencies|install_requires)\s*=\s*(?!\s|\[\s*\])|poetry\.dependencies\]|\[dependency-groups\]"

@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Iterable, Iterator
 from datetime import UTC, datetime, timedelta
 from time import localtime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_compliance.collectors.development.source import find_source
+from sightline_compliance.project.model import Project
 from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_compliance.project.model import Project
 
 _AHEAD_S = 15 * 3600
 """Many tools write local time without its zone."""

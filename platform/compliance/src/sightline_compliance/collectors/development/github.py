@@ -4,21 +4,17 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from datetime import datetime
+from typing import Any
 
 from sightline_compliance.collectors.development.freshness import check_time
 from sightline_compliance.collectors.development.inputs import parse_time, read_json
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_datadog.forge.github import PAGE, GitHub, resolve
 from sightline_signing.unverified_json import pick, pick_text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-
-    from sightline_compliance.project.model import Project
 
 VERSION = "sightline/github-responses/v1"
 _MOST_PAGES = 100

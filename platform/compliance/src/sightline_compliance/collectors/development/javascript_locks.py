@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_compliance.collectors.development.inputs import parse_yaml
 from sightline_compliance.collectors.development.packages import Package, has_hash
 from sightline_signing.unverified_json import parse_json
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def read_npm(text: str, name: str) -> Iterator[Package]:

@@ -7,14 +7,11 @@ import os
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_compliance.project.model import require
+from sightline_compliance.project.model import Project, require
 from sightline_core.errors import SightlineError
 from sightline_core.git import run_git
-
-if TYPE_CHECKING:
-    from sightline_compliance.project.model import Project
 
 _NOT_BUILT = frozenset({".yarn", "node_modules", "testdata", "third_party", "vendor"})
 

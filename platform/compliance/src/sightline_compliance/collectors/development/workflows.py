@@ -3,21 +3,18 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.collectors.development.inputs import parse_yaml, read_text
 from sightline_compliance.collectors.development.problems import Problem
 from sightline_compliance.collectors.development.source import find_source
+from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
+from sightline_core.yaml_document import Located, Path
 from sightline_signing.unverified_json import pick, pick_list
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_compliance.project.model import Project
-    from sightline_core.yaml_document import Located, Path
 
 _WORKFLOW = re.compile(r"\.github/workflows/[^/]+\.ya?ml")
 _ACTION = re.compile(r"(.*/)?action\.ya?ml")

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_signing.unverified_json import pick, pick_list
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _FILTER = re.compile(r'(?<=[{,\s"])[\w./][\w./-]*:[\w./:-]+(?=[},\s"])')
 _ALTERNATIVES = re.compile(r"\b(?:OR|NOT)\b", re.IGNORECASE)

@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.rules import Finding, rule
 from sightline_eks.access.evaluator import ADMIN_ROLE, RBAC
-from sightline_eks.access.rules.rule_input import ADMINISTRATORS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.access.rules.rule_input import Rendered
+from sightline_eks.access.rules.rule_input import ADMINISTRATORS, Rendered
 
 _FOR_SERVERS = ("system:auth-delegator", "extension-apiserver-authentication-reader")
 """The API server's roles by which another server checks the tokens and certificates of its clients."""

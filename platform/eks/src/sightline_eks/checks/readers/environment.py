@@ -5,36 +5,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Severity, has_errors
+from sightline_core.diagnostics import Diagnostic, Severity, has_errors
 from sightline_core.files import YAML_AND_JSON
 from sightline_core.spec import Codes, field_names, read_spec
+from sightline_core.yaml_document import Located
 from sightline_eks.checks.codes import BROKEN, FOREIGN, report
 from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_tool
-from sightline_eks.checks.readers.files import find_start, parse_document, parse_objects
+from sightline_eks.checks.readers.files import Files, find_start, parse_document, parse_objects
 from sightline_eks.checks.readers.node import Node
 from sightline_eks.checks.readers.overlays import KUSTOMIZATION, Sources, apply_patches, build_overlay, collect_sources
 from sightline_eks.checks.readers.summary import Summary
-from sightline_eks.checks.readers.template import read_template
+from sightline_eks.checks.readers.template import Template, read_template
 from sightline_eks.gitops.sources import DESCRIPTION
 from sightline_eks.render.digests import DIGESTS
 from sightline_eks.render.files import SUMMARY, TEMPLATE
 from sightline_eks.render.summary import SUMMARY_VERSION
-from sightline_kube.manifests import Bundle
+from sightline_kube.manifests import Bundle, Manifest
 from sightline_vault.render.parts import read_chart
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.yaml_document import Located
-    from sightline_eks.checks.readers.files import Files
-    from sightline_eks.checks.readers.template import Template
-    from sightline_kube.manifests import Manifest
 
 FLOWS, REPLICAS = "flows.yaml", "aws/replicas"
 

@@ -6,27 +6,21 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Span, has_errors
+from sightline_core.diagnostics import Diagnostic, Span, has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
-from sightline_core.yaml_document import load_all
+from sightline_core.yaml_document import Located, load_all
 from sightline_eks.checks.codes import BROKEN, report
 from sightline_eks.render.files import MANIFEST, SUMMARY, TEMPLATE
+from sightline_kube.manifests import Manifest
 from sightline_kube.reader import read_bundle
 from sightline_kube.typed_values import dig, items, mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_core.yaml_document import Located
-    from sightline_kube.manifests import Manifest
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,26 +6,21 @@
 from __future__ import annotations
 
 import posixpath
+from collections.abc import Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_core.yaml_document import Located
+from sightline_core.diagnostics import Diagnostic, Span
+from sightline_core.yaml_document import Located, Path
 from sightline_eks.checks.codes import BROKEN, report
 from sightline_eks.checks.programs import ToolError, describe_failure, make_workspace, run_tool
-from sightline_eks.checks.readers.files import parse_document, parse_objects
+from sightline_eks.checks.readers.files import Files, parse_document, parse_objects
 from sightline_eks.checks.readers.node import Node
 from sightline_kube.manifests import CLUSTER_SCOPED, Manifest
 from sightline_kube.pods import TEMPLATES
 from sightline_kube.typed_values import dig, items, mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from sightline_core.diagnostics import Diagnostic, Span
-    from sightline_core.yaml_document import Path
-    from sightline_eks.checks.readers.files import Files
 
 KUSTOMIZATION = "kustomization.yaml"
 _FIELDS = frozenset(

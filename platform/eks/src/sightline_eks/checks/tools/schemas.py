@@ -4,20 +4,18 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import yaml
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_texts
 from sightline_kube.typed_values import dig, items, mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 Kind = tuple[str, str]
 """An `apiVersion` and a `kind`."""

@@ -2,36 +2,29 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import json
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
-from sightline_core.diagnostics import Severity
+from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.indexes import group_by
 from sightline_eks.checks.codes import STALE, report
-from sightline_eks.checks.readers.environment import FLOWS
+from sightline_eks.checks.readers.environment import FLOWS, Rendered
 from sightline_eks.checks.readers.files import find_start
+from sightline_eks.checks.readers.node import Node
 from sightline_eks.checks.readers.summary import name_object
 from sightline_eks.model.secret_injection import VAULT
 from sightline_eks.render.digests import normalise_newlines
 from sightline_kube import podsecurity
 from sightline_kube.checker import check_bundle
 from sightline_kube.flows.checker import prove_bundle
-from sightline_kube.manifests import Bundle
+from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.podsecurity.profiles import Profile
 from sightline_vault.lint import lint
 from sightline_vault.model import read_spec
 from sightline_vault.render.parts import read_chart
 from sightline_vault.render.values import values as build_values
-
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Iterable, Iterator
-
-    from sightline_core.diagnostics import Diagnostic
-    from sightline_eks.checks.readers.environment import Rendered
-    from sightline_eks.checks.readers.node import Node
-    from sightline_kube.manifests import Manifest
 
 _UNPINNED = "KUBE010"
 """EKS210 and EKS211 know which images could not be looked up."""

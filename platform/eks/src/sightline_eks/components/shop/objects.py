@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_eks.components.shop.topology import NAMESPACE, find_port, select_pods
+from sightline_eks.model.component import Json
 from sightline_eks.model.secret_injection import build_token_volume
 from sightline_kube import builders
-
-if TYPE_CHECKING:
-    from sightline_eks.model.component import Json
 
 
 def build_object(api_version: str, kind: str, name: str, spec: Json) -> Json:

@@ -2,18 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_eks.components.datadog.sockets import SOCKET_MOUNT, SOCKET_VARIABLES, SOCKET_VOLUME
 from sightline_eks.components.shop import objects
 from sightline_eks.components.shop.credentials import list_files
-from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, STORE_PORTS, find_port, select_pods
+from sightline_eks.components.shop.topology import ENTRANCE, NAMESPACE, STORE_PORTS, Service, find_port, select_pods
+from sightline_eks.model.component import Json
 from sightline_eks.model.secret_injection import SECRETS_FOLDER
 from sightline_kube.builders import CONTAINER_SECURITY, HOSTNAME, ZONE, build_spread_constraint
-
-if TYPE_CHECKING:
-    from sightline_eks.components.shop.topology import Service
-    from sightline_eks.model.component import Json
 
 DEREGISTRATION_S = 15
 """How long the load balancer waits for the requests of a pod that is removed."""

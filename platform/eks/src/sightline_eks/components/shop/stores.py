@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from sightline_eks.components.shop import objects
 from sightline_eks.components.shop.credentials import REDIS_USERS
 from sightline_eks.components.shop.topology import POSTGRES, REDIS, STORE_PORTS, list_clients
-from sightline_eks.model.component import STORAGE_CLASS
+from sightline_eks.model.component import STORAGE_CLASS, Json
 from sightline_eks.model.secret_injection import SECRETS_FOLDER
 from sightline_kube.builders import CONTAINER_SECURITY, build_object
-
-if TYPE_CHECKING:
-    from sightline_eks.model.component import Json
 
 CONNECTIONS = "MAX_CONNECTIONS"
 _POOLED = 16  # the two pools of `sightline_service.database.Database` with their overflow

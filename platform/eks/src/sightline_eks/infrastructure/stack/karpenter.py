@@ -5,8 +5,6 @@ https://karpenter.sh/docs/reference/cloudformation/
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from aws_cdk import aws_eks_v2 as eks
 from aws_cdk import aws_events as events
 from aws_cdk import aws_iam
@@ -14,10 +12,8 @@ from aws_cdk import aws_sqs as sqs
 
 from sightline_aws import iam
 from sightline_eks.infrastructure.names import name_resource
+from sightline_eks.infrastructure.stack.base import Stack
 from sightline_eks.infrastructure.stack.nodes import add_node_role
-
-if TYPE_CHECKING:
-    from sightline_eks.infrastructure.stack.base import Stack
 
 _EVENTS = {
     "scheduled-change": ("aws.health", "AWS Health Event"),

@@ -5,19 +5,14 @@ Their policies lack the default statement for the whole account, so that IAM pol
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from aws_cdk import aws_kms as kms
 from aws_cdk import aws_logs as logs
 
 from sightline_aws import iam
 from sightline_eks.infrastructure.names import format_arn, name_key_alias, name_resource
 from sightline_eks.infrastructure.needs import describe_host
-from sightline_eks.infrastructure.stack.base import retain
-
-if TYPE_CHECKING:
-    from sightline_eks.infrastructure.stack.base import Stack
-    from sightline_eks.model.component import Json
+from sightline_eks.infrastructure.stack.base import Stack, retain
+from sightline_eks.model.component import Json
 
 _USE = (
     "kms:Decrypt",

@@ -4,25 +4,22 @@ from __future__ import annotations
 
 import difflib
 import posixpath
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.diagnostics import has_errors
 from sightline_core.files import YAML_AND_JSON
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.diff import ABSENT, FieldChange
 from sightline_core.yaml_document import load_all
+from sightline_eks.model.component import Json
 from sightline_eks.operations.changes.template_diff import ObjectChange, compare_templates, diff_fields
 from sightline_eks.operations.renderings import parse_json
 from sightline_eks.render.digests import strip_digests
 from sightline_eks.render.files import SUMMARY
 from sightline_kube.typed_values import dig, mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_eks.model.component import Json
 
 _IMMUTABLE = {
     "Deployment": ("spec.selector",),

@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections import defaultdict
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from sightline_core.codes import Code
-from sightline_core.diagnostics import Diagnostic, Severity, page
-from sightline_eks.operations.cost.prices import PRICES
+from sightline_core.diagnostics import Diagnostic, Severity, Span, page
+from sightline_eks.model.versions import Versions
+from sightline_eks.operations.cost.prices import PRICES, Prices
 from sightline_eks.operations.cost.usage import Usage, count_usage, to_number
-
-if TYPE_CHECKING:
-    import datetime as dt
-
-    from sightline_core.diagnostics import Span
-    from sightline_eks.model.versions import Versions
-    from sightline_eks.operations.cost.prices import Prices
-    from sightline_eks.operations.renderings import Rendering
+from sightline_eks.operations.renderings import Rendering
 
 OVER_BUDGET = Code(
     "EKS060",

@@ -6,16 +6,14 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cache
-from typing import TYPE_CHECKING, Annotated
+from pathlib import Path
+from typing import Annotated
 
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_core.spec import Codes, Range, read_spec_text, spec_class
 from sightline_eks.model.spec import Date
 from sightline_eks.model.versions import DATA, INVALID
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 VERSION = "sightline/eks-prices/v1"
 PRICES = "prices.yaml"

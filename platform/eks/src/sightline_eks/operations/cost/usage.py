@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from sightline_eks.operations.renderings import walk
+from sightline_eks.operations.renderings import Rendering, walk
 from sightline_kube.typed_values import dig, items, mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_eks.operations.renderings import Rendering
 
 HOURS = 730
 """The hours of a month, as AWS counts them."""

@@ -3,21 +3,16 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from sightline_core.quantities import count_of
-from sightline_eks.operations.readiness.model import Reason, number_of
+from sightline_core.yaml_document import Located
+from sightline_eks.model.component import Json
+from sightline_eks.operations.readiness.model import Reason, Step, number_of
 from sightline_eks.operations.renderings import walk
+from sightline_kube.manifests import Bundle
 from sightline_kube.rules.availability import check_budget_allows
 from sightline_kube.typed_values import dig
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_core.yaml_document import Located
-    from sightline_eks.model.component import Json
-    from sightline_eks.operations.readiness.model import Step
-    from sightline_kube.manifests import Bundle
 
 _KNOWN_UNTIL = 37
 _REMOVED = {

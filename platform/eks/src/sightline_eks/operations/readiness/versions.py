@@ -3,17 +3,12 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.quantities import count_of
 from sightline_eks.assembly import components_of
 from sightline_eks.model.versions import read_builtin_versions
-from sightline_eks.operations.readiness.model import Reason, number_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_eks.operations.readiness.model import Step
+from sightline_eks.operations.readiness.model import Reason, Step, number_of
 
 SUPPORT = "support"
 LEAST_DAYS = 60

@@ -6,9 +6,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from sightline_core.errors import SightlineError
 from sightline_datadog.evaluate.composite import monitors_of
@@ -18,16 +19,10 @@ from sightline_datadog.query.problems import QuerySyntaxError
 from sightline_datadog.query.scanner import Scanner
 from sightline_datadog.query.search import parse_search
 from sightline_investigation.metrics.analysis import abridge
-from sightline_investigation.model import Event
+from sightline_investigation.model import Event, Question
 from sightline_investigation.slo_lookup import find_slo
-from sightline_investigation.sources.datadog.api import Endpoint
+from sightline_investigation.sources.datadog.api import Api, Endpoint
 from sightline_slo.suggestions.discovery import is_production
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from sightline_investigation.model import Question
-    from sightline_investigation.sources.datadog.api import Api
 
 Body = dict[str, Any]
 _MONITORS = Endpoint("/api/v1/monitor", "monitors", "monitors_read", needed=True)

@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_datadog.names import normalize_service, normalize_tag_value
-from sightline_investigation.model import Event
-from sightline_investigation.sources.datadog.api import Endpoint
+from sightline_investigation.model import Event, Window
+from sightline_investigation.sources.datadog.api import Api, Endpoint
 from sightline_investigation.sources.datadog.examples import build_search, parse_time, select_services
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from sightline_investigation.model import Window
-    from sightline_investigation.sources.datadog.api import Api
 
 _DORA = Endpoint("/api/v2/dora/deployments", "deployments", "dora_metrics_read")
 _EVENTS = Endpoint("/api/v2/events/search", "change events", "events_read")

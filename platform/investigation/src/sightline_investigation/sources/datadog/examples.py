@@ -4,21 +4,16 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 from sightline_datadog.names import normalize_tag
 from sightline_datadog.sites import is_datadog
-from sightline_investigation.model import ExampleLog, ExampleSpan
-from sightline_investigation.sources.datadog.api import Endpoint
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from sightline_investigation.model import Cause, Report, Window
-    from sightline_investigation.sources.datadog.api import Api
+from sightline_investigation.model import Cause, ExampleLog, ExampleSpan, Report, Window
+from sightline_investigation.sources.datadog.api import Api, Endpoint
 
 _SPANS = Endpoint("/api/v2/spans/events/search", "example spans", "apm_read")
 _LOGS = Endpoint("/api/v2/logs/events/search", "example logs", "logs_read_data")

@@ -7,22 +7,27 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 
 from sightline_datadog.names import normalize_service
-from sightline_investigation.metrics.series import ENTRIES, RESOURCE, STATUS, GaugeSeries, Series, add_series
+from sightline_investigation.metrics.series import (
+    ENTRIES,
+    RESOURCE,
+    STATUS,
+    GaugeSeries,
+    Metrics,
+    Role,
+    Series,
+    Values,
+    add_series,
+)
 from sightline_investigation.resource_usage import GAUGES
-from sightline_investigation.sources.datadog.api import Endpoint
+from sightline_investigation.sources.datadog.api import Api, Endpoint
 from sightline_slo.suggestions.discovery import AMBIGUOUS, is_health_check, rank_operation
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from sightline_investigation.metrics.series import Metrics, Role, Values
-    from sightline_investigation.sources.datadog.api import Api
 
 _NAMES = Endpoint("/api/v1/metrics", "uncommon operations", "metrics_read", needed=True)
 _QUERY = Endpoint("/api/v1/query", "trace metrics", "timeseries_query", needed=True)

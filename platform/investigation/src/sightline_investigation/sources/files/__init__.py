@@ -3,19 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import duckdb
 
 from sightline_core.errors import SightlineError
+from sightline_investigation.model import Question, Report
 from sightline_investigation.sources.files.loader import load
 from sightline_investigation.spans import analysis
 from sightline_investigation.spans.database import open_scratch
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from sightline_investigation.model import Question, Report
 
 _MARK_ENTRIES = """
 UPDATE input_spans s SET entry = true FROM input_spans p

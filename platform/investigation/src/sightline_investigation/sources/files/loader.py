@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import os
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
 
 from arro3.core import Array, RecordBatch, Table
 
@@ -16,10 +18,6 @@ from sightline_investigation.sources.files.messages import UnreadableError, read
 from sightline_investigation.sources.files.otlp import decode
 from sightline_investigation.sources.files.rows import Row, convert
 from sightline_investigation.spans.tables import TABLES
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 _BATCH_BYTES = 16 * 2**20
 _ROW_BYTES = 400

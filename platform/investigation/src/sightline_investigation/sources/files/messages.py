@@ -12,7 +12,6 @@ import gzip
 import io
 import sys
 import zlib
-from typing import TYPE_CHECKING
 
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import format_size
@@ -22,9 +21,8 @@ if sys.version_info >= (3, 14):
 else:
     from backports import zstd
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
+from collections.abc import Iterator
+from pathlib import Path
 
 MAX_BYTES = 64 * 2**20
 _GZIP = b"\x1f\x8b"

@@ -4,10 +4,7 @@ from __future__ import annotations
 
 import codecs
 import zlib
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 
 PIECE = 1 << 16
 _FIRST_PIECE = 1 << 13

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Iterable
+from typing import Any, NamedTuple
 
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.json_text import load
 from sightline_secops.events.parser import find_source
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 OWN_LISTS = ("Records", "Events", "logEvents")
 """Keys of lists of records: in CloudTrail's files, from `lookup-events`, in subscriptions of CloudWatch Logs."""

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from sightline_secops.events.counts import Rejected
 from sightline_secops.events.formats.decoder import PIECE, Decoder
@@ -11,9 +12,6 @@ from sightline_secops.events.formats.envelopes import Record, are_bare, unwrap
 from sightline_secops.events.formats.json_splitter import Broken, Framer
 from sightline_secops.events.formats.read_buffer import BEHIND, Position, Window
 from sightline_secops.events.parser import is_service_log
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 HEAD = 1024
 """A log is recognised by this many of its first bytes, whatever it is renamed to or compressed with."""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from sightline_secops.events.formats.read_buffer import Position  # noqa: TC001 - msgspec reads the annotations
+from sightline_secops.events.formats.read_buffer import Position
 from sightline_secops.events.lru_table import digest
 
 if TYPE_CHECKING:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import heapq
+import io
 import sys
 import time
 from collections import deque
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from sightline_core.errors import SightlineError
 from sightline_secops.events.counts import Rejected
@@ -17,10 +19,6 @@ from sightline_secops.events.inputs.discovery import Listing, Progress, order
 from sightline_secops.events.inputs.file_reader import FileJob, PipeJob, ReadingJob
 from sightline_secops.events.inputs.files import Pipe, is_pipe, show
 from sightline_secops.events.inputs.log_positions import Track
-
-if TYPE_CHECKING:
-    import io
-    from collections.abc import Callable, Iterator, Mapping, Sequence
 
 _MOST_OPEN = 96
 _LOOK_AHEAD = 16

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import io
 import re
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import boto3  # type: ignore[import-untyped]  # boto3 ships none
 from botocore.config import Config  # type: ignore[import-untyped]  # botocore ships none
@@ -19,10 +20,6 @@ from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[impor
 from sightline_core.errors import SightlineError
 from sightline_secops.events.formats.decoder import PIECE
 from sightline_secops.events.inputs.files import File
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from contextlib import AbstractContextManager
 
 _LANE = re.compile(r"(?:.*/)?CloudTrail(?:-[\w-]+)?/[a-z]+(?:-[a-z]+)+-\d+/")
 _OTHER_SERVICE = re.compile(r"(?:.*/)?AWSLogs/(?:o-\w+/)?\d{12}/(?!CloudTrail)[^/]+/")

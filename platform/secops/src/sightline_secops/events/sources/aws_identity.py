@@ -6,7 +6,8 @@ https://docs.aws.amazon.com/singlesignon/latest/userguide/sign-in-events-example
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import msgspec
 
@@ -21,9 +22,6 @@ from sightline_secops.events.sources.actors import (
 from sightline_secops.events.sources.fields import find_text
 from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 ISSUERS = frozenset({"AssumeRole", "AssumeRoleWithSAML", "AssumeRoleWithWebIdentity", "AssumeRoot"})
 IDENTITY_CENTER_TYPES = frozenset({"IdentityCenterUser", "Unknown"})

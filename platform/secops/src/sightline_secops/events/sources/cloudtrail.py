@@ -6,8 +6,9 @@ https://docs.aws.amazon.com/awscloudtrail/latest/userguide/cloudtrail-event-refe
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
@@ -20,9 +21,6 @@ from sightline_secops.knowledge.actions import name_cloudtrail_action
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.knowledge.typed_values import get
 from sightline_secops.model.events import MAX_TEXT, Outcome
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _READS = re.compile(r"(?:Batch|Admin)?(?:Get|List|Describe|Head|Lookup|Search|Query|Scan|Select|Check|Decrypt|View)")
 _DENIED = re.compile(

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
@@ -21,9 +22,6 @@ from sightline_secops.events.sources.parameters import list_parameters
 from sightline_secops.events.sources.parse_result import PARTIAL, STARTED, WHOLE, Parsed, make_event
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.model.events import MAX_TEXT, Outcome
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _PARTS = {"RequestReceived": PARTIAL, "ResponseStarted": STARTED}
 _OUTCOMES: dict[int, Outcome] = {401: "denied", 403: "denied", 429: "throttled"}

@@ -5,19 +5,14 @@ Only listed names are taken, because the others, such as commands, environments 
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import lru_cache
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from sightline_secops.knowledge.actions import describe_action
 from sightline_secops.knowledge.policies import parse_policy
 from sightline_secops.knowledge.typed_values import get
-from sightline_secops.model.events import MAX_TEXT
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_secops.model.events import Source
+from sightline_secops.model.events import MAX_TEXT, Source
 
 _LEAST_RISK = 0.2
 _MAX_VALUES, _MAX_DEPTH = 40, 10

@@ -5,17 +5,15 @@ https://docs.datadoghq.com/standard-attributes/
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_secops.events.sources.actors import Actor, name_anonymous, name_person
 from sightline_secops.events.sources.fields import derive_id, read_time
 from sightline_secops.events.sources.parse_result import Parsed
 from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.model.events import MAX_TEXT, Event, Outcome
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 TIMES = ("timestamp", "@timestamp", "time", "date", "ts", "_timestamp", "asctime")
 _OUTCOMES: dict[str, Outcome] = {"success": "ok", "failure": "denied", "throttled": "throttled", "error": "failed"}

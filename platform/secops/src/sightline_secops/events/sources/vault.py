@@ -6,7 +6,8 @@ https://developer.hashicorp.com/vault/docs/audit/schema
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import msgspec
 
@@ -25,9 +26,6 @@ from sightline_secops.knowledge.marks import find_marks
 from sightline_secops.knowledge.typed_values import get
 from sightline_secops.knowledge.vault_paths import name_action
 from sightline_secops.model.events import MAX_TEXT, Outcome
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _HIDDEN = "*"
 """What `audit-ship` writes for a name that is not in the cluster's spec."""

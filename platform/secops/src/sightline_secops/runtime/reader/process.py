@@ -7,16 +7,14 @@ import signal
 import socket
 import subprocess
 import sys
+from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from itertools import accumulate
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.errors import SightlineError
 from sightline_secops.events.inputs.files import is_pipe, list_path
 from sightline_secops.runtime.reader.messages import receive, send
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 SMALL_BYTES = 1 << 20
 """Even with gzip, so much rarely fills the reorder buffer, and until that is full the detector has nothing to do."""

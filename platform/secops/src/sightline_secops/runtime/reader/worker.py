@@ -11,19 +11,16 @@ import sys
 import threading
 import traceback
 from collections import deque
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from io import BufferedIOBase
+from typing import Any
 
 from sightline_core.garbage_collector import collect_rarely
+from sightline_secops.events.counts import Rejected
 from sightline_secops.events.stream import EventStream
 from sightline_secops.runtime.reader.messages import KEPT_REJECTED, Opening, Report, Request, receive, send
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from io import BufferedIOBase
-
-    from sightline_secops.events.counts import Rejected
 
 
 def main() -> None:

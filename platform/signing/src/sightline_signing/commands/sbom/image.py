@@ -6,15 +6,12 @@ IMAGE is a name in a registry, the folder of an OCI layout, or an archive of `do
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
 from sightline_core.console import Console
 from sightline_signing.commands._output import out_option, write_document
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("image", help=__doc__)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -10,9 +10,6 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_signing.commands._options import json_option, policy_option, require_policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("check", help=__doc__)

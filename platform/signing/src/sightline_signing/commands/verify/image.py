@@ -7,16 +7,13 @@ from __future__ import annotations
 
 import os
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
 from sightline_core.console import Console
 from sightline_core.installation import require_extra
 from sightline_signing.commands._options import json_option, offline_option, policy_option, require_policy
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("image", help=__doc__)

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING
 
 from sightline_core.rules import rule
 from sightline_core.suggestions import suggestion
-from sightline_vault.auth.evidence import Reason
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.auth.evidence import Evidence
+from sightline_vault.auth.evidence import Evidence, Reason
 
 
 @rule(

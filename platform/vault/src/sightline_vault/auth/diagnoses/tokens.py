@@ -3,15 +3,10 @@
 from __future__ import annotations
 
 import datetime as dt
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.rules import rule
-from sightline_vault.auth.evidence import Reason
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.auth.evidence import Evidence
+from sightline_vault.auth.evidence import Evidence, Reason
 
 
 @rule(

@@ -6,7 +6,8 @@ Exit code 1 if the snapshot or the name is wrong.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 import click
 
@@ -19,9 +20,6 @@ from sightline_vault.client.options import client_options, connect, open_client
 from sightline_vault.commands._options import json_option, model_of, spec_argument
 from sightline_vault.commands.snapshots import _options as options
 from sightline_vault.model.derived_names import Naming
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 @click.command("restore", help=__doc__)

@@ -6,23 +6,19 @@ with their manifests beside them, keys in the bucket, or `newest`. Exit code 1 i
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from sightline_core.console import Console
+from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_bytes
 from sightline_core.json_output import dumps, envelope
 from sightline_vault.commands._options import json_option, model_of, spec_argument
 from sightline_vault.commands.snapshots import _options as options
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Diagnostic
 
 
 @click.command("verify", help=__doc__)

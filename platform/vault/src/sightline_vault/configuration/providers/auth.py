@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.plan.diff import ABSENT
-from sightline_vault.configuration.objects import DesiredObject, Provider
+from sightline_vault.configuration.objects import CachedReader, DesiredObject, DesiredState, Provider
 from sightline_vault.configuration.providers.mounts import CLEAR, MountProvider, parse_mounts
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_vault.configuration.objects import CachedReader, DesiredState
 
 REVIEWER = "token_reviewer_jwt"
 REVIEWED = "token_reviewer_jwt_set"

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from sightline_core.durations import VAULT, parse_seconds
-from sightline_vault.configuration.objects import COMPUTED, DesiredObject, Provider, Step, changed
+from sightline_vault.configuration.objects import (
+    COMPUTED,
+    CachedReader,
+    DesiredObject,
+    DesiredState,
+    Provider,
+    Step,
+    changed,
+)
 from sightline_vault.configuration.providers.mounts import PKI_ROOT, mounted
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_vault.configuration.objects import CachedReader, DesiredState
 
 # Vault's defaults would allow certificates for `localhost` and any IP address.
 _NARROW_PKI_ROLE: dict[str, Any] = {

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import asdict, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_core.durations import GO, seconds_or_text
 from sightline_vault.client.autopilot import CONFIGURATION
-from sightline_vault.configuration.objects import DesiredObject, Provider, Step
+from sightline_vault.configuration.objects import CachedReader, DesiredObject, DesiredState, Provider, Step
 from sightline_vault.configuration.policy_text import from_text, to_text
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from sightline_vault.configuration.objects import CachedReader, DesiredState
 
 
 class AuditDevices(Provider):

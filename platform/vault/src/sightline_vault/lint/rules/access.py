@@ -3,24 +3,18 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 from sightline_core.diagnostics import Severity
 from sightline_core.durations import VAULT, parse_seconds
 from sightline_core.indexes import TermIndex
 from sightline_core.rules import Finding, rule
+from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.typed_values import dig, items, words
-from sightline_vault.lint.lint_input import Wanted
+from sightline_vault.lint.lint_input import Estate, Wanted
 from sightline_vault.lint.queries import commands, containers
-from sightline_vault.lint.servers import variables
+from sightline_vault.lint.servers import Server, variables
 from sightline_vault.model.derived_names import ADMIN_ROLE, Naming
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from sightline_kube.manifests import Bundle, Manifest
-    from sightline_vault.lint.lint_input import Estate
-    from sightline_vault.lint.servers import Server
 
 _INIT = re.compile(r"\b(vault|bao)\s+operator\s+init\b|/v1/sys/init\b")
 

@@ -3,21 +3,15 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
+from sightline_core.diagnostics import Span
 from sightline_core.rules import Finding, rule
 from sightline_kube.typed_values import items, mapping
-from sightline_vault.lint.configurations import is_true
-from sightline_vault.lint.lint_input import Wanted
+from sightline_vault.lint.configurations import Configuration, is_true
+from sightline_vault.lint.lint_input import Estate, Wanted
 from sightline_vault.lint.queries import commands
 from sightline_vault.render.server import configuration
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_core.diagnostics import Span
-    from sightline_vault.lint.configurations import Configuration
-    from sightline_vault.lint.lint_input import Estate
 
 
 @rule(

@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_vault.lint.lint_input import Wanted
+from sightline_vault.lint.lint_input import Estate, Wanted
 from sightline_vault.model.derived_names import Naming
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from sightline_vault.lint.lint_input import Estate
 
 
 @rule(

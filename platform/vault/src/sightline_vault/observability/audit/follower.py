@@ -11,13 +11,10 @@ import json
 import os
 import zlib
 from dataclasses import asdict, dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
+from typing import BinaryIO
 
 from sightline_core import atomic_files
-
-if TYPE_CHECKING:
-    from pathlib import Path
-    from typing import BinaryIO
 
 CHUNK = 1 << 20
 _LONGEST = 64 << 20

@@ -7,14 +7,11 @@ https://developer.hashicorp.com/vault/docs/audit/file
 from __future__ import annotations
 
 import shutil
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
+from pathlib import Path
 
 from sightline_core.errors import SightlineError
 from sightline_vault.seal.processes import PROGRAMS, send_sighup
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
 
 
 def rotate(path: Path, most: int, stamp: str) -> Path | None:

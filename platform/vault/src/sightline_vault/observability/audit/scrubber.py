@@ -8,17 +8,12 @@ and the keys of data. Of other fields, only the number is kept.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sightline_vault.observability.audit import value_formats
-from sightline_vault.observability.audit.vocabulary import HIDDEN, words
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from sightline_vault.observability.audit.vocabulary import Vocabulary
+from sightline_vault.observability.audit.vocabulary import HIDDEN, Vocabulary, words
 
 SOURCE = "vault-audit"
 _CLASSES = ("secret", "auth", "system")

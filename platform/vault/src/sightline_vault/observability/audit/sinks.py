@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import json
 import os
-from typing import TYPE_CHECKING, Any, BinaryIO, Protocol
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any, BinaryIO, Protocol
 
 from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-    from pathlib import Path
 
 MOST = 1000
 """The maximum number of records in a request: https://docs.datadoghq.com/api/latest/logs/#send-logs"""
