@@ -16,13 +16,13 @@ def get(url, path):
 
 
 def echo(request):
-    assert request.path != "/wrong"
+    assert request.path != "/wrong", request.path
     return json_response(raw_path(request))
 
 
 class Echo(RawHandler):
     def do_GET(self):
-        assert self.path != "/wrong"
+        assert self.path != "/wrong", self.path
         self.respond(200, self.path.encode())
 
 
