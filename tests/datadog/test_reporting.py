@@ -222,7 +222,7 @@ def test_junit_failures_match_the_exit_code(changes: list[Change], findings: lis
 def test_junit_of_a_plan_and_of_an_api_error() -> None:
     """Unchanged objects pass, and an API that does not answer is an error, not a failure."""
     hold(GOLDEN / "plan.junit.xml", junit(PLAN, ABOUT, [PROBLEM]))
-    root = ET.fromstring(junit(None, ABOUT, [PROBLEM], code=ExitCode.UNANSWERED))  # noqa: S314 - our own document
+    root = ET.fromstring(junit(None, ABOUT, [PROBLEM], code=ExitCode.ERROR))  # noqa: S314 - our own document
     assert (root.attrib["failures"], root.attrib["errors"]) == ("0", "1")
 
 

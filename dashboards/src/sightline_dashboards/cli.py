@@ -140,7 +140,7 @@ def _build_request(flags: dict[str, Any]) -> PushRequest:
 def _conclude(count: int, findings: Sequence[Diagnostic], directory: Path, console: Console) -> int:
     """Return the exit code, and say so if the directory has no dashboards."""
     if has_errors(findings):
-        return ExitCode.NO
+        return ExitCode.FAILED
     if not count:
         console.error(_describe_empty(directory))
         return ExitCode.NOTHING

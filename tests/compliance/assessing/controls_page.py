@@ -12,7 +12,7 @@ A control is automated if a seeded violation of one of its checks turns it from 
 no control that is not mapped to that check. `tests/compliance/assessing/test_violations.py` shows this for each
 check, on an invented company. A check shows one part of a control; `sightline compliance status CONTROL` says which,
 and what remains for people. The mappings are model-labelled; no auditor has reviewed them. A control
-is proven only if all its checks below pass, except those that are [switched off](compliance.md#complianceyaml).
+is proven only if all its checks below pass, except those that are [switched off](README.md#complianceyaml).
 """
 
 

@@ -62,7 +62,7 @@ def test_a_failed_change_does_not_stop_the_others() -> None:
     """The other changes are made, and the exit code is 1."""
     result, told = applied(lambda change: Outcome(change, "no" if change.key == "b" else "", "7"))
     assert (keys(result.done), keys(result.failed), keys(result.not_attempted)) == ("ac", "b", "")
-    assert (result.exit_code, result.interrupted) == (ExitCode.NO, False)
+    assert (result.exit_code, result.interrupted) == (ExitCode.FAILED, False)
     assert told.splitlines() == [
         "created group a (7)",
         "error: update group b: no",
@@ -73,7 +73,7 @@ def test_a_failed_change_does_not_stop_the_others() -> None:
 
 @pytest.mark.parametrize(
     ("error", "code"),
-    [(SightlineError("no answer"), ExitCode.UNANSWERED), (KeyboardInterrupt(), ExitCode.INTERRUPTED)],
+    [(SightlineError("no answer"), ExitCode.ERROR), (KeyboardInterrupt(), ExitCode.INTERRUPTED)],
 )
 def test_after_an_error_or_interruption_no_changes_are_started(error: BaseException, code: ExitCode) -> None:
     """Examples are a server that does not answer, and Ctrl-C."""

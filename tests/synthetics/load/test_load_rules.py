@@ -28,7 +28,7 @@ def test_values_at_the_thresholds_pass() -> None:
 def test_each_exceeded_threshold_is_named() -> None:
     """Each reason has the measured value and the limit."""
     code, reasons = check_thresholds(GOOD, Thresholds(0.001, 79))
-    assert code is ExitCode.NO
+    assert code is ExitCode.FAILED
     assert reasons == ["0.50% of the requests failed, limit 0.10%", "p95 80 ms, limit 79 ms"]
 
 

@@ -30,7 +30,7 @@ def test_1549_ms_are_not_within_1500() -> None:
     for _ in range(100):
         tally.add_request(0, "GET", "/", 1549)
     verdict = judge(Run(LoadSettings(max_p95_ms=1500), tally))
-    assert (verdict.code, verdict.reasons) == (ExitCode.NO, ("p95 1549 ms, limit 1500 ms",))
+    assert (verdict.code, verdict.reasons) == (ExitCode.FAILED, ("p95 1549 ms, limit 1500 ms",))
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_1549_ms_are_not_within_1500() -> None:
 )
 def test_a_threshold_judges_its_endpoint(threshold: str, reason: str) -> None:
     verdict = judge(measure(threshold))
-    assert (verdict.code, verdict.reasons) == ((ExitCode.NO, (reason,)) if reason else (ExitCode.OK, ()))
+    assert (verdict.code, verdict.reasons) == ((ExitCode.FAILED, (reason,)) if reason else (ExitCode.OK, ()))
 
 
 @pytest.mark.parametrize(
@@ -87,7 +87,7 @@ def test_a_missed_rate_fails_with_its_cause(visits: Visits, worker: Worker, advi
     run = replace(measure(), settings=LoadSettings(rate=50), users=4, workers=(worker,))
     run.tally.visits = visits
     verdict = judge(run)
-    assert verdict.code is ExitCode.NO
+    assert verdict.code is ExitCode.FAILED
     assert f"the rate of 50 per second was not reached: {visits.started} of 600 visits" in verdict.reasons[0]
     assert advice in verdict.reasons[0]
 
@@ -131,4 +131,4 @@ def test_a_target_that_hangs_ends_a_run() -> None:
 
 
 def test_an_aborted_run_fails_even_if_its_last_requests_made_up_for_it() -> None:
-    assert judge(replace(measure(), aborted="ended early")).code is ExitCode.NO
+    assert judge(replace(measure(), aborted="ended early")).code is ExitCode.FAILED

@@ -137,7 +137,7 @@ def test_each_rule_has_its_point_and_each_point_something_that_holds_it() -> Non
     ("text", "expected"),
     [
         ((EXAMPLES / "KUBE018.yaml").read_text(), ExitCode.NOTHING),
-        ((EXAMPLES / "VLT101.yaml").read_text(), ExitCode.NO),
+        ((EXAMPLES / "VLT101.yaml").read_text(), ExitCode.FAILED),
         ((EXAMPLES / "VLT111.yaml").read_text(), ExitCode.OK),
         (HUB.read_text(), ExitCode.OK),
     ],
@@ -154,7 +154,7 @@ def test_a_spec_with_errors_is_not_checked() -> None:
     """The summary says so, instead of that there is no cluster."""
     text = HUB.read_text().replace("nodes: 5", "nodes: 4")
     done = CliRunner().invoke(command, ["--format", "text", "-"], input=text, standalone_mode=False)
-    assert done.return_value == ExitCode.NO
+    assert done.return_value == ExitCode.FAILED
     assert "not checked: the spec has errors" in done.stderr
 
 
@@ -167,14 +167,14 @@ def test_files_without_kubernetes_objects_are_skipped(tmp_path: Path) -> None:
     assert done.return_value == ExitCode.OK
     assert "files without Kubernetes objects: 1 skipped" in done.stderr
     done = CliRunner().invoke(command, ["--format", "text", str(values)], standalone_mode=False)
-    assert done.return_value == ExitCode.NO
+    assert done.return_value == ExitCode.FAILED
 
 
 def test_strict_takes_warnings_for_a_no_and_json_holds_the_score() -> None:
     """The envelope's data are the points with their states and codes."""
     text = (EXAMPLES / "VLT111.yaml").read_text()
     done = CliRunner().invoke(command, ["--strict", "--json", "-"], input=text, standalone_mode=False)
-    assert done.return_value == ExitCode.NO
+    assert done.return_value == ExitCode.FAILED
     data = json.loads(done.stdout)["data"]
     assert (data["failed"], len(data["points"])) == (1, 20)
     assert data["points"][2]["codes"] == ["VLT111"]

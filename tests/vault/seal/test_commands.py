@@ -32,7 +32,7 @@ def test_a_probe_of_a_key_that_is_denied_says_no(
         monkeypatch.setenv("AWS_ENDPOINT_URL_KMS", kms.url)
         code = run(["vault", "kms-probe", str(HUB), "--once", "--statsd", "", "--alive", str(alive)])
     told = json.loads(capsys.readouterr().out)
-    assert (code, alive.exists()) == (ExitCode.NO, True)
+    assert (code, alive.exists()) == (ExitCode.FAILED, True)
     assert (told["kms"]["key"], told["kms"]["failure"]) == ("alias/sightline-vault-hub-seal", "denied")
 
 
@@ -53,10 +53,10 @@ def test_a_look_at_a_certificate_answers_yes_no_or_not_at_all(
     with MockServer(tls=create_tls((crt, key))) as server:
         port = server.port
         assert looked(crt, key, port) == ExitCode.OK
-        assert looked(other, other_key, port) == ExitCode.NO
-        assert looked(other, key, port) == ExitCode.NO
-        assert looked(tmp_path / "none", key, port) == ExitCode.UNANSWERED
-    assert looked(crt, key, port) == ExitCode.UNANSWERED
+        assert looked(other, other_key, port) == ExitCode.FAILED
+        assert looked(other, key, port) == ExitCode.FAILED
+        assert looked(tmp_path / "none", key, port) == ExitCode.ERROR
+    assert looked(crt, key, port) == ExitCode.ERROR
     lines = [json.loads(each) for each in capsys.readouterr().out.splitlines()]
     assert [each["certificate"]["action"] for each in lines] == ["signal", "refuse"]
 
@@ -64,9 +64,9 @@ def test_a_look_at_a_certificate_answers_yes_no_or_not_at_all(
 def test_the_example_s_operators_get_no_shares(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Before any node is asked, and with nothing written; an operator that is not in the model holds no root token."""
     to = tmp_path / "shares.json"
-    assert run(["vault", "init", str(HUB), "--to", str(to), "--address", "https://127.0.0.1:1"]) == ExitCode.NO
+    assert run(["vault", "init", str(HUB), "--to", str(to), "--address", "https://127.0.0.1:1"]) == ExitCode.FAILED
     assert capsys.readouterr().err.count("error[VLT352]") == 3
     command = ["vault", "init", str(HUB), "--to", str(to), "--example", "--root-token-to", "mallory"]
-    assert run([*command, "--address", "https://127.0.0.1:1"]) == ExitCode.UNANSWERED
+    assert run([*command, "--address", "https://127.0.0.1:1"]) == ExitCode.ERROR
     assert "unknown operator mallory" in capsys.readouterr().err
     assert not to.exists()

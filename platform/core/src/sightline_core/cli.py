@@ -77,7 +77,7 @@ def run(argv: Sequence[str]) -> int:
             click.echo(missing.frame(), err=True)
     else:
         return int(outcome) if isinstance(outcome, int) else ExitCode.OK
-    return ExitCode.UNANSWERED
+    return ExitCode.ERROR
 
 
 def _missing_extra(error: Exception, argv: Sequence[str]) -> SightlineError | None:

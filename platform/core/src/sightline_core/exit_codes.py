@@ -9,10 +9,10 @@ class ExitCode(IntEnum):
     OK = 0
     """Success: no findings, no changes, all checks passed."""
 
-    NO = 1
+    FAILED = 1
     """Findings, changes, or a failed check."""
 
-    UNANSWERED = 2
+    ERROR = 2
     """An error: invalid usage, unreadable input, network, bug."""
 
     NOTHING = 3
@@ -20,3 +20,7 @@ class ExitCode(IntEnum):
 
     INTERRUPTED = 130
     """Stopped by Ctrl-C."""
+
+    # The former names.
+    NO = FAILED
+    UNANSWERED = ERROR

@@ -122,4 +122,4 @@ def _print_findings(data: Any, findings: Sequence[Diagnostic], console: Console,
         console.out(dumps(envelope(data, findings)), end="")
     else:
         console.findings(findings, {})
-    return ExitCode.NO
+    return ExitCode.FAILED

@@ -69,7 +69,7 @@ def report_plan(planned: Plan, request: PushRequest) -> PlanReport:
     new = [*planned.skipped, *planned.problems]
     findings = [*request.findings, *new]
     fine = not has_errors(findings) and (planned.empty or request.allow_changes)
-    return PlanReport(planned, findings, request.sources, ExitCode.OK if fine else ExitCode.NO, new=new)
+    return PlanReport(planned, findings, request.sources, ExitCode.OK if fine else ExitCode.FAILED, new=new)
 
 
 def build_plan(request: PushRequest, session: Session) -> Plan:

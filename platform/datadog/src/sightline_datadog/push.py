@@ -103,7 +103,7 @@ def run_push(request: PushRequest, console: Console) -> int:
             rebuild=lambda: build_plan(request, session),
         )
     exit_code = apply_plan(planned, session, console, findings=findings, as_json=request.json)
-    return exit_code or (ExitCode.NO if has_errors(findings) else ExitCode.OK)
+    return exit_code or (ExitCode.FAILED if has_errors(findings) else ExitCode.OK)
 
 
 def _without_limits(request: PushRequest) -> PushRequest:

@@ -113,4 +113,4 @@ def main(
         # After the steps, Ctrl-C is the normal way to end the demo.
         if not outcomes:
             return ExitCode.INTERRUPTED
-    return ExitCode.OK if all(item.held for item in outcomes) else ExitCode.NO
+    return ExitCode.OK if all(item.held for item in outcomes) else ExitCode.FAILED

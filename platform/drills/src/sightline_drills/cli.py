@@ -71,7 +71,7 @@ def list_drills(*, file: Path | None, shop: bool, as_json: bool) -> int:
     ]
     summary = "the drills of the sample shop; write yours in drills.yaml" if file == SHOP_DRILLS else ""
     report = Report(findings, {str(file): text}, data={"drills": data}, summary=summary)
-    return emit(report, "json" if as_json else "text", console, ExitCode.OK if spec else ExitCode.NO)
+    return emit(report, "json" if as_json else "text", console, ExitCode.OK if spec else ExitCode.FAILED)
 
 
 @main.command("run")
@@ -123,7 +123,7 @@ def run_drills(
             raise click.UsageError(f"{option.opts[0]} needs --shop: your own telemetry stays in your backend")
     sources = {str(file): read_text(file)}
     spec, findings = read_drills(sources[str(file)], str(file))
-    report, code = Report(findings, sources), ExitCode.UNANSWERED
+    report, code = Report(findings, sources), ExitCode.ERROR
     if spec is not None:
         values = {**spec.value.vars, **dict(map(_parse_variable, variables))}
         actions = ActionRunner(file.absolute().parent, values, os.environ)
@@ -133,7 +133,7 @@ def run_drills(
         if not has_errors(spec.findings):
             results = batch.run_on_shop(ShopOptions(**shop_options)) if shop else batch.run(recovery_s)
             report = build_report(spec, sources, results, check_recipients=not shop)
-            exit_codes = {"passed": ExitCode.OK, "failed": ExitCode.NO, "incomplete": ExitCode.UNANSWERED}
+            exit_codes = {"passed": ExitCode.OK, "failed": ExitCode.FAILED, "incomplete": ExitCode.ERROR}
             code = max(exit_codes[result.status] for result in results)
             code = ExitCode.INTERRUPTED if batch.interrupt.is_set else code
             if not as_json:

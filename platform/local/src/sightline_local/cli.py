@@ -176,7 +176,7 @@ def status(url: str, *, as_json: bool) -> int:
             console.out(f"warning: Datadog's Agent would count {amount} of {name!r}")
         if counters.get("agent_differences"):
             console.out("help: set OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE=delta for the sender")
-    return ExitCode.NO if dropped else ExitCode.OK
+    return ExitCode.FAILED if dropped else ExitCode.OK
 
 
 @main.command("status-page")

@@ -182,7 +182,7 @@ def report_errors(result: Compiled, console: Console, *, as_json: bool) -> bool:
 def exit_code(result: Compiled) -> int:
     """Return the exit code: 1 if the specs have errors, 3 if they contain no SLO."""
     if result.broken:
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if result.slos else ExitCode.NOTHING
 
 

@@ -46,7 +46,7 @@ def command(
             console.out(dumps(envelope(None, findings)), end="")
         else:
             console.findings(findings, sources)
-        return ExitCode.NO
+        return ExitCode.FAILED
     today = dt.datetime.now(dt.UTC).date()
     # Datadog's burn rates are computed from the history; Prometheus has a series of them.
     history = not prometheus and any(rule.burn_rate_above is not None for rule in policy.rules)
@@ -66,4 +66,4 @@ def command(
     assert not has_errors(findings)  # noqa: S101 - a policy with errors has returned above
     if not statuses:
         return ExitCode.NOTHING
-    return ExitCode.NO if frozen else ExitCode.OK
+    return ExitCode.FAILED if frozen else ExitCode.OK

@@ -112,7 +112,7 @@ def command(
     console = Console.detect()
     result = read_and_compile(**chosen, backends=(Backend.DATADOG,))
     if report_errors(result, console, as_json=as_json):
-        return ExitCode.NO
+        return ExitCode.FAILED
     gating = Gating(
         env, frozenset(map(Severity, severities)), identifier, watch, warmup, no_data=not allow_no_data, dry_run=dry_run
     )

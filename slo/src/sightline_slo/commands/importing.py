@@ -65,7 +65,7 @@ def pyrra(files: tuple[str, ...], service: str, out: str | None) -> int:
         console.note(f"{count_of(skipped, 'other Kubernetes object')} skipped")
     if findings:
         console.findings(findings, sources)
-        return ExitCode.NO
+        return ExitCode.FAILED
     return _write([each for each in imported if each is not None], out, console)
 
 
@@ -131,5 +131,5 @@ def _write(
         console.note(f"wrote {path}")
     console.note(count_of(len(imported), "SLO"))
     if result.broken:
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if imported else ExitCode.NOTHING

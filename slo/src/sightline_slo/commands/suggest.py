@@ -74,10 +74,10 @@ def command(
 def find_exit_code(result: Suggestions, *, named: bool) -> ExitCode:
     """Return the exit code; skipping a service is a failure only if the user has `named` it."""
     if any(skipped.failed for skipped in result.skipped):
-        return ExitCode.UNANSWERED
+        return ExitCode.ERROR
     if not result.specs:
         return ExitCode.NOTHING
-    return ExitCode.NO if named and result.skipped else ExitCode.OK
+    return ExitCode.FAILED if named and result.skipped else ExitCode.OK
 
 
 def _save_spec(spec: Suggestion, directory: Path, console: Console) -> Path | None:

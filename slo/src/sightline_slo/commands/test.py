@@ -105,8 +105,8 @@ def command(
             f"{each.slo.key}: mutation score {each.percent:.1f}% is below the minimum of {min_score:g}% (--min-score)"
         )
     if not outcomes:
-        return ExitCode.NO if failed else ExitCode.NOTHING
-    return ExitCode.NO if failed else ExitCode.OK
+        return ExitCode.FAILED if failed else ExitCode.NOTHING
+    return ExitCode.FAILED if failed else ExitCode.OK
 
 
 def _run_boundary_tests(slo: Slo, backend: Backend) -> list[list[str]]:

@@ -135,7 +135,7 @@ def _choose_exit_code(results: Sequence[Compiled], *, is_incomplete: bool) -> in
 
     broken = [each for each in results if each.failed_run and each.failed_run.verdict is Verdict.BROKEN]
     if sum(bool(each.error) for each in results) > len(broken):
-        return ExitCode.NO
+        return ExitCode.FAILED
     if broken or is_incomplete:
-        return ExitCode.UNANSWERED
+        return ExitCode.ERROR
     return ExitCode.OK if any(each.body for each in results) else ExitCode.NOTHING

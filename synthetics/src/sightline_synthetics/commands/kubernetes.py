@@ -116,7 +116,7 @@ def kubernetes(
     findings = (*catalog.findings, *maintenance.findings)
     console.findings(findings, {**catalog.sources, **maintenance.sources})
     if has_errors(findings):
-        return ExitCode.UNANSWERED
+        return ExitCode.ERROR
     checks = [check for check in select_checks(catalog, names, tags) if check.runs_at(location)]
     if not checks:
         console.note(f"nothing to schedule at the location `{location}` in {directory}")

@@ -44,7 +44,7 @@ def list_checks(directory: Path | None, tags: tuple[str, ...], *, as_json: bool)
             console.out(line)
         console.findings(catalog.findings, catalog.sources)
     if has_errors(catalog.findings):
-        return ExitCode.UNANSWERED
+        return ExitCode.ERROR
     return ExitCode.OK if checks else ExitCode.NOTHING
 
 

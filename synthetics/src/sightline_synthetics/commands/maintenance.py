@@ -50,7 +50,7 @@ def maintenance(directory: Path | None, *, as_json: bool) -> int:
             console.note("no maintenance windows")
         console.findings(loaded.findings, loaded.sources)
     if has_errors(loaded.findings):
-        return ExitCode.UNANSWERED
+        return ExitCode.ERROR
     return ExitCode.OK if described else ExitCode.NOTHING
 
 

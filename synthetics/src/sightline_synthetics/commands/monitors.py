@@ -94,7 +94,7 @@ def monitors(out: Path | None, *, as_json: bool, **flags: Any) -> int:
         data = [{"kind": each.kind, "key": each.key, "body": each.body} for each in alerts.documents]
         console.out(dumps(envelope(data, alerts.findings if as_json else ())), end="")
     if has_errors(alerts.findings):
-        return ExitCode.UNANSWERED
+        return ExitCode.ERROR
     if not alerts.documents:
         console.error("no journeys or probes found, or none runs at these locations")
         return ExitCode.NOTHING

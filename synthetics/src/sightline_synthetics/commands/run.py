@@ -163,7 +163,7 @@ def _print_summary(results: Sequence[RunResult], findings: Sequence[Diagnostic],
 def _choose_exit_code(results: Sequence[RunResult], unloaded: Sequence[Diagnostic]) -> int:
     verdicts = {result.verdict for result in results if not result.skipped}
     if Verdict.FAILED in verdicts:
-        return ExitCode.NO
+        return ExitCode.FAILED
     if Verdict.BROKEN in verdicts or has_errors(unloaded):
-        return ExitCode.UNANSWERED
+        return ExitCode.ERROR
     return ExitCode.OK if verdicts else ExitCode.NOTHING

@@ -45,4 +45,4 @@ def spool(state: Path, limit: int, *, flush: bool, as_json: bool) -> int:
         console.out_lines("\n".join(found.describe()))
     else:
         console.note("everything was sent")
-    return ExitCode.NO if found.tallies else ExitCode.OK
+    return ExitCode.FAILED if found.tallies else ExitCode.OK

@@ -78,7 +78,7 @@ def check_thresholds(outcome: Outcome, limits: Thresholds) -> tuple[ExitCode, li
         reasons.append(f"{outcome.fail_ratio:.2%} of the requests failed, limit {limits.max_fail_ratio:.2%}")
     if outcome.p95_ms > limits.max_p95_ms:
         reasons.append(f"p95 {format_ms(outcome.p95_ms)}, limit {format_ms(limits.max_p95_ms)}")
-    return (ExitCode.NO if reasons else ExitCode.OK), reasons
+    return (ExitCode.FAILED if reasons else ExitCode.OK), reasons
 
 
 def format_ms(ms: float) -> str:

@@ -110,11 +110,11 @@ def judge(run: Run) -> Verdict:
     if run.interrupted:
         code, faults = ExitCode.INTERRUPTED, ["interrupted before the planned end", *faults]
     elif faults or (raised and not outcome.requests):
-        code = ExitCode.UNANSWERED
+        code = ExitCode.ERROR
     elif failures or (exceeded and outcome.requests):
-        code = ExitCode.NO
+        code = ExitCode.FAILED
     elif unchecked and outcome.requests:
-        code = ExitCode.UNANSWERED
+        code = ExitCode.ERROR
     reasons, notes = (*faults, *exceeded, *failures, *unchecked), [*_explain_delays(run), *notes]
     return Verdict(code, reasons, frozenset(exceeded), outcome, tuple(checks), reached, tuple(notes))
 

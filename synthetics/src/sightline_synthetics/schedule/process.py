@@ -89,7 +89,7 @@ def serve(settings: ServeSettings, console: Console) -> ExitCode:
         plan = settings.selection.load(runner, console)
         if not plan.checks:
             console.note(f"nothing to schedule at the location `{run.location}` in {settings.selection.directory}")
-            return ExitCode.UNANSWERED if plan.has_errors else ExitCode.NOTHING
+            return ExitCode.ERROR if plan.has_errors else ExitCode.NOTHING
         spool = settings.state / state.SPOOL
         outbox = stack.enter_context(Outbox.open(spool, run.environ, metrics=not settings.telemetry, gauges=True))
         reporter = Reporter(console, outbox, recorder if settings.telemetry else None, as_json=settings.as_json)

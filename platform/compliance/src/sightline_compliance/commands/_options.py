@@ -72,7 +72,7 @@ def require_configuration(file: Path, console: Console, *, as_json: bool, for_ru
     else:
         console.findings(reading.findings, reading.sources)
     if reading.configuration is None:
-        raise click.exceptions.Exit(ExitCode.UNANSWERED)
+        raise click.exceptions.Exit(ExitCode.ERROR)
     return reading.configuration
 
 

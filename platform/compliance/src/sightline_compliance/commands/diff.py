@@ -66,7 +66,7 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
             for each in (before, after)
         )
         console.out_lines("\n".join([" -> ".join(names), *terminal.describe_changes(changes, console)]))
-    return ExitCode.NO if any(each.direction is Direction.REGRESSION for each in changes) else ExitCode.OK
+    return ExitCode.FAILED if any(each.direction is Direction.REGRESSION for each in changes) else ExitCode.OK
 
 
 def _assess_point(configuration: Configuration, history: list[Entry], point: str) -> Assessment:

@@ -67,7 +67,7 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
         lines = [*terminal.describe_unconfigured(observations, console), "", *terminal.describe_summary(assessment)]
         console.out_lines("\n".join([*lines, "", f"run {run.number}: {digest}"]))
     if {Outcome.FAILED, Outcome.ERROR} & set(outcomes.values()):
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if Outcome.PASSED in outcomes.values() else ExitCode.NOTHING
 
 

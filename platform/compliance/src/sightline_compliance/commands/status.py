@@ -56,7 +56,7 @@ def command(
     untrusted = assessment.warnings and not assessment.run
     incomplete = found & {Status.NO_EVIDENCE, Status.PARTLY_PROVEN} or assessment.warnings
     if Status.NOT_SATISFIED in found or untrusted or (strict and incomplete):
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if found & {Status.PROVEN, Status.PARTLY_PROVEN, Status.DECLARED} else ExitCode.NOTHING
 
 

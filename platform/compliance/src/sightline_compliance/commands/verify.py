@@ -51,5 +51,5 @@ def command(anchor: str | None, file: Path, *, as_json: bool) -> int:
             console.out(console.paint("problem: ", "red", product=True) + visible(problem))
         console.out(f"{count_of(len(runs), 'run')}, {count_of(len(problems), 'problem')}")
     if problems:
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if runs else ExitCode.NOTHING

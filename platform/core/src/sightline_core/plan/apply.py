@@ -74,10 +74,10 @@ class Result(Generic[ChangeT_co]):
     def exit_code(self) -> ExitCode:
         """0 if all changes were made, 1 if some failed, 2 if an error ended it, 130 if the user interrupted it."""
         if self.failure:
-            return ExitCode.UNANSWERED
+            return ExitCode.ERROR
         if self.interrupted:
             return ExitCode.INTERRUPTED
-        return ExitCode.NO if self.failed else ExitCode.OK
+        return ExitCode.FAILED if self.failed else ExitCode.OK
 
 
 def apply_levels(

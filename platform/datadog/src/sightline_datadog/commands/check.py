@@ -42,4 +42,4 @@ def command(paths: tuple[Path, ...], form: str, *, as_json: bool) -> int:
     report = Report(findings, sources, cases, data, summary, "sightline datadog check")
     if not documents and not has_errors(findings):
         return emit(report, name, console, ExitCode.NOTHING)
-    return emit(report, name, console, ExitCode.NO if has_errors(findings) else ExitCode.OK)
+    return emit(report, name, console, ExitCode.FAILED if has_errors(findings) else ExitCode.OK)

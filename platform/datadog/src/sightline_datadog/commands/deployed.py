@@ -88,4 +88,4 @@ def command(
     if as_json:
         data = {**deployment.body()["data"]["attributes"], "id": sent_id}
         console.out(dumps(envelope({"deployment": data, "refused": refusal or None})), end="")
-    return ExitCode.NO if refusal else ExitCode.OK
+    return ExitCode.FAILED if refusal else ExitCode.OK

@@ -53,7 +53,7 @@ def check_queries(queries: tuple[str, ...], path: Path | None, **flags: Any) -> 
         console.findings(findings, {file: source})
     if not given:
         return ExitCode.NOTHING
-    return ExitCode.NO if findings else ExitCode.OK
+    return ExitCode.FAILED if findings else ExitCode.OK
 
 
 def _read(path: Path | None) -> str:

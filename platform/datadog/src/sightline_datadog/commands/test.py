@@ -46,7 +46,7 @@ def command(
         console.findings(report.findings, report.sources)
         console.note(report.summary)
     if report.failed or (require_fired and report.never_fired):
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if report.results else ExitCode.NOTHING
 
 

@@ -67,7 +67,7 @@ class PlanReport:
     plan: Plan | None
     findings: Sequence[Diagnostic]
     sources: Mapping[str, str] = field(default_factory=dict)
-    exit_code: int = ExitCode.NO
+    exit_code: int = ExitCode.FAILED
     error: str = ""
     help: str = ""
     new: Sequence[Diagnostic] | None = None
@@ -128,7 +128,7 @@ def reject_documents(
     form = "json" if flags["as_json"] else resolve_format(flags.get("form", "text"))
     wording = DRIFT if command.endswith(" drift") else PLAN
     print_report(form, console, describe_report(command, project, wording), PlanReport(None, findings, sources))
-    return ExitCode.NO
+    return ExitCode.FAILED
 
 
 @contextmanager
@@ -137,7 +137,7 @@ def reporting_errors(form: str, console: Console, about: About, *, silent: bool)
     try:
         yield
     except SightlineError as error:
-        document = _render(form, about, PlanReport(None, [error.diagnostic()], exit_code=ExitCode.UNANSWERED))
+        document = _render(form, about, PlanReport(None, [error.diagnostic()], exit_code=ExitCode.ERROR))
         if document is not None and not silent:
             console.out(document, end="")
         raise

@@ -28,7 +28,7 @@ def junit(
     about: About,
     findings: Sequence[Diagnostic] = (),
     sources: Mapping[str, str] | None = None,
-    code: int = ExitCode.NO,
+    code: int = ExitCode.FAILED,
 ) -> str:
     """Return the XML; `code` is the exit code of the command."""
     suites: dict[str, list[JunitCase]] = {}
@@ -56,5 +56,5 @@ def _describe_finding(finding: Diagnostic, sources: Mapping[str, str], code: int
     text = "\n".join(visible(line) for line in frames([finding], sources).split("\n"))
     if not finding.is_error:
         return JunitCase(_PROBLEMS, name, output=text)
-    element = "error" if code == ExitCode.UNANSWERED else "failure"
+    element = "error" if code == ExitCode.ERROR else "failure"
     return JunitCase(_PROBLEMS, name, JunitProblem(element, finding.code, visible(finding.message), text))

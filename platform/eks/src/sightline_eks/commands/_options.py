@@ -46,7 +46,7 @@ def load_fleet(folder: Path, console: Console, *, as_json: bool) -> Fleet:
     else:
         console.findings(reading.findings, reading.sources)
     if reading.fleet is None:
-        raise click.exceptions.Exit(ExitCode.NO)
+        raise click.exceptions.Exit(ExitCode.FAILED)
     return reading.fleet
 
 

@@ -42,4 +42,4 @@ def command(folder: Path, names: tuple[str, ...], *, as_json: bool) -> int:
     else:
         console.out_lines("\n".join(format_text(*each, console.width) for each in matrices.items()).rstrip())
         console.findings(expired, {each.span.file: read_text(Path(each.span.file)) for each in expired if each.span})
-    return ExitCode.NO if expired else ExitCode.OK
+    return ExitCode.FAILED if expired else ExitCode.OK

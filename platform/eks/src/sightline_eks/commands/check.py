@@ -80,7 +80,7 @@ def command(
     summary = _summarise(data, clean=not findings)
     report = Report(findings, {**chosen.sources, **answer.sources}, cases, data, summary, "sightline eks check")
     broken = has_errors(findings) or (strict and any(each.severity is Severity.WARNING for each in findings))
-    return emit(report, name, console, ExitCode.NO if broken else ExitCode.OK)
+    return emit(report, name, console, ExitCode.FAILED if broken else ExitCode.OK)
 
 
 def _describe(answer: Judgement) -> dict[str, Any]:

@@ -81,7 +81,7 @@ def command(
         console.out("".join(f"Your prices of {each.date}. " for each in own) + f"List prices of {ours.date}.")
         console.out_lines("\n  ".join(("Not included:", *NOT_INCLUDED)))
         console.findings(findings, _read_sources(chosen))
-    return ExitCode.NO if findings else ExitCode.OK
+    return ExitCode.FAILED if findings else ExitCode.OK
 
 
 def _render(chosen: Sequence[Environment], saved: Path | None) -> list[Rendering]:

@@ -66,7 +66,7 @@ def command(
             print_changes(name, plan, console, labels)
         if not plans:
             console.out("no changes")
-    return ExitCode.OK if all(plan.empty for plan in plans.values()) else ExitCode.NO
+    return ExitCode.OK if all(plan.empty for plan in plans.values()) else ExitCode.FAILED
 
 
 def _compare_folder(rendered: Path, files: Mapping[str, str], only: tuple[str, ...]) -> dict[str, Plan[ObjectChange]]:

@@ -50,7 +50,7 @@ def command(folder: Path, names: tuple[str, ...], *, update: bool, offline: bool
         console.note(f"{locked} of {len(entries)} images have a digest in {file}{'' if changed else ', unchanged'}")
         if removed or any(each.digest != each.before for each in entries):
             console.note("next: sightline eks render")
-    return ExitCode.NO if any(each.failure for each in entries) else ExitCode.OK
+    return ExitCode.FAILED if any(each.failure for each in entries) else ExitCode.OK
 
 
 def _print(console: Console, entries: list[Entry], removed: list[str]) -> None:

@@ -55,7 +55,7 @@ def command(
     else:
         for index, verdict in enumerate(verdicts):
             _print(verdict, console, first=index == 0)
-    return ExitCode.OK if all(each.ready for each in verdicts) else ExitCode.NO
+    return ExitCode.OK if all(each.ready for each in verdicts) else ExitCode.FAILED
 
 
 def _summarise(verdict: Verdict) -> dict[str, Any]:

@@ -43,4 +43,4 @@ def command(folder: Path, names: tuple[str, ...], out: Path | None, *, check: bo
             console.note(f"and {len(lines) - _SHOWN} more; --json lists all")
         summary = f"{len(files)} files of {', '.join(env.name for env in chosen)} in {out}"
         console.note(summary + (", up to date" if not differs else ", out of date: render them" if check else ""))
-    return ExitCode.NO if check and differs else ExitCode.OK
+    return ExitCode.FAILED if check and differs else ExitCode.OK

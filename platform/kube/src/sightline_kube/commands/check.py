@@ -54,7 +54,7 @@ def command(paths: tuple[str, ...], profile: str, form: str, *, strict: bool, as
         strict and any(each.severity is Severity.WARNING for each in answer.findings)
     )
     nothing = not answer.bundle.manifests and not broken
-    return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.NO if broken else ExitCode.OK)
+    return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)
 
 
 def _summary(answer: Judged) -> str:

@@ -45,4 +45,4 @@ def command(paths: tuple[str, ...], declaration: str, form: str, *, mutate: bool
     report = Report(findings, {**texts, file: content}, (), proof.flows, said, "sightline kube flows")
     broken = has_errors(findings) or proof.unnoticed > 0
     nothing = not proof.policies and not broken
-    return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.NO if broken else ExitCode.OK)
+    return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)

@@ -34,4 +34,4 @@ def command(paths: tuple[str, ...], form: str, *, as_json: bool) -> int:
     report = Report(findings, texts, (), sorted(texts), said, "sightline kube runbooks")
     broken = has_errors(findings)
     nothing = not texts
-    return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.NO if broken else ExitCode.OK)
+    return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)

@@ -32,6 +32,6 @@ def command(env: str | None, form: str, *, strict: bool, as_json: bool) -> int:
         if project is not None:
             report = check_project(project, project.select(env))
     if has_errors(report.findings) or (strict and any(found.severity is Severity.WARNING for found in report.findings)):
-        return emit(report, name, console, ExitCode.NO)
+        return emit(report, name, console, ExitCode.FAILED)
     checked = any(not part["project"] or any(part["counts"].values()) for part in report.data)
     return emit(report, name, console, ExitCode.OK if checked else ExitCode.NOTHING)

@@ -40,4 +40,4 @@ def command(env: str | None, since: float, *, as_json: bool) -> int:
                 if text and verdict.state != "ok":
                     console.out(f"       {label} {text}")
         console.note(f"{counts['ok']} passed, {counts['failed']} failed, {counts['unknown']} not checked")
-    return ExitCode.NO if counts["failed"] else ExitCode.OK
+    return ExitCode.FAILED if counts["failed"] else ExitCode.OK

@@ -100,9 +100,9 @@ def command(
         if waiting := courier.count_waiting():
             kept = "the next run sends them" if folder else "with --state, they would be kept for the next run"
             console.error(f"{count_of(waiting, 'message')} could not be delivered; {kept}")
-            return ExitCode.UNANSWERED
+            return ExitCode.ERROR
     if matches or any(each.status != "suppressed" for each in incidents):
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if pipeline.counts.events else ExitCode.NOTHING
 
 

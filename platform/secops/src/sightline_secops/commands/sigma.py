@@ -81,7 +81,7 @@ def run(*, rules: Path, inputs: tuple[str, ...], since_s: float | None, as_json:
         console.out(matched + (f"; {failed} could not be run" if failed else ""))
         console.out(describe_counts(stream.counts))
     if matches or failed:
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if stream.counts.events else ExitCode.NOTHING
 
 
@@ -118,5 +118,5 @@ def convert(*, rules: Path, folder: Path, as_json: bool) -> int:
         written = f"{count_of(len(files), 'detection rule')} written to {folder}"
         console.out(written + (f"; {failed} could not be converted" if failed else ""))
     if failed:
-        return ExitCode.NO
+        return ExitCode.FAILED
     return ExitCode.OK if files else ExitCode.NOTHING

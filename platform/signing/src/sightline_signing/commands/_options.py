@@ -34,7 +34,7 @@ offline_option = click.option(
 )
 
 
-def require_policy(file: Path, console: Console, *, as_json: bool, exit_code: int = ExitCode.UNANSWERED) -> Policy:
+def require_policy(file: Path, console: Console, *, as_json: bool, exit_code: int = ExitCode.ERROR) -> Policy:
     """Return the policy and print its warnings. If it has errors, print them and exit.
 
     Raises:

@@ -35,7 +35,7 @@ def print_verdicts(verdicts: Sequence[Verdict], console: Console, *, as_json: bo
         if verified and not console.results_visible:
             for verdict in verdicts:
                 console.out(verdict.artifact)
-    return ExitCode.OK if verified else ExitCode.NO
+    return ExitCode.OK if verified else ExitCode.FAILED
 
 
 def describe_verdict(verdict: Verdict) -> dict[str, Any]:

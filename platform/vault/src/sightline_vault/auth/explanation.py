@@ -57,7 +57,7 @@ def verdict(evidence: Evidence, reasons: list[Diagnostic]) -> tuple[str, ExitCod
     errors = " ".join("; ".join(login.errors).split()) or "no message"
     answer = f" (Vault answered {login.status}: {errors})" if login.refused else ""
     if reasons:
-        return f"denied{answer}: {reasons[0].message}", ExitCode.NO
+        return f"denied{answer}: {reasons[0].message}", ExitCode.FAILED
     if answer:
         return f"denied{answer}, for an unknown reason", ExitCode.NOTHING
     if access.path:

@@ -90,7 +90,7 @@ def read_model(
         console.out(dumps(envelope(None, findings)), end="")
     else:
         console.findings(findings, {str(path): text})
-    raise click.exceptions.Exit(ExitCode.NO)
+    raise click.exceptions.Exit(ExitCode.FAILED)
 
 
 def build_request(

@@ -57,7 +57,7 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     findings = [*findings, *found, *find_mount_conflicts(DesiredState(model, source=documents[0]))]
     console.findings(findings, {str(spec): text})
     if has_errors(findings):
-        return ExitCode.NO
+        return ExitCode.FAILED
     if holder is not None and holder not in {key.operator for key in keys}:
         raise SightlineError(f"unknown operator {holder}", where=str(spec), help="use one of `operators`")
     client = open_client(flags, default=Naming(model).apis, token=False)

@@ -67,6 +67,6 @@ def command(
             if outcome.failure in {Failure.DENIED, Failure.CREDENTIALS} and "KUBERNETES_SERVICE_HOST" not in os.environ:
                 job = f"kubectl -n {model.namespace} create job kms-check --from=cronjob/{naming.kms_check}"
                 console.note(f"only the cluster's pods may use the key: run `{job}`")
-            return ExitCode.OK if outcome.ok else ExitCode.NO
+            return ExitCode.OK if outcome.ok else ExitCode.FAILED
         prober.run(lambda: not stop.is_set())
     return ExitCode.OK

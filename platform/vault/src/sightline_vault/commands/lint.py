@@ -40,7 +40,7 @@ def command(paths: tuple[str, ...], form: str, *, strict: bool, as_json: bool) -
         strict and any(each.severity is Severity.WARNING for each in answer.findings)
     )
     nothing = answer.is_empty and not broken
-    code = emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.NO if broken else ExitCode.OK)
+    code = emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)
     if name == "text" and not answer.is_empty:
         console.out_lines("\n".join(points))
         if not answer.estate.servers:

@@ -103,7 +103,7 @@ def command(
     with catch_stop() as stop:
         if once:
             collect()
-            return ExitCode.NO if any(problems.values()) else ExitCode.OK
+            return ExitCode.FAILED if any(problems.values()) else ExitCode.OK
         while not stop.is_set():
             began = time.monotonic()
             try:

@@ -96,7 +96,7 @@ def command(
         if once:
             known = {"is_mounted": mounted() is not None, "is_served": read_served("localhost", port) is not None}
             _check_available(certificate, port, **known)
-            return ExitCode.OK if reloader.run_once() is Action.NOTHING else ExitCode.NO
+            return ExitCode.OK if reloader.run_once() is Action.NOTHING else ExitCode.FAILED
         while not stop.is_set():
             reloader.run_once()
             stop.wait(every_s)

@@ -35,4 +35,4 @@ def command(spec: Path, out: Path, *, check: bool, as_json: bool) -> int:
         for line in differs.describe(written=not check):
             console.note(line)
         console.note(f"{len(files)} files of {cluster.name}" + (", up to date" if not differs else ""))
-    return ExitCode.NO if check and differs else ExitCode.OK
+    return ExitCode.FAILED if check and differs else ExitCode.OK

@@ -63,7 +63,7 @@ def command(spec: Path, *, context: str | None, within: float, check: bool, adop
             console.out(pod.name)
         if not outdated:
             console.note("no server needs a restart")
-        return ExitCode.NO if outdated else ExitCode.OK
+        return ExitCode.FAILED if outdated else ExitCode.OK
     console.note(target)
     count = roll(
         pods,

@@ -57,7 +57,7 @@ def command(spec: Path | None, *, as_json: bool, **flags: Any) -> int:
     else:
         console.out_lines(_text(nodes, leader, autopilot))
     fine = all(each.serves for each in nodes) and len({each.cluster_id for each in nodes}) == 1
-    return ExitCode.OK if fine and leader and (autopilot is None or autopilot.healthy) else ExitCode.NO
+    return ExitCode.OK if fine and leader and (autopilot is None or autopilot.healthy) else ExitCode.FAILED
 
 
 def _find_leader(client: VaultClient, nodes: list[Health]) -> str:

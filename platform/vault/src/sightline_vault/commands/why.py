@@ -79,7 +79,7 @@ def _print_invalid(wrong: list[Diagnostic], sources: dict[str, str], console: Co
         console.out(dumps(envelope(None, wrong)), end="")
     else:
         console.findings(wrong, sources)
-    return ExitCode.UNANSWERED
+    return ExitCode.ERROR
 
 
 def _gather(flags: dict[str, Any], model: VaultClusterSpec) -> Evidence:

@@ -50,7 +50,7 @@ def run_plan(request: PlanRequest, flags: Flags, console: Console, out: Path | N
         command = shell.command("sightline", "vault", "apply", Path(request.file), "--plan", out)
         console.note(f"saved to {out}; apply it with `{command}`")
     _print_plan(planned, request, console, as_json=as_json)
-    return ExitCode.OK if planned.empty and not planned.blocked else ExitCode.NO
+    return ExitCode.OK if planned.empty and not planned.blocked else ExitCode.FAILED
 
 
 def run_drift(request: PlanRequest, flags: Flags, console: Console, *, as_json: bool) -> int:
@@ -60,7 +60,7 @@ def run_drift(request: PlanRequest, flags: Flags, console: Console, *, as_json: 
     _print_plan(planned, request, console, as_json=as_json, labels=DRIFTED, not_checked=skipped)
     if skipped and not as_json:
         console.out(f"incomplete: {count_of(len(skipped), 'kind')} of objects not checked")
-    return ExitCode.OK if planned.empty and not planned.of(Action.UNMANAGED) else ExitCode.NO
+    return ExitCode.OK if planned.empty and not planned.of(Action.UNMANAGED) else ExitCode.FAILED
 
 
 def run_rights(request: PlanRequest, console: Console, *, write: bool, as_json: bool) -> int:
@@ -80,7 +80,7 @@ def run_apply(
     if planned.blocked or outdated:
         _print_plan(planned, request, console, as_json=as_json, problems=outdated)
         console.note("nothing was applied")
-        return ExitCode.NO
+        return ExitCode.FAILED
     if not as_json:
         _print_plan(planned, request, console, as_json=False)
     where = client.connection.addresses

@@ -90,7 +90,7 @@ class Ending:
     def conclude(self, fault: str = "") -> int:
         """Report the run, once; return the exit code."""
         if self._code is None:
-            self._code = ExitCode.UNANSWERED
+            self._code = ExitCode.ERROR
             self.expect(_CLEAN_UP_S)
             code, output = self._judge(fault)
             self._code = int(code)
@@ -102,7 +102,7 @@ class Ending:
         """End with an error."""
         if not self._session.channel.send(error=vars(error)):
             Console.detect().notes(error.frame())
-        self._exit(ExitCode.UNANSWERED)
+        self._exit(ExitCode.ERROR)
 
     def _note_signal(self, number: int, _frame: object) -> None:
         # Only this is certain to run if a task never yields, so it sets the deadline.
@@ -137,11 +137,11 @@ class Ending:
             return (ExitCode.OK if session.channel.muted else ExitCode.INTERRUPTED), ""
         if not isinstance(session.environment.runner, WorkerRunner):
             Console.detect().error("no test was run")
-            return ExitCode.UNANSWERED, ""
+            return ExitCode.ERROR, ""
         fault = fault or (session.generator.left if session.generator else "")
         if fault:
             Console.detect().error(f"this worker failed: {fault}")
-        return (ExitCode.UNANSWERED if fault else ExitCode.OK), ""
+        return (ExitCode.ERROR if fault else ExitCode.OK), ""
 
     def _complete(self, run: Run, fault: str) -> Run:
         ledger, own_code = self._session.ledger, self._session.environment.process_exit_code
@@ -159,7 +159,7 @@ class Ending:
         )
 
     def _force(self) -> None:
-        code: int = ExitCode.UNANSWERED
+        code: int = ExitCode.ERROR
         try:
             code = self.conclude(
                 "locust had to be ended by force: a task or listener blocks it; look for an endless loop"

@@ -44,4 +44,4 @@ def command(old: Path, new: Path, form: str, *, as_json: bool) -> int:
             console.out(line)
         if any(each.attested for each in (*before, *after)):
             console.note("signatures were not verified; `sightline verify` does that")
-    return ExitCode.NO if any(each.changes or each.only_in for each in comparisons) else ExitCode.OK
+    return ExitCode.FAILED if any(each.changes or each.only_in for each in comparisons) else ExitCode.OK

@@ -75,4 +75,4 @@ def command(
             console.warn(warning)
     if failing and "unknown" in found and "unknown" not in failing:
         console.warn("vulnerabilities of unknown severity do not count for --fail-on")
-    return ExitCode.NO if set(found) & set(failing) else ExitCode.OK
+    return ExitCode.FAILED if set(found) & set(failing) else ExitCode.OK

@@ -98,7 +98,7 @@ def sign_artifacts(
         console.out(dumps(envelope({"signed": done}, findings)), end="")
     else:
         console.findings(findings, {})
-    return ExitCode.NO if findings else ExitCode.OK
+    return ExitCode.FAILED if findings else ExitCode.OK
 
 
 def _print_commands(signing: Signing, jobs: Sequence[Job], console: Console, *, as_json: bool) -> None:

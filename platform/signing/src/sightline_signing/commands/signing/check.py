@@ -21,7 +21,7 @@ def command(policy_file: Path, *, as_json: bool) -> int:
     from sightline_signing.predicates import name_predicate_type
 
     console = Console.detect()
-    policy = require_policy(policy_file, console, as_json=as_json, exit_code=ExitCode.NO)
+    policy = require_policy(policy_file, console, as_json=as_json, exit_code=ExitCode.FAILED)
     signers = {
         name: {"key": f"sha256:{signer.fingerprint}"}
         if isinstance(signer, KeySigner)

@@ -63,7 +63,7 @@ def command(
     else:
         console.findings(reading.findings, reading.sources)
         console.note(f"{policy_file}: written" if reading.policy else "nothing was written: correct the options")
-    return ExitCode.OK if reading.policy else ExitCode.UNANSWERED
+    return ExitCode.OK if reading.policy else ExitCode.ERROR
 
 
 def _describe_signer(options: dict[str, Any], folder: Path) -> dict[str, Any]:

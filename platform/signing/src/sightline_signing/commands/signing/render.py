@@ -53,7 +53,7 @@ def command(policy_file: Path, out: Path | None, clusters: tuple[str, ...], *, c
     if has_errors(rendering.findings):
         if as_json:
             console.out(dumps(envelope(None, rendering.findings)), end="")
-        return ExitCode.UNANSWERED
+        return ExitCode.ERROR
     files = rendering.files
     differs = (compare if check else write)(out, files, MANIFEST, only=rendering.only)
     if as_json:
@@ -66,4 +66,4 @@ def command(policy_file: Path, out: Path | None, clusters: tuple[str, ...], *, c
         if not clusters and any(name.startswith("admission/") for name in files):
             console.note("no monitors: name the clusters with --cluster")
         console.note(f"{count_of(len(files), 'file')} in {out}{state}")
-    return ExitCode.NO if check and differs else ExitCode.OK
+    return ExitCode.FAILED if check and differs else ExitCode.OK

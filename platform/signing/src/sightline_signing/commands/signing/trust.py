@@ -65,4 +65,4 @@ def command(
         console.note(
             f"wrote {out}; " + (f"changed: {', '.join(changed)}" if existed else f"in the policy: sigstore: {out}")
         )
-    return ExitCode.NO if check and changed else ExitCode.OK
+    return ExitCode.FAILED if check and changed else ExitCode.OK

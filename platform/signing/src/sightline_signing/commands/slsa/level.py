@@ -78,7 +78,7 @@ def command(
             if track.level < least:
                 console.error(f"{track.name} L{track.level} is below the required L{least}")
     below = levels.build.level < min_level or levels.source.level < min_source_level
-    return ExitCode.NO if below or has_errors(findings) else ExitCode.OK
+    return ExitCode.FAILED if below or has_errors(findings) else ExitCode.OK
 
 
 def _is_file(artifact: str) -> bool:

@@ -40,4 +40,4 @@ def command(first: Path, second: Path, *, as_json: bool) -> int:
         console.out(f"different: {counts}" + ("; the first of each kind are shown" if shortened else ""))
     else:
         console.out(f"equal: {', '.join(count_of(number, noun) for noun, number in comparison.compared.items())}")
-    return ExitCode.NO if comparison.counts else ExitCode.OK
+    return ExitCode.FAILED if comparison.counts else ExitCode.OK

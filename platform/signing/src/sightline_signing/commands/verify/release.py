@@ -58,7 +58,7 @@ def command(
         _print_json(result, console)
     else:
         _print_text(result, console)
-    return ExitCode.OK if result.verified else ExitCode.NO
+    return ExitCode.OK if result.verified else ExitCode.FAILED
 
 
 def _print_json(result: ReleaseVerdict, console: Console) -> None:

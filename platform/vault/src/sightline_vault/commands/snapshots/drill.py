@@ -97,4 +97,4 @@ def command(
     else:
         console.out_lines("\n".join(reports.describe(outcome)))
         console.note("the drill passed" if outcome.ok else "the drill failed")
-    return ExitCode.OK if outcome.ok else ExitCode.NO
+    return ExitCode.OK if outcome.ok else ExitCode.FAILED

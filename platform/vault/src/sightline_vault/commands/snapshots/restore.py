@@ -82,7 +82,7 @@ def command(
             console.note(
                 f"nothing changed; to restore it, use {shell.command('--confirm', planned.leader.cluster_name)}"
             )
-            return ExitCode.NO
+            return ExitCode.FAILED
         findings += restoring.refusals(planned, confirm, from_cluster)
         if not findings:
             console.step("restoring")
@@ -96,4 +96,4 @@ def command(
         console.out(dumps(envelope(data, findings)), end="")
     elif not findings:
         console.out(f"restored {entry.key} into {planned.leader.cluster_name}")
-    return ExitCode.NO if findings else ExitCode.OK
+    return ExitCode.FAILED if findings else ExitCode.OK

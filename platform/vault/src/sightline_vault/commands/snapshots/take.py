@@ -96,7 +96,7 @@ def command(
         if as_json:
             console.out(dumps(envelope(None, [error.finding(wanted.bucket)])), end="")
         console.findings([error.finding(wanted.bucket)], {})
-        return ExitCode.NO
+        return ExitCode.FAILED
     except SightlineError as error:
         reports.report_failure(error.message, metrics)
         raise

@@ -81,7 +81,7 @@ def command(
         console.findings(found, {})
     if as_json:
         console.out(dumps(envelope(data, findings)), end="")
-    return ExitCode.NO if findings else ExitCode.OK
+    return ExitCode.FAILED if findings else ExitCode.OK
 
 
 def _read_file(path: Path) -> tuple[Iterator[bytes], bytes]:
