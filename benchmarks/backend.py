@@ -55,7 +55,7 @@ class Backend:
         while steady < 4:
             time.sleep(0.5)
             with urllib.request.urlopen(f"http://127.0.0.1:{self.api}/api/local/v1/overview?window=86400") as answer:
-                found = sum(each["requests"] for each in json.loads(answer.read())["services"])
+                found = sum(service["requests"] for service in json.loads(answer.read())["services"])
             seen, steady = found, steady + 1 if found == seen else 0
 
     def kill(self) -> None:

@@ -158,7 +158,7 @@ def measured(address: str, request: PushRequest, told: list[str]) -> tuple[int, 
     session = open_session(Console(sys.stdout, sys.stderr, quiet=True), project=PROJECT)
     planned = build_plan(request, replace(session, tell=told.append))
     took, computed = time.perf_counter() - began, time.process_time() - busy
-    assert planned.empty, [(each.name, each.fields[:3]) for each in planned.changes if each.fields][:3]
+    assert planned.empty, [(change.name, change.fields[:3]) for change in planned.changes if change.fields][:3]
     return many - control(address)["faults"][0]["times"], took, computed
 
 
@@ -223,7 +223,7 @@ def main() -> int:
             request = PushRequest(wanted, tuple(dict.fromkeys(each.kind for each in wanted)), PROJECT, {})
             transport = ClientTransport(Target(address, "local", "local"))
             outcomes = apply(plan(wanted, [], project=PROJECT, kinds=request.kinds), transport)
-            assert not any(each.error for each in outcomes), [each.error for each in outcomes if each.error][:3]
+            assert not any(outcome.error for outcome in outcomes), [each.error for each in outcomes if each.error][:3]
             # Until what was made is older than the cache believes.
             time.sleep(6)
             lines: list[str] = []
@@ -236,7 +236,7 @@ def main() -> int:
     print(f"{'':<8}{'requests':>10}{'seconds':>10}{'CPU s':>8}")
     for name, (requests, seconds, computed) in (("cold", cold), ("warm", warm), ("command", command)):
         print(f"{name:<8}{requests:>10}{seconds:>10.2f}{computed:>8.2f}")
-    estimates = [each for each in lines if "left" in each]
+    estimates = [line for line in lines if "left" in line]
     print(f"cold said {len(lines)} times where it is, such as: {(estimates or lines)[len(estimates) // 2]}")
     print(f"diff of a widget on top of 101: {milliseconds:.1f} ms CPU")
     for change in said:

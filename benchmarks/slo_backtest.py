@@ -77,8 +77,8 @@ def main() -> None:
             began, worked = time.perf_counter(), time.process_time()
             made = replay(slo, past, backend, incidents)
             wall, cpu = wall + time.perf_counter() - began, cpu + time.process_time() - worked
-            pages += sum(each.severity == "page" for each in made.episodes)
-            tickets += sum(each.severity == "ticket" for each in made.episodes)
+            pages += sum(episode.severity == "page" for episode in made.episodes)
+            tickets += sum(episode.severity == "ticket" for episode in made.episodes)
         what = f"{backend}: {options.slos} SLOs x {options.days} d at 1 min"
         print(f"{what}: {wall:.1f} s, {cpu:.1f} s CPU; {pages} pages, {tickets} tickets")
     measure_command(options.slos, minutes, options.history, [*filter(None, [options.before]), SIGHTLINE])

@@ -44,7 +44,7 @@ def main(kills: int, render: Render) -> None:
                 outages = [kill(cluster, writers) for _ in range(kills)]
             gone = lost(cluster, writers)
     ordered = sorted(outages)
-    print(" ".join(f"{each:.1f}" for each in outages))
+    print(" ".join(f"{outage:.1f}" for outage in outages))
     high = statistics.quantiles(ordered, n=20, method="inclusive")[18]
     print(
         f"{kills} kills: outage {ordered[0]:.1f} to {ordered[-1]:.1f} s, median {statistics.median(ordered):.1f} s",

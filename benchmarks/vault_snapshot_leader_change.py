@@ -57,7 +57,7 @@ def main(rounds: int, kill_each: int) -> None:
 def one(cluster: VaultCluster, folder: Path, chance: random.Random, *, kill: bool) -> tuple[str, ...]:
     """Take a snapshot through a change of leaders; return what went wrong on the way."""
     sites = [node.site for node in cluster.nodes]
-    client = VaultClient(Connection(tuple(each.api for each in sites), sites[0].ca), Secret(cluster.root))
+    client = VaultClient(Connection(tuple(site.api for site in sites), sites[0].ca), Secret(cluster.root))
 
     def change() -> None:
         leader = cluster.leader()

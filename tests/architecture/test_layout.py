@@ -80,7 +80,7 @@ def test_layers_are_kept_by_type_hints(tmp_path: Path) -> None:
     assert f"{setting}true" in text
     config.write_text(text.replace(f"{setting}true", f"{setting}false"))
     others = [each["id"] for each in PROJECT["tool"]["importlinter"]["contracts"] if each["id"] != "no-cycles"]
-    command = [*LINT, "--config", str(config), *(f"--contract={each}" for each in others)]
+    command = [*LINT, "--config", str(config), *(f"--contract={other}" for other in others)]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
     assert f"{len(others)} kept" in done.stdout

@@ -34,14 +34,14 @@ def test_covers_and_satisfies_what_is_declared() -> None:
         locked.setdefault(canonicalize_name(match[1]), []).append(match[2])
     for wanted in _declared():
         versions = locked.get(canonicalize_name(wanted.name), [])
-        assert any(wanted.specifier.contains(each, prereleases=True) for each in versions), (
+        assert any(wanted.specifier.contains(version, prereleases=True) for version in versions), (
             f"{wanted} is not in the lock"
         )
 
 
 def test_every_entry_has_hashes_and_no_address() -> None:
     """In hash mode, pip accepts it from whichever index the machine uses."""
-    assert [each.splitlines()[0] for each in STANZAS if "--hash=sha256:" not in each] == []
+    assert [stanza.splitlines()[0] for stanza in STANZAS if "--hash=sha256:" not in stanza] == []
     assert not re.search(r"https?://|file:|--index|--find-links|--extra-index", LOCK)
 
 
@@ -56,7 +56,7 @@ def test_npm_lock_records_no_download_addresses() -> None:
         if "node_modules" not in path.parts:
             packages = json.loads(path.read_text())["packages"]
             assert [name for name, each in packages.items() if str(each.get("resolved", "")).startswith("http")] == []
-            assert [name for name, each in packages.items() if name and "integrity" not in each] == []
+            assert [name for name, package in packages.items() if name and "integrity" not in package] == []
 
 
 def test_nothing_names_this_machine_or_a_registry() -> None:

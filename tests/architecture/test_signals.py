@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 def test_the_compilers_distributions_are_those_of_the_instruments() -> None:
     """The compiler keeps its own copy, because importing telemetry would bring both tracers with it."""
     bodies: list[Any] = [each["data"] for each in signals.metric_configurations()]
-    assert {each["id"]: tuple(each["attributes"]["tags"]) for each in bodies} == DISTRIBUTIONS
+    assert {body["id"]: tuple(body["attributes"]["tags"]) for body in bodies} == DISTRIBUTIONS
 
 
 def test_the_compilers_metrics_are_the_instruments() -> None:
@@ -46,9 +46,9 @@ def queries(value: Any) -> list[str]:
 
 def asked() -> list[tree.MetricQuery]:
     """Return every metric query of the shop's SLOs and of the boards, variables replaced by what they filter on."""
-    bodies = [each.body for each in compile_specs(read([str(ROOT / "slo" / "specs")])).documents]
+    bodies = [document.body for document in compile_specs(read([str(ROOT / "slo" / "specs")])).documents]
     boards = compile_boards()[0]
-    texts = queries([dict(each) for each in bodies])
+    texts = queries([dict(body) for body in bodies])
     for board in boards:
         for text in queries(dict(board.body)):
             filled = text

@@ -225,8 +225,8 @@ def test_a_python_program_gets_an_environment_once_or_is_named(checkout: Checkou
 def test_every_python_program_is_pinned(lock: Path) -> None:
     """Its lock has the program, a version and a hash for each package, and no address."""
     entries = lock.read_text().replace("\\\n", "").splitlines()
-    assert any(each.startswith(f"{lock.stem}==") for each in entries)
-    assert [each for each in entries if not re.match(r"[\w.-]+==\S+ .*--hash=sha256:", each) or "://" in each] == []
+    assert any(entry.startswith(f"{lock.stem}==") for entry in entries)
+    assert [entry for entry in entries if not re.match(r"[\w.-]+==\S+ .*--hash=sha256:", entry) or "://" in entry] == []
 
 
 def test_an_unknown_name_is_refused_with_those_there_are(checkout: Checkout) -> None:

@@ -96,10 +96,10 @@ def options(command: click.Command, words: tuple[str, ...] = ()) -> Iterator[str
                 assert found is not None
                 yield from options(found, (*words, name))
         return
-    for each in command.params:
-        path = isinstance(each.type, click.Path) and each.type.file_okay and not each.type.exists
-        if isinstance(each, click.Option) and (path or (each.metavar or "") in {"FILE", "WHERE"}):
-            yield f"{' '.join(words)} {max(each.opts, key=len)}"
+    for param in command.params:
+        path = isinstance(param.type, click.Path) and param.type.file_okay and not param.type.exists
+        if isinstance(param, click.Option) and (path or (param.metavar or "") in {"FILE", "WHERE"}):
+            yield f"{' '.join(words)} {max(param.opts, key=len)}"
 
 
 def test_each_option_that_writes_a_file_is_tried() -> None:

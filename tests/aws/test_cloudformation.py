@@ -31,7 +31,7 @@ MIXED = AwsNeeds(
 def test_similar_names_have_different_identifiers() -> None:
     """Logical IDs and Sids have only letters and digits, but aliases that differ in anything else do not collide."""
     names = ["a-b", "a_b", "a/b", "a.b", "A-b", "a-B", "a--b", "ab", "a-1", "a1", "-", "_", "x" * 250, "x" * 249]
-    made = {identifier(each) for each in names}
+    made = {identifier(name) for name in names}
     assert len(made) == len(names)
     assert all(re.fullmatch("[A-Za-z0-9]{1,80}", each) for each in made)
 
@@ -44,7 +44,7 @@ def test_identifiers_never_change() -> None:
 def test_the_replica_of_a_long_name_has_a_valid_name() -> None:
     """It has at most 63 characters, no dot beside a hyphen, and differs for each bucket."""
     names = [f"{'a' * length}.{'b' * (61 - length)}{last}" for length in range(30, 50) for last in "cd"]
-    made = {replica_bucket(each, "ap-southeast-1") for each in names}
+    made = {replica_bucket(name, "ap-southeast-1") for name in names}
     assert len(made) == len(names)
     assert all(len(each) <= 63 and ".-" not in each for each in made)
     assert replica_bucket("data", "eu-west-1") == "data-eu-west-1"

@@ -63,9 +63,9 @@ def test_unsafe_needs_are_reported(needs: AwsNeeds, message: str) -> None:
     """Each finding has its position in the JSON."""
     read, findings = read_needs(render(needs), "needs.json")
     assert read == needs
-    assert [each.code for each in findings] == ["NEED002"] * len(findings)
-    assert any(message in each.message for each in findings)
-    assert all(each.span and each.span.line > 1 for each in findings)
+    assert [finding.code for finding in findings] == ["NEED002"] * len(findings)
+    assert any(message in finding.message for finding in findings)
+    assert all(finding.span and finding.span.line > 1 for finding in findings)
 
 
 @pytest.mark.parametrize(
@@ -115,8 +115,8 @@ def test_invalid_fields_are_reported(text: str, message: str) -> None:
     """No needs are returned."""
     needs, findings = read_needs(text, "needs.yaml")
     assert needs is None
-    assert {each.code for each in findings} == {"NEED001"}
-    assert any(message in each.message for each in findings)
+    assert {finding.code for finding in findings} == {"NEED001"}
+    assert any(message in finding.message for finding in findings)
 
 
 def test_the_policy_of_a_role_has_its_grants() -> None:

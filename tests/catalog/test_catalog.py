@@ -36,7 +36,7 @@ def found(catalog: Service, **query: object) -> list[str]:
 def test_every_product_is_there_in_the_shops_order(catalog: Service) -> None:
     """Thirty products with whole, positive prices in minor units."""
     listed = catalog.client.get("/products").json["products"]
-    assert [item["id"] for item in listed] == [each.id for each in PRODUCTS]
+    assert [item["id"] for item in listed] == [product.id for product in PRODUCTS]
     assert len(listed) == 30
     for item in listed:
         assert isinstance(item["price"], int)
@@ -45,7 +45,7 @@ def test_every_product_is_there_in_the_shops_order(catalog: Service) -> None:
         assert catalog.client.get(f"/products/{item['id']}").json == item
 
 
-WORDS = sorted({word.strip(",.") for each in PRODUCTS for word in f"{each.name} {each.description}".split()})
+WORDS = sorted({word.strip(",.") for product in PRODUCTS for word in f"{product.name} {product.description}".split()})
 
 
 @pytest.mark.slow
@@ -66,7 +66,7 @@ def test_what_is_found_has_every_word(catalog: Service, words: list[str], shout:
 def test_a_pattern_is_no_joker(catalog: Service, pattern: str) -> None:
     """What means something to SQL means itself: only products that contain it are found."""
     word = pattern.replace("\x00", "")
-    expected = [each.id for each in PRODUCTS if word in each.name or word in each.description]
+    expected = [product.id for product in PRODUCTS if word in product.name or word in product.description]
     assert found(catalog, q=pattern) == expected
 
 
@@ -78,7 +78,7 @@ def test_a_bad_limit_is_refused(catalog: Service, limit: str) -> None:
 
 def test_a_limit_limits(catalog: Service) -> None:
     """The first ones in the shop's order."""
-    assert found(catalog, limit=3) == [each.id for each in PRODUCTS[:3]]
+    assert found(catalog, limit=3) == [product.id for product in PRODUCTS[:3]]
 
 
 @pytest.mark.parametrize(

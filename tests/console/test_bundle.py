@@ -39,7 +39,7 @@ def test_the_page_runs_nothing_inline_and_loads_nothing_from_elsewhere() -> None
 def test_the_lock_pins_hashes_and_no_address() -> None:
     """Every package has a version and a hash; where it is downloaded from is the reader's own setting."""
     packages = json.loads((SOURCE / "package-lock.json").read_text())["packages"]
-    named = {name: each for name, each in packages.items() if name}
+    named = {name: package for name, package in packages.items() if name}
     assert len(named) > 4
     assert [name for name, each in named.items() if "resolved" in each or "integrity" not in each] == []
     wanted = json.loads((SOURCE / "package.json").read_text())

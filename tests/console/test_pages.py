@@ -105,10 +105,10 @@ def test_an_amount_stays_on_one_line_on_a_phone(desk):
 
 def _grave(found: dict[str, Any]) -> list[str]:
     return [
-        f"{each['impact']}: {each['id']}: {node['target']}: {node['failureSummary']}"
-        for each in found["violations"]
-        if each["impact"] in {"serious", "critical"}
-        for node in each["nodes"]
+        f"{violation['impact']}: {violation['id']}: {node['target']}: {node['failureSummary']}"
+        for violation in found["violations"]
+        if violation["impact"] in {"serious", "critical"}
+        for node in violation["nodes"]
     ]
 
 

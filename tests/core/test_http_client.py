@@ -56,7 +56,7 @@ def test_connections_are_reused_and_closed() -> None:
         client = HttpClient()
         answers = [client.request("POST", server.url, body=b"x", headers={"X-Two": "2"}) for _ in range(3)]
         client.close()
-    assert [(each.ok, each.headers["x-one"], each.json()) for each in answers] == [(True, "1", {"a": 1})] * 3
+    assert [(answer.ok, answer.headers["x-one"], answer.json()) for answer in answers] == [(True, "1", {"a": 1})] * 3
     assert server.connections == 1
     assert [(method, headers["x-two"], body) for method, _, headers, body in server.asked] == [("POST", "2", b"x")] * 3
 

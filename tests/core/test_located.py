@@ -115,7 +115,7 @@ class TestValues:
     def test_of_several_documents(self) -> None:
         """Every document is read; empty ones are left out."""
         documents, findings = load_all("a: 1\n---\n---\nb: 2\n", "f.yaml")
-        assert ([each.value for each in documents], findings) == ([{"a": 1}, {"b": 2}], [])
+        assert ([document.value for document in documents], findings) == ([{"a": 1}, {"b": 2}], [])
 
     def test_a_merge_key_adds_missing_fields(self) -> None:
         """The own keys have precedence; a quoted `<<` is a normal key."""
@@ -149,8 +149,8 @@ class TestFindings:
     def test_documents_before_a_syntax_error_are_kept(self) -> None:
         """The documents before it are returned."""
         documents, findings = load_all("a: 1\n---\nb: ]\n", "f.yaml")
-        assert [each.value for each in documents] == [{"a": 1}]
-        assert [each.code for each in findings] == [SYNTAX]
+        assert [document.value for document in documents] == [{"a": 1}]
+        assert [finding.code for finding in findings] == [SYNTAX]
 
     def test_repeated_key_points_at_both(self) -> None:
         """The second key is refused and the first is shown; the first value counts."""
@@ -196,14 +196,14 @@ class TestFindings:
     def test_unclosed_nesting_is_refused(self, text: str) -> None:
         """It does not crash the process."""
         findings: list[Diagnostic] = load_all(text, "f.yaml")[1]
-        assert [each.is_error for each in findings] == [True]
+        assert [finding.is_error for finding in findings] == [True]
 
     @given(st.text(max_size=60))
     def test_no_text_crashes_it(self, text: str) -> None:
         """Any text gives values or findings."""
         documents, findings = load_all(text, "f.yaml")
-        assert all(isinstance(each, Located) for each in documents)
-        assert all(each.span is not None for each in findings)
+        assert all(isinstance(document, Located) for document in documents)
+        assert all(finding.span is not None for finding in findings)
 
 
 @pytest.mark.parametrize("strange", ["\x85", "\u2028", "\u2029", "\r"])

@@ -40,7 +40,7 @@ def test_each_dashboard_equals_its_golden_file(key: str) -> None:
 @given(st.lists(st.lists(WIDGETS, min_size=1, max_size=9), min_size=1, max_size=4))
 def test_the_layout_keeps_all_widgets_without_overlaps(groups: list[list[Widget]]) -> None:
     """Widgets of any size are placed within the columns and keep their order."""
-    placed = place([Group("g", "white", tuple(each)) for each in groups])
+    placed = place([Group("g", "white", tuple(group)) for group in groups])
     assert (
         list(check_placement.check(Document(Kind.DASHBOARD, "k", {"layout_type": "ordered", "widgets": placed}))) == []
     )

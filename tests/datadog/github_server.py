@@ -97,7 +97,7 @@ class GitHubServer:
             return 404, {"message": "Not Found"}, {}
         if method == "POST":
             return 201, self.issues[self.add_issue(body["title"], body["body"])], {}
-        return self._page(path, [each for each in self.issues.values() if each["state"] == "open"])
+        return self._page(path, [issue for issue in self.issues.values() if issue["state"] == "open"])
 
     def _one(self, method: str, those: dict[int, Any], number: int, body: Any) -> tuple[int, Any, dict[str, str]]:
         if number not in those:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 _STEP = re.compile(r"(/synthetics/tests)/(api|browser|mobile)$")
-_PATHS = {re.compile(each.path.replace("{gate_id}", "[^/]+") + r"\Z"): kind for kind, each in ENDPOINTS.items()}
+_PATHS = {re.compile(endpoint.path.replace("{gate_id}", "[^/]+") + r"\Z"): kind for kind, endpoint in ENDPOINTS.items()}
 
 
 class Create(NamedTuple):

@@ -136,7 +136,7 @@ def test_dashboards_are_read_whole_by_their_id() -> None:
     (change,) = planned(
         there, [Document(Kind.DASHBOARD, "d", {**body, "title": "new"}, id=identity)], adopt=True
     ).changes
-    assert [each.path for each in change.fields if not each.path.startswith("description")] == [
+    assert [field.path for field in change.fields if not field.path.startswith("description")] == [
         "title",
         "a_field_of_tomorrow",
     ]

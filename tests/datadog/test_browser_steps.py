@@ -78,8 +78,8 @@ def test_a_malformed_step_is_left_to_the_schema(step: Any) -> None:
 def test_the_steps_that_datadog_has_returned_have_no_finding() -> None:
     steps = []
     for file in conformance("datadog", "cassettes", "synthetics").glob("*browser*.yaml"):
-        for each in yaml.safe_load(file.read_text())["interactions"]:
-            body = json.loads(each["response"]["body"]["string"] or "{}")
+        for interaction in yaml.safe_load(file.read_text())["interactions"]:
+            body = json.loads(interaction["response"]["body"]["string"] or "{}")
             steps += body.get("steps", ()) if body.get("type") == "browser" else ()
     assert steps
     assert findings_of(*steps) == []

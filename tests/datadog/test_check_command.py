@@ -99,7 +99,7 @@ def test_each_invalid_field_is_found_at_its_place(
     file = tmp_path / f"{kind}.k.{ending}"
     file.write_text(text)
     exit_code, out, _ = run(str(file), "--json")
-    found = [each for each in json.loads(out)["diagnostics"] if each["severity"] == "error"]
+    found = [diagnostic for diagnostic in json.loads(out)["diagnostics"] if diagnostic["severity"] == "error"]
     assert (exit_code, {each["code"] for each in found}) == (1, {code})
     span = found[0]["span"]
     line = text.splitlines()[span["line"] - 1]
@@ -139,7 +139,7 @@ def test_several_documents_in_a_yaml_file(tmp_path: Path) -> None:
     assert "DDC010" in err
     documents, findings = read_text(file.read_text(), "all.yaml", "all.yaml")
     assert findings == []
-    assert [(each.kind, each.key, "kind" in each.body) for each in documents] == [
+    assert [(document.kind, document.key, "kind" in document.body) for document in documents] == [
         (Kind.SLO, "s", False),
         (Kind.MONITOR, "m", False),
     ]
@@ -205,6 +205,6 @@ def test_the_datadog_client_is_not_imported(tmp_path: Path) -> None:
 def test_half_a_surrogate_pair_is_a_finding() -> None:
     """It cannot be sent; a whole pair is valid."""
     found, findings = read_text('{"name": "x\\ud800"}', "monitor.a.json", "monitor.a.json")
-    assert (found, [(each.code, each.span is not None) for each in findings]) == ([], [("CORE001", True)])
+    assert (found, [(finding.code, finding.span is not None) for finding in findings]) == ([], [("CORE001", True)])
     (document,), findings = read_text('{"name": "\\ud83d\\ude00"}', "monitor.a.json", "monitor.a.json")
     assert (document.body, findings) == ({"name": "\U0001f600"}, [])

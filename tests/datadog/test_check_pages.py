@@ -84,7 +84,7 @@ def findings_of_a_plan(folder: Path) -> list[Diagnostic]:
             return [saved]
         return list(refresh(saved.plan, read_remote(remote, documents_of(saved.plan), (Kind.SLO,))).problems)
     documents = read([folder])[0]
-    kinds = tuple(dict.fromkeys(each.kind for each in documents))
+    kinds = tuple(dict.fromkeys(document.kind for document in documents))
     request = PushRequest(documents, kinds, "shop", {}, others=(Kind.MONITOR,))
     session = Session(Target(LOCAL, "", ""), remote, no_cache(), lambda _line: None)
     return list(build_plan(request, session).problems)

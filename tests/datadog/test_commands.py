@@ -77,7 +77,7 @@ def test_a_stale_or_edited_plan_is_exit_one(
     file = tmp_path / "plan.json"
     file.write_text(file.read_text().replace("hello", "hullo"))
     assert datadog("apply", "plan.json", "--yes", "--json") == 1
-    assert [each["code"] for each in answer(capsys)["diagnostics"]] == ["DDP004"]
+    assert [diagnostic["code"] for diagnostic in answer(capsys)["diagnostics"]] == ["DDP004"]
     assert there.writes == 1
 
 
@@ -114,7 +114,7 @@ def test_destroy_deletes_only_the_project(there: Organisation, capsys: pytest.Ca
     assert len(there.marks()) == 3
     assert datadog("destroy", "--yes", "--json") == 0
     outcomes = answer(capsys)["data"]["outcomes"]
-    assert [each["kind"] for each in outcomes] == ["dashboard", "monitor", "slo"]
+    assert [outcome["kind"] for outcome in outcomes] == ["dashboard", "monitor", "slo"]
     assert there.marks() == []
     assert len(there.objects[Kind.MONITOR]) == 1
     assert datadog("destroy", "--yes") == 3

@@ -106,7 +106,7 @@ def test_the_apply_has_every_kind_of_change() -> None:
     """It creates, updates and deletes objects, and a second apply has no changes."""
     documents = mixed.documents()
     assert len(documents) == 50
-    assert {each.kind for each in documents} == set(Kind) - {Kind.METRIC}
+    assert {document.kind for document in documents} == set(Kind) - {Kind.METRIC}
     made = planned(fresh(), documents)
     assert not made.problems
     assert all(made.of(action) for action in (Action.CREATE, Action.UPDATE, Action.DELETE))

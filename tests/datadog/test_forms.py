@@ -97,7 +97,7 @@ def test_problems_and_api_errors_in_every_format(
     assert (junit.attrib["failures"], junit.attrib["errors"]) == ("0", "1")
     for words in (["--format", "json"], ["--json"]):
         told = json.loads(said(capsys, "plan", "build", *words, code=2))
-        assert [each["code"] for each in told["diagnostics"]] == ["CORE005"]
+        assert [diagnostic["code"] for diagnostic in told["diagnostics"]] == ["CORE005"]
 
 
 def test_a_refused_plan_has_no_counts(there, tmp_path, capsys):

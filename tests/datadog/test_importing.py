@@ -286,7 +286,7 @@ def test_a_terraform_state_is_imported() -> None:
     assert (errors.body["priority"], errors.body["tags"]) == (3, ["team:a", "team:b"])
     assert made[Kind.SLO].body["monitor_ids"] == ["${monitor:errors-web}"]
     assert made[Kind.SLO].body["thresholds"] == [{"timeframe": "30d", "target": 99.5}]
-    widgets = [each["definition"] for each in made[Kind.DASHBOARD].body["widgets"]]
+    widgets = [widget["definition"] for widget in made[Kind.DASHBOARD].body["widgets"]]
     assert (widgets[0]["slo_id"], widgets[1]["alert_id"]) == ("${slo:up}", "${monitor:errors-web}")
     assert made[Kind.SYNTHETICS].body["config"]["assertions"] == [
         {"type": "statusCode", "operator": "is", "target": 200}

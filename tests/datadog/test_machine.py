@@ -422,7 +422,7 @@ def test_nobody_is_told_without_a_transition_or_what_is_due(
     group_states: Mapping[Group, GroupState] = {}
     for look in looks(drawn):
         moved = advance(group_states, look, rules)
-        changed = {each.group for each in moved.transitions if each.notifies}
+        changed = {transition.group for transition in moved.transitions if transition.notifies}
         for told in moved.notifications:
             if told.occasion is Occasion.TRANSITION:
                 assert told.group in changed
@@ -431,7 +431,7 @@ def test_nobody_is_told_without_a_transition_or_what_is_due(
                 last = group_states[told.group].last_notified
                 assert last is not None
                 assert look.at - last >= rules.renotify_s
-        assert changed <= {each.group for each in moved.notifications}
+        assert changed <= {notification.group for notification in moved.notifications}
         group_states = moved.group_states
 
 
@@ -446,7 +446,7 @@ def test_a_shifted_clock_shifts_everything(
         first, second = advance(plain, here, rules), advance(shifted, there, rules)
         assert [replace(each, at=each.at + by) for each in first.transitions] == list(second.transitions)
         assert [(each.group, each.at + by, each.occasion) for each in first.notifications] == [
-            (each.group, each.at, each.occasion) for each in second.notifications
+            (notification.group, notification.at, notification.occasion) for notification in second.notifications
         ]
         plain, shifted = first.group_states, second.group_states
 
@@ -462,6 +462,6 @@ def test_leaving_out_what_says_nothing_new_loses_nothing(
         first, second = advance(quick, look, rules, touch=False), advance(thorough, look, rules)
         assert first.transitions == second.transitions
         assert [(each.group, each.after, each.occasion) for each in first.notifications] == [
-            (each.group, each.after, each.occasion) for each in second.notifications
+            (notification.group, notification.after, notification.occasion) for notification in second.notifications
         ]
         quick, thorough = first.group_states, second.group_states

@@ -69,8 +69,8 @@ def test_the_quick_way_through_history_tells_what_every_look_tells(
     end = START + 60 * (max(len(first), len(second)) + 150)
     transitions, told = brute(body, sources, end)
     moved = [each for _, each in replay_monitor(body, sources, START, end)]
-    assert [each for one in moved for each in one.transitions] == transitions
-    quick = [each for one in moved for each in one.notifications]
+    assert [transition for one in moved for transition in one.transitions] == transitions
+    quick = [notification for one in moved for notification in one.notifications]
     assert [(each.at, each.group, each.before, each.after, each.occasion) for each in quick] == [
         (each.at, each.group, each.before, each.after, each.occasion) for each in told
     ]
@@ -86,7 +86,7 @@ def test_a_group_that_is_new_comes_with_the_numbers_of_its_own_look() -> None:
         "options": {"new_group_delay": 200},
     }
     sources, end = Sources(MemorySource(columns), lambda _: None), START + 3600
-    moved = [each for _, one in replay_monitor(body, sources, START, end) for each in one.transitions]
+    moved = [transition for _, one in replay_monitor(body, sources, START, end) for transition in one.transitions]
     assert moved == brute(body, sources, end)[0]
     assert [each.values["value"] for each in moved if each.after is State.OK] == [2.0]
 

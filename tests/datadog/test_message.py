@@ -57,10 +57,10 @@ def test_a_condition_holds_for_its_transitions_and_its_negation_for_all_others(
         "is_alert", "is_warning", "is_no_data", "is_recovery", "is_alert_recovery", "is_warning_recovery",
         "is_alert_to_warning", "is_no_data_recovery", "is_renotify", "is_unknown",
     ]  # fmt: skip
-    text = " ".join(f"{{{{#{each}}}}}+{each}{{{{/{each}}}}} {{{{^{each}}}}}-{each}{{{{/{each}}}}}" for each in names)
+    text = " ".join(f"{{{{#{name}}}}}+{name}{{{{/{name}}}}} {{{{^{name}}}}}-{name}{{{{/{name}}}}}" for name in names)
     words = said(text, told(before, after)).text.split()
-    assert {each[1:] for each in words if each[0] == "+"} == holds
-    assert {each[1:] for each in words if each[0] == "-"} == set(names) - holds
+    assert {word[1:] for word in words if word[0] == "+"} == holds
+    assert {word[1:] for word in words if word[0] == "-"} == set(names) - holds
 
 
 def test_the_escalation_of_the_vendors_example() -> None:
@@ -76,7 +76,7 @@ This part is generic.
 {{/is_renotify}}"""
     again = told(ALERT, ALERT, occasion=Occasion.RENOTIFY)
     assert said(text).text.splitlines()[1] == "This part is generic."
-    assert [each.text for each in said(text).handles] == ["@dev-team@company.com"]
+    assert [handle.text for handle in said(text).handles] == ["@dev-team@company.com"]
     assert said(text, again).text == "This part is generic.\n  This is the escalation message @lead@company.com"
     assert said(text, again).title.startswith("[Re-Triggered on")
 
@@ -197,7 +197,7 @@ def test_handles_tell_who_is_told() -> None:
 def test_a_preset_hides_the_handles_and_tells_them_all_the_same() -> None:
     """https://docs.datadoghq.com/monitors/notify/#toggle-additional-content."""
     made = said("Look. @ana", options={"notification_preset_name": "hide_handles"})
-    assert (made.text, [each.text for each in made.handles]) == ("Look.", ["@ana"])
+    assert (made.text, [handle.text for handle in made.handles]) == ("Look.", ["@ana"])
 
 
 def test_a_message_can_ask_for_another_priority() -> None:

@@ -42,7 +42,7 @@ def push(there: Organisation, documents: Sequence[Document]) -> None:
 
 
 def told(made: Plan) -> list[str]:
-    return [f"{each.action} {each.name}" for each in made.changes if each.action is not Action.KEEP]
+    return [f"{change.action} {change.name}" for change in made.changes if change.action is not Action.KEEP]
 
 
 def test_renamed_key_keeps_the_object() -> None:
@@ -51,7 +51,7 @@ def test_renamed_key_keeps_the_object() -> None:
     push(there, [slo("old"), monitor("m", "old")])
     new = [replace(slo("new"), body=slo("old").body), replace(monitor("m", "new"), body=monitor("m", "new").body)]
     made = planned(there, new)
-    assert [(each.action, each.key, each.reason) for each in made.changes if each.kind is Kind.SLO] == [
+    assert [(change.action, change.key, change.reason) for change in made.changes if change.kind is Kind.SLO] == [
         (Action.UPDATE, "new", "was old")
     ]
     (identity,) = there.objects[Kind.SLO]
@@ -108,14 +108,14 @@ def test_changes_of_a_level_do_not_depend_on_each_other() -> None:
     there = Organisation()
     documents = mixed.documents()
     made = planned(there, documents)
-    levels = {(each.kind, each.key): each.level for each in made.changes}
+    levels = {(change.kind, change.key): change.level for change in made.changes}
     assert levels[Kind.GATE, "service0"] == 0
     assert levels[Kind.SLO, "service0"] < levels[Kind.MONITOR, "service0-fast"]
     assert levels[Kind.MONITOR, "probe"] < levels[Kind.SLO, "uptime"] < levels[Kind.MONITOR, "uptime-fast"]
-    assert [each.level for each in made.changes] == sorted(each.level for each in made.changes)
+    assert [change.level for change in made.changes] == sorted(change.level for change in made.changes)
     push(there, documents)
     gone = planned(there, [])
-    order = [f"{each.kind}.{each.key}" for each in gone.changes]
+    order = [f"{change.kind}.{change.key}" for change in gone.changes]
     assert order.index("dashboard.service0") < order.index("slo.service0")
     assert order.index("monitor.uptime-fast") < order.index("slo.uptime") < order.index("monitor.probe")
     assert order.index("monitor.both") < order.index("monitor.service0-errors")
@@ -129,7 +129,7 @@ def test_target_includes_references_and_deletes_nothing_else() -> None:
     documents = [slo(), slo("other"), monitor(), board(slo_key="other")]
     chosen = select_targets(documents, ["monitor.pay-*"])
     assert [each.name for each in chosen] == ["slo pay", "monitor pay-fast"]
-    others = [(each.kind, each.key) for each in documents]
+    others = [(document.kind, document.key) for document in documents]
     made = drop_other_deletions(planned(there, chosen, others=others), ["monitor.pay-*"])
     assert told(made) == ["create slo pay", "create monitor pay-fast"]
     made = drop_other_deletions(planned(there, [], others=others), ["slo.gone"])
@@ -166,7 +166,7 @@ def test_many_deletions_must_be_allowed(there: int, wanted: int, allowed: int | 
     push(organisation, many(there))
     problems = check_deletions(planned(organisation, many(wanted)), allowed)
     assert bool(problems) is refused
-    assert all("--allow-deletes" in each.help for each in problems)
+    assert all("--allow-deletes" in problem.help for problem in problems)
 
 
 def test_duplicates_can_always_be_deleted() -> None:
@@ -263,7 +263,7 @@ def test_an_interrupted_saved_plan_can_be_completed() -> None:
     made = planned(there, [slo("kept", 99.9), monitor("kept-fast", "kept"), slo(), monitor(), board()])
     for count in range(len(told(made)) + 1):
         before = {kind: dict(those) for kind, those in there.objects.items()}
-        done = [each for each in made.changes if each.action is not Action.KEEP][:count]
+        done = [change for change in made.changes if change.action is not Action.KEEP][:count]
         half = Organisation(before, numbers=there.numbers)
         apply(replace(made, changes=tuple(done)), half)
         rest = left(half, made)
@@ -317,7 +317,7 @@ def test_remote_changes_make_a_saved_plan_stale() -> None:
     there.request("POST", "/api/v1/slo", body={**slo("twin").body, "description": "by hand"})
     push_of_others = planned(there, [slo("new", 95.0)])
     apply(replace(push_of_others, changes=push_of_others.of(Action.CREATE)), there)
-    said = [each.message.removeprefix("the plan is stale: ") for each in left(there, made).problems]
+    said = [problem.message.removeprefix("the plan is stale: ") for problem in left(there, made).problems]
     assert sorted(each.removesuffix(" since it was made").split(" (ID")[0] for each in said) == [
         "monitor m references slo named, which was replaced or deleted",
         "slo changed was changed",
@@ -350,7 +350,7 @@ def test_risks_of_changes() -> None:
     push(there, [slo(), monitor(), board()])
     paging = replace(monitor(threshold=6.0), body={**monitor(threshold=6.0).body, "message": "@pagerduty-shop"})
     made = planned(there, [slo(target=99.9), paging, slo("new")])
-    assert {each.name: risk(each) for each in made.changes} == {
+    assert {change.name: risk(change) for change in made.changes} == {
         "slo pay": Risk.BUDGET,
         "slo new": Risk.NEW,
         "monitor pay-fast": Risk.PAGING,

@@ -95,8 +95,8 @@ def test_json_of_a_push_that_failed_halfway(remote: Remote, capsys: pytest.Captu
     assert run_push(replace(REQUEST, yes=True, json=True), Console.detect()) == 2
     captured = capsys.readouterr()
     envelope = json.loads(captured.out)
-    assert [(each["kind"], each["id"]) for each in envelope["data"]["outcomes"]] == [("slo", "slo-1")]
-    assert [each["code"] for each in envelope["diagnostics"]] == ["CORE005"]
+    assert [(outcome["kind"], outcome["id"]) for outcome in envelope["data"]["outcomes"]] == [("slo", "slo-1")]
+    assert [diagnostic["code"] for diagnostic in envelope["diagnostics"]] == ["CORE005"]
     assert "error: cut off before it was done" in captured.err
 
 

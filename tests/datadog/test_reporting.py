@@ -213,7 +213,7 @@ def test_code_spans_cannot_be_closed_by_their_content() -> None:
 def test_junit_failures_match_the_exit_code(changes: list[Change], findings: list[Diagnostic]) -> None:
     """The XML is always well-formed, its counts are right, and it has failures if the exit code is 1."""
     root = ET.fromstring(junit(Plan(tuple(changes), "shop"), ABOUT, findings))  # noqa: S314 - our own document
-    failing = sum(each.action is not Action.KEEP for each in changes) + sum(each.is_error for each in findings)
+    failing = sum(each.action is not Action.KEEP for each in changes) + sum(finding.is_error for finding in findings)
     assert len(root.findall(".//failure")) == failing == int(root.attrib["failures"])
     assert len(root.findall(".//testcase")) == len(changes) + len(findings) == int(root.attrib["tests"])
     assert sum(int(suite.attrib["failures"]) for suite in root) == failing

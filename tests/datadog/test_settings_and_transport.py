@@ -116,7 +116,7 @@ def test_an_exhausted_limit_delays_the_next_request(server: MockServer) -> None:
     sent = transport(server.url, waits)
     for path in ("/api/v1/slo", "/api/v1/monitor", "/api/v1/slo"):
         assert sent.request("GET", path).ok
-    assert [round(each) for each in waits] == [7]
+    assert [round(wait) for wait in waits] == [7]
 
 
 @pytest.mark.parametrize(

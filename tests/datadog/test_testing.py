@@ -163,9 +163,9 @@ def test_the_machine_readable_reports_say_the_same(
     assert (first["passed"], second["passed"], first["line"]) == (False, True, first["line"])
     assert first["problems"] == [{"monitor": "queue", "at": 1800, "expected": "ALERT at 30m", "came": "was OK at 30m"}]
     (group,) = first["monitors"][0]["groups"]
-    assert (group["group"], [each["state"] for each in group["states"]]) == (["queue:mail"], ["OK"])
+    assert (group["group"], [state["state"] for state in group["states"]]) == (["queue:mail"], ["OK"])
     assert whole["data"]["never_fired"] == [{"file": str(path), "monitor": "queue"}]
-    assert [each["code"] for each in whole["diagnostics"]] == ["DDT006"]
+    assert [diagnostic["code"] for diagnostic in whole["diagnostics"]] == ["DDT006"]
     cases = ET.parse(junit).getroot().findall(".//testcase")  # noqa: S314 - our own file
     assert [(each.get("name"), each.find("failure") is not None) for each in cases] == [
         ("form", False), ("one", True), ("two", False),
@@ -404,7 +404,7 @@ def test_a_monitor_of_the_wrong_form_is_a_finding(write: Write, wrong: dict[str,
     """With its place, and nothing is run: no crash."""
     report = run_files([write(case({"monitor": "queue", "states": {"30m": "OK"}}), monitors={"queue": QUEUE | wrong})])
     assert report.results == ()
-    assert [each.is_error and each.span is not None for each in report.findings]
+    assert [finding.is_error and finding.span is not None for finding in report.findings]
 
 
 def test_a_monitor_with_an_endless_interval_crashes_nothing(write: Write) -> None:
@@ -452,7 +452,7 @@ def test_documents_are_read_from_the_folder_that_is_named(write: Write, tmp_path
     path = write(case({"monitor": "file", "states": {"5m": "OK"}}, series=[depth("10x9")]), documents=".")
     assert run_files([path]).findings == ()
     (tmp_path / "odd.json").write_text("{}", encoding="utf-8")
-    assert {each.code for each in run_files([path]).findings} == {"DDC004"}
+    assert {finding.code for finding in run_files([path]).findings} == {"DDC004"}
 
 
 def test_a_monitor_is_not_a_test_file(tmp_path: Path) -> None:
@@ -487,8 +487,8 @@ def test_a_monitor_is_not_a_test_file(tmp_path: Path) -> None:
 def test_a_faulty_file_is_refused_with_a_place(write: Write, change: dict[str, Any], code: str) -> None:
     """Each mistake has a code and points at its line; the tests of such a file are not run."""
     report = run_files([write(case() | change)])
-    assert {each.code for each in report.findings} == {code}
-    assert all(each.span is not None and each.span.line > 1 for each in report.findings)
+    assert {finding.code for finding in report.findings} == {code}
+    assert all(finding.span is not None and finding.span.line > 1 for finding in report.findings)
     assert report.results == ()
 
 

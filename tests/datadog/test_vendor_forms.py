@@ -126,7 +126,7 @@ def test_a_draft_is_published() -> None:
     """A draft notifies nobody, so it is drift, unless the document says so."""
     there, document = there_after(Kind.MONITOR, LOAD, draft_status="draft")
     (change,) = planned(there, [document]).changes
-    assert [str(each) for each in change.fields] == ['draft_status: "draft" → "published"']
+    assert [str(field) for field in change.fields] == ['draft_status: "draft" → "published"']
     push(there, [document])
     assert there.objects[Kind.MONITOR]["1"]["draft_status"] == "published"
     draft = Document(Kind.MONITOR, "x", {**LOAD, "draft_status": "draft"})
@@ -227,7 +227,7 @@ def test_tags_keep_their_capitals(stored: str, changed: bool) -> None:  # noqa: 
     """Monitors keep them and other kinds may not: neither is a change, and an import keeps what is stored."""
     there, document = there_after(Kind.MONITOR, {**LOAD, "tags": ["ManagedBy:Ann"]})
     (made,) = there.objects[Kind.MONITOR].values()
-    made["tags"] = [stored if each == "ManagedBy:Ann" else each for each in made["tags"]]
+    made["tags"] = [stored if tag == "ManagedBy:Ann" else tag for tag in made["tags"]]
     assert bool(told(planned(there, [document]))) is changed
     assert check([document]) == []
     (imported,) = compose([ImportedObject(Kind.MONITOR, made)])
@@ -313,7 +313,7 @@ def test_what_a_push_would_refuse_is_found_offline(kind: Kind, body: dict[str, A
     """Each has one fault, for which the API returns an error."""
     identifier = {"monitor_identifier": {"monitor_tags": ["*"]}} if kind is Kind.DOWNTIME else {}
     findings = check([Document(kind, "x", {**identifier, **body})])
-    assert len([each for each in findings if each.is_error]) == 1
+    assert len([finding for finding in findings if finding.is_error]) == 1
 
 
 @pytest.mark.parametrize(

@@ -96,7 +96,7 @@ class Shop:
 
     def _stored(self) -> int:
         protocols = self.context.query_backend("/counters")["protocols"]
-        return sum(int(each["stored"]) for each in protocols.values())
+        return sum(int(protocol["stored"]) for protocol in protocols.values())
 
 
 @contextmanager

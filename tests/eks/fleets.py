@@ -31,7 +31,7 @@ def component(env, name):
 
 def fleet_of(folder):
     reading = load(folder)
-    assert reading.fleet is not None, [(str(each.span), each.message) for each in reading.findings]
+    assert reading.fleet is not None, [(str(finding.span), finding.message) for finding in reading.findings]
     return reading.fleet
 
 

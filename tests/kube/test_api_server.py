@@ -65,7 +65,7 @@ def test_pods_are_taken_and_refused_alike(server: KubeApiServer) -> None:
         message = "" if answer.ok else str(answer.json["message"])
         refused = "violates PodSecurity" in message
         named = message.partition("violates PodSecurity")[2]
-        same = answer.ok == (not reasons) and refused == bool(reasons) and all(each in named for each in reasons)
+        same = answer.ok == (not reasons) and refused == bool(reasons) and all(reason in named for reason in reasons)
         if not same and case.title not in IMPOSSIBLE:
             differing.append((case.title, reasons, message))
     assert differing == []
@@ -89,7 +89,7 @@ def test_policies_are_refused_alike(server: KubeApiServer) -> None:
 def test_policies_are_taken_alike(server: KubeApiServer) -> None:
     """What is computed with here is taken there, and holds the same directions."""
     rules = [{"from": peers} for peers, *_ in PEERS_OF] + [{"ports": entries} for entries, _ in ENTRIES_OF]
-    specs = [*({"ingress": [each]} for each in rules), *(spec for spec, *_ in DIRECTIONS_OF)]
+    specs = [*({"ingress": [rule]} for rule in rules), *(spec for spec, *_ in DIRECTIONS_OF)]
     for spec in specs:
         value = policy("p", {}, **spec)
         (manifest,) = bundle(value).manifests

@@ -52,7 +52,7 @@ def test_check_prints_one_envelope(tmp_path: Path, capsys: pytest.CaptureFixture
     assert run(["kube", "check", "--json", str(tmp_path)]) == 1
     printed = json.loads(capsys.readouterr().out)
     assert printed["data"] == [{"kind": "Pod", "namespace": "shop", "name": "web", "source": ""}]
-    assert {"PSS103", "KUBE010"} <= {each["code"] for each in printed["diagnostics"]}
+    assert {"PSS103", "KUBE010"} <= {diagnostic["code"] for diagnostic in printed["diagnostics"]}
     assert run(["kube", "check", "--json", str(tmp_path / "gone")]) == 2
     assert json.loads(capsys.readouterr().out)["diagnostics"][0]["code"] == "CORE005"
 
@@ -143,4 +143,4 @@ def test_runbooks_answers(tmp_path: Path, capsys: pytest.CaptureFixture[str]) ->
     assert run(["kube", "runbooks", str(tmp_path)]) == 0
     (tmp_path / "sealed.md").write_text("# Sealed\n")
     assert run(["kube", "runbooks", "--json", str(tmp_path)]) == 1
-    assert [each["code"] for each in json.loads(capsys.readouterr().out)["diagnostics"]] == ["RUN001"]
+    assert [diagnostic["code"] for diagnostic in json.loads(capsys.readouterr().out)["diagnostics"]] == ["RUN001"]

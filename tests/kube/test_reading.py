@@ -49,7 +49,7 @@ def test_helm_s_output_names_its_templates() -> None:
     """Each object knows the template that it came from, and empty documents are none."""
     read, findings = read_bundle({"f.yaml": HELM})
     assert findings == []
-    assert [(str(each), each.source) for each in read.manifests] == [
+    assert [(str(manifest), manifest.source) for manifest in read.manifests] == [
         ("ConfigMap/a", "vault/templates/a.yaml"),
         ("ServiceAccount/b", "vault/templates/b.yaml"),
         ("Namespace/vault", "vault/templates/empty.yaml"),
@@ -59,7 +59,7 @@ def test_helm_s_output_names_its_templates() -> None:
 def test_namespaces_are_those_that_an_object_lands_in() -> None:
     """A namespace that is not written is the default one; an object of the cluster has none, whatever it says."""
     read, _ = read_bundle({"f.yaml": HELM})
-    assert [each.effective_namespace for each in read.manifests] == ["default", "vault", ""]
+    assert [manifest.effective_namespace for manifest in read.manifests] == ["default", "vault", ""]
     assert read.find("ServiceAccount", "vault", "b") is read.manifests[1]
     assert read.find("ServiceAccount", "vault", "c") is None
 
@@ -81,7 +81,7 @@ def test_lists_are_flattened() -> None:
     text = json.dumps({"apiVersion": "v1", "kind": "List", "items": [inner, other]})
     read, findings = read_bundle({"f.json": text})
     assert findings == []
-    assert [(each.api_version, str(each)) for each in read.manifests] == [
+    assert [(manifest.api_version, str(manifest)) for manifest in read.manifests] == [
         ("v1", "Pod/a"),
         ("v1", "Pod/b"),
         ("v1", "Secret/c"),
@@ -118,7 +118,7 @@ def test_a_fault_does_not_hide_the_rest() -> None:
     good = "apiVersion: v1\nkind: Namespace\nmetadata: {name: a}\n"
     read, findings = read_bundle({"a.yaml": f"- 1\n---\n{good}", "b.yaml": "a: b: c", "c.yaml": good})
     assert len(read.manifests) == 2
-    assert [each.code for each in findings] == ["KUBE001", "CORE001"]
+    assert [finding.code for finding in findings] == ["KUBE001", "CORE001"]
 
 
 @pytest.mark.parametrize("kind", sorted(TEMPLATES))
@@ -192,6 +192,6 @@ def test_no_value_is_too_odd_to_be_judged(objects: list[tuple[str, object, objec
         if isinstance(spec, dict):
             value["spec"] = {**spec, "template": {"spec": template}}
         texts[f"{number}.json"] = json.dumps(value)
-    for each in judge(texts, dt.date(2026, 11, 25)).findings:
-        assert each.span is not None
+    for finding in judge(texts, dt.date(2026, 11, 25)).findings:
+        assert finding.span is not None
     prove(texts, f"version: {VERSION}\n", "flows.yaml")

@@ -25,7 +25,7 @@ TODAY = dt.date(2026, 11, 25)
 def said(*objects: dict[str, Any], code: str = "") -> list[str]:
     """Return the codes that are said of objects, or the messages of one code."""
     findings = judge({"f.yaml": text(*objects)}, TODAY, profile=Profile.PRIVILEGED).findings
-    return [each.message for each in findings if each.code == code] if code else [each.code for each in findings]
+    return [each.message for each in findings if each.code == code] if code else [finding.code for finding in findings]
 
 
 def workload(kind: str = "Deployment", replicas: int = 1, **spec: Any) -> dict[str, Any]:
@@ -134,7 +134,7 @@ def test_a_secret_s_value_is_not_repeated() -> None:
     """The finding names the key; the value would stand in the log of every CI."""
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "s"}, "data": {"key": "c2VjcmV0", "none": ""}}
     findings = judge({"f.yaml": text(secret)}, TODAY).findings
-    assert [each.code for each in findings] == ["KUBE022"]
+    assert [finding.code for finding in findings] == ["KUBE022"]
     assert "c2VjcmV0" not in repr(findings)
 
 
@@ -156,7 +156,7 @@ def test_other_packages_bring_rules_of_their_own() -> None:
     seen, hidden = pod(), pod("api")
     hidden["metadata"]["annotations"] = {"sightline/suppress-VLT001": "known"}
     findings = judge({"f.yaml": text(seen, hidden)}, TODAY, further=[check_pods]).findings
-    assert [each.message for each in findings if each.code in {"VLT001", "KUBE005"}] == ["Pod/web is seen"]
+    assert [finding.message for finding in findings if finding.code in {"VLT001", "KUBE005"}] == ["Pod/web is seen"]
 
 
 def test_rules_of_the_first_release_still_run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

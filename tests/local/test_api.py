@@ -55,7 +55,7 @@ def refused(status: int, call: Callable[..., Any], *arguments: Any, **named: Any
     errors = (
         json.loads(failed.value.body)["errors"] if isinstance(failed.value.body, str) else failed.value.body["errors"]
     )
-    return [str(each) for each in errors]
+    return [str(error) for error in errors]
 
 
 def slo_body(**values: Any) -> dict[str, Any]:
@@ -170,7 +170,7 @@ def test_dashboards_live_through_the_official_client(vendor: Any) -> None:
     assert made.url.startswith(f"/dashboard/{made.id}/till")
     got = api.get_dashboard(made.id)
     assert got.widgets[0].definition.widgets[0].definition.content == "c"
-    assert made.id in [each.id for each in api.list_dashboards().dashboards]
+    assert made.id in [dashboard.id for dashboard in api.list_dashboards().dashboards]
     again = typed(
         vendor,
         "Dashboard",

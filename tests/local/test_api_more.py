@@ -128,7 +128,7 @@ def test_synthetics_tests(backend: Running, vendor: Any) -> None:
     got = family.get_api_test(made.public_id)
     assert (got.name, str(got.status), got.locations) == ("Home", "live", ["aws:eu-west-3"])
     assert "content" not in json.dumps(got.config.request.certificate.to_dict())
-    assert made.public_id in [each.public_id for each in family.list_tests().tests]
+    assert made.public_id in [test.public_id for test in family.list_tests().tests]
     assert family.search_tests(text="home").total >= 1
     status = typed(
         vendor, "v1", "synthetics_update_test_pause_status_payload", "SyntheticsUpdateTestPauseStatusPayload",
@@ -173,7 +173,7 @@ def test_deleted_dashboards_can_be_restored(backend: Running, vendor: Any) -> No
     delete = typed(vendor, "v1", "dashboard_bulk_delete_request", "DashboardBulkDeleteRequest", named)
     family.delete_dashboards(body=delete)
     assert refused(404, family.get_dashboard, made)
-    assert made in [each.id for each in family.list_dashboards(filter_deleted=True).dashboards]
+    assert made in [dashboard.id for dashboard in family.list_dashboards(filter_deleted=True).dashboards]
     restore = typed(vendor, "v1", "dashboard_restore_request", "DashboardRestoreRequest", named)
     family.restore_dashboards(body=restore)
     assert family.get_dashboard(made).title == "Phoenix"

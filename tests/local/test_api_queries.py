@@ -115,7 +115,7 @@ def test_logs_are_counted(world: tuple[Running, Client]) -> None:
     _, vendor = world
     everything = {**logs("a", "service"), "search": {"query": "*"}}
     names, counts = vendor("v2", "query_scalar_data", question("scalar", everything)).data.attributes.columns
-    assert dict(zip([each[0] for each in names.values], counts.values, strict=True)) == {"api": 2.0, "web": 4.0}
+    assert dict(zip([value[0] for value in names.values], counts.values, strict=True)) == {"api": 2.0, "web": 4.0}
     said = vendor("v2", "query_timeseries_data", question("timeseries", logs("a"), interval=60_000)).data.attributes
     assert [line.value for line in said.values.value] == [[4.0]]
 

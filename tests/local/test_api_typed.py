@@ -88,7 +88,7 @@ def test_timeframes_are_taken_from_slos(backend: Running, vendor: Client) -> Non
     answer = vendor("v1", "delete_slo_timeframe_in_bulk", wanted)
     assert (answer.data.deleted, answer.data.updated, answer.errors[0].id) == ([one["id"]], [two["id"]], "f" * 32)
     left = vendor("v1", "get_slo", slo_id=two["id"]).data
-    assert [(str(each.timeframe), each.target) for each in left.thresholds] == [("30d", 99.5)]
+    assert [(str(threshold.timeframe), threshold.target) for threshold in left.thresholds] == [("30d", 99.5)]
     backend.api("DELETE", f"/api/v1/slo/{two['id']}")
 
 

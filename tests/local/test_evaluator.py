@@ -112,7 +112,7 @@ def test_a_monitor_that_breaks_is_not_evaluated_and_the_others_are(
     sums = world.store.source.sums
 
     def breaking(requests: Any) -> Any:
-        if any(each.query.metric == "broken" for each in requests):
+        if any(request.query.metric == "broken" for request in requests):
             raise AssertionError("nobody foresaw it")
         return sums(requests)
 

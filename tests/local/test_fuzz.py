@@ -64,7 +64,7 @@ def accepted(columns: SpanColumns | LogColumns) -> None:
         columns.select_measured(columns.to_batch())
         assert all(isinstance(orjson.loads(tags), dict) for tags in columns.tags)
     else:
-        assert all(isinstance(orjson.loads(each), dict) for each in columns.attributes)
+        assert all(isinstance(orjson.loads(attribute), dict) for attribute in columns.attributes)
 
 
 DECODERS: dict[str, tuple[Callable[[bytes], Any], list[bytes]]] = {

@@ -169,7 +169,7 @@ def test_ddtrace_and_opentelemetry_join_in_one_trace(backend: Running) -> None:
         assert [each["service"] for each in found["spans"]] == ["storefront", "web"]
         assert found["trace_id"] == trace
         assert found["missing_parents"] == []
-        assert {each["message"] for each in found["logs"]} == {"a", "b", "c"}
+        assert {log["message"] for log in found["logs"]} == {"a", "b", "c"}
 
 
 @pytest.mark.parametrize(

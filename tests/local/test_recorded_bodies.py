@@ -71,4 +71,4 @@ def test_every_recorded_body_is_applied_once_and_never_differs(tmp_path: Path) -
         each.key: [str(field) for field in each.fields] for each in again.changes if each.action is not Action.KEEP
     }
     assert differing == {}
-    assert {each.key: each.unknown for each in again.changes if each.unknown} == {}
+    assert {change.key: change.unknown for change in again.changes if change.unknown} == {}

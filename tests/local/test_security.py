@@ -64,7 +64,7 @@ def test_feedback_covers_only_the_chosen_steps_and_a_later_verdict_of_attack_rev
     assert entry["addresses"] == ["203.0.113.9"]
     assert entry["expires"] - entry["start"] == pytest.approx(7 * 86400)
     page = call(backend, f"{INCIDENTS}/f/triage", {**SIGNED, "verdict": "attack", "revision": 1})
-    assert [each["verdict"] for each in page["verdicts"]] == ["expected", "attack"]
+    assert [verdict["verdict"] for verdict in page["verdicts"]] == ["expected", "attack"]
     assert page["incident"]["first_triaged_at"] == page["verdicts"][0]["at"] < page["incident"]["triage"]["at"]
     assert [each["revoked"] for each in page["feedback"]] == [True]
 

@@ -118,7 +118,7 @@ def test_a_monitor_tells_its_groups_where_that_is_asked(backend: Running) -> Non
     assert "state" not in backend.api("GET", path)
     found = backend.api("GET", f"{path}?group_states=all")
     assert found["overall_state"] == "Alert"
-    assert {name: each["status"] for name, each in found["state"]["groups"].items()} == {
+    assert {name: group["status"] for name, group in found["state"]["groups"].items()} == {
         "host:a": "Alert", "host:b": "OK"
     }  # fmt: skip
     assert found["state"]["groups"]["host:a"]["last_triggered_ts"] == 20

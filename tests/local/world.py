@@ -40,7 +40,7 @@ class World:
 
     def taking(self) -> list[tuple[str, str, str]]:
         """Return the routes that take a body."""
-        return [each for each in self.routes if each[1] in TAKING and each[2] not in {*TAKES_ANYTHING, EVIDENCE}]
+        return [route for route in self.routes if route[1] in TAKING and route[2] not in {*TAKES_ANYTHING, EVIDENCE}]
 
     def methods(self, app: str, path: str) -> list[str]:
         """Return the methods of a path."""

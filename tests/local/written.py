@@ -25,7 +25,7 @@ def logs(name: str, *facets: str) -> dict[str, Any]:
         "compute": {"aggregation": "count"},
         "indexes": ["*"],
         "search": {"query": "service:web"},
-        "group_by": [{"facet": each} for each in facets],
+        "group_by": [{"facet": facet} for facet in facets],
     }
 
 

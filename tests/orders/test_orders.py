@@ -137,7 +137,7 @@ def test_no_number_is_kept(shop: Shop) -> None:
 @given(st.lists(st.tuples(st.integers(0, 10**8), st.integers(1, 99)), max_size=50))
 def test_money_adds_up(lines: list[tuple[int, int]]) -> None:
     """A total is the exact sum of its lines in minor units: it grows by each line's price times its quantity."""
-    wish = OrderRequest("k", "f", "c", "EUR", tuple(Line(str(n), "x", *each) for n, each in enumerate(lines)))
+    wish = OrderRequest("k", "f", "c", "EUR", tuple(Line(str(n), "x", *line) for n, line in enumerate(lines)))
     shorter = OrderRequest("k", "f", "c", "EUR", wish.lines[:-1])
     assert isinstance(wish.total, int)
     assert wish.total - shorter.total == (lines[-1][0] * lines[-1][1] if lines else 0)

@@ -95,7 +95,7 @@ def test_from_a_pull_request_to_drift(job: Job) -> None:
     assert job.datadog("push", "build") == 0
     assert job.datadog("drift", "build", "--format", "markdown", into="drift.md") == 0
     assert job.datadog("issue", "drift.md", "--close") == 0
-    assert [each["state"] for each in job.github.issues.values()] == ["closed"]
+    assert [issue["state"] for issue in job.github.issues.values()] == ["closed"]
 
 
 def drifted(job: Job) -> None:

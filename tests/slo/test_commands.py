@@ -86,7 +86,7 @@ def test_json_of_what_is_right(folder: Path, capsys: pytest.CaptureFixture[str])
     assert envelope["data"] == [{"key": "pay-success", "objective": 99.5, "period": "30d"}]
     code, envelope = answered(capsys, "compile", str(folder / "warned.yaml"))
     assert (code, [each["kind"] for each in envelope["data"]]) == (0, ["slo"])
-    assert [each["code"] for each in envelope["diagnostics"]] == ["SLO016"]
+    assert [diagnostic["code"] for diagnostic in envelope["diagnostics"]] == ["SLO016"]
     _, envelope = answered(capsys, "compile", str(folder / "warned.yaml"), "--out", str(folder / "out"))
     assert envelope["data"] == [str(folder / "out" / "slo.pay-success.json")]
 

@@ -30,7 +30,7 @@ def test_the_shop_compiles_to_its_golden_file() -> None:
     """Every body of the shop's objects, key for key."""
     compiled = compile_specs(read([str(SHOP)]))
     assert compiled.findings == ()
-    bodies = [{"kind": each.kind, "key": each.key, "body": each.body} for each in compiled.documents]
+    bodies = [{"kind": document.kind, "key": document.key, "body": document.body} for document in compiled.documents]
     hold(Path(__file__).parent / "golden" / "shop.json", dumps(envelope(bodies)))
 
 
@@ -126,30 +126,30 @@ def test_an_alert_that_an_outage_cannot_trigger_is_reported_and_left_out(
     windows = catalogues()[DATADOG][int(period[:-1]) * 86400].windows
     wanted = [window for window in windows if enabled[window.severity]]
     reachable = [window for window in wanted if window.burn_rate < round(100 / (100 - objective), 6)]
-    assert ("SLO012" in [each.code for each in compiled.findings]) == (reachable != wanted)
+    assert ("SLO012" in [finding.code for finding in compiled.findings]) == (reachable != wanted)
     assert not compiled.broken
-    assert ("SLO016" in [each.code for each in compiled.findings]) == (not any(enabled.values()))
+    assert ("SLO016" in [finding.code for finding in compiled.findings]) == (not any(enabled.values()))
     assert check(compiled.documents) == []
     queries = [
-        parse_monitor_query("slo alert", str(each.body["query"]))[0]
-        for each in compiled.documents
-        if each.kind is Kind.MONITOR
+        parse_monitor_query("slo alert", str(document.body["query"]))[0]
+        for document in compiled.documents
+        if document.kind is Kind.MONITOR
     ]
-    assert all(isinstance(each, tree.BurnRate) and each.over == period for each in queries)
+    assert all(isinstance(query, tree.BurnRate) and query.over == period for query in queries)
     assert len(queries) == len(reachable)
 
 
 def test_each_severity_that_cannot_fire_is_reported() -> None:
     """With an objective of 50 %, neither page nor ticket can fire."""
     findings = compile_specs({"a.yaml": spec(objective=50)}).findings
-    assert [each.message[:8] for each in findings] == ["no page ", "no ticke"]
+    assert [finding.message[:8] for finding in findings] == ["no page ", "no ticke"]
 
 
 def test_alerts_have_the_labels_annotations_and_handles_of_the_spec() -> None:
     """Labels become tags, handles and annotations end the message, and disabled alerts are left out."""
     documents = compile_specs({"a.yaml": FULL}).documents
-    monitors = [each for each in documents if each.kind is Kind.MONITOR]
-    assert [each.key for each in monitors] == ["pay-success-page-fast", "pay-success-page-medium"]
+    monitors = [document for document in documents if document.kind is Kind.MONITOR]
+    assert [monitor.key for monitor in monitors] == ["pay-success-page-fast", "pay-success-page-medium"]
     body = monitors[0].body
     assert body["tags"] == [
         "area:money",
@@ -169,7 +169,7 @@ def test_alerts_have_the_labels_annotations_and_handles_of_the_spec() -> None:
 def test_counting_values_configures_percentiles_and_tags() -> None:
     """`count(v: v<=0.3):` requires a metric configuration with the tags of the query."""
     text = spec(bad='"count(v: v>0.3):own.duration{env:prod AND (shop:x OR !route:y)}.as_count()"')
-    (metric,) = [each for each in compile_specs({"a.yaml": text}).documents if each.kind is Kind.METRIC]
+    (metric,) = [document for document in compile_specs({"a.yaml": text}).documents if document.kind is Kind.METRIC]
     assert metric.key == "own.duration"
     assert metric.body == {
         "metric_type": "distribution",
@@ -182,11 +182,11 @@ def test_good_and_error_queries_become_formulas() -> None:
     """Each with the query for all events."""
     for key, name in (("error_query", "bad"), ("good_query", "good")):
         text = spec().replace("error_query", key)
-        (slo,) = [each for each in compile_specs({"a.yaml": text}).documents if each.kind is Kind.SLO]
+        (slo,) = [document for document in compile_specs({"a.yaml": text}).documents if document.kind is Kind.SLO]
         count = slo.body["sli_specification"]["count"]
         assert set(count) == {"good_events_formula", "total_events_formula", "queries"}
         assert count["good_events_formula"] == {"formula": "good" if name == "good" else "total - bad"}
-        assert [each["name"] for each in count["queries"]] == [name, "total"]
+        assert [query["name"] for query in count["queries"]] == [name, "total"]
         assert count["queries"][0]["query"] == BAD
 
 

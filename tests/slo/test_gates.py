@@ -49,11 +49,11 @@ def gates(capsys: pytest.CaptureFixture[str], *words: str, code: int = 0) -> Any
 def named(rules: Sequence[dict[str, Any]]) -> dict[str, list[str]]:
     """Return the keys of the monitors that each rule names."""
     return {
-        each["key"]: [
-            one["id"].removeprefix("${monitor:").removesuffix("}") for one in each["body"]["options"]["monitor_ids"]
+        rule["key"]: [
+            one["id"].removeprefix("${monitor:").removesuffix("}") for one in rule["body"]["options"]["monitor_ids"]
         ]
-        for each in rules
-        if each["kind"] == Kind.GATE_RULE
+        for rule in rules
+        if rule["kind"] == Kind.GATE_RULE
     }
 
 
@@ -71,12 +71,12 @@ def test_they_go_with_the_monitors_that_they_name(tmp_path: Path, capsys: pytest
     assert run(["slo", "gates", str(SHOP), "--env", "staging", "--out", build, "--dry-run"]) == 0
     documents, findings, _ = read([tmp_path / "build"])
     assert [*findings, *check(documents), *check_references(documents)] == []
-    rules = [each for each in documents if each.kind is Kind.GATE_RULE]
+    rules = [document for document in documents if document.kind is Kind.GATE_RULE]
     paging = {
         each.key.partition("-page-")[0] for each in documents if each.kind is Kind.MONITOR and "-page-" in each.key
     } | {"payments-availability"}  # only pages for missing traffic
-    assert {each.key for each in rules} == {f"{key}-{env}" for key in paging for env in ("production", "staging")}
-    assert {each.body["dry_run"] for each in rules if each.key.endswith("-staging")} == {True}
+    assert {rule.key for rule in rules} == {f"{key}-{env}" for key in paging for env in ("production", "staging")}
+    assert {rule.body["dry_run"] for rule in rules if rule.key.endswith("-staging")} == {True}
     (tmp_path / "one.yaml").write_text(spec())
     assert run(["slo", "gates", str(tmp_path / "one.yaml"), "--env", "staging", "--out", build]) == 0
     left = {each.key for each in read([tmp_path / "build"])[0] if each.kind is Kind.GATE}

@@ -49,7 +49,7 @@ def test_an_object_or_a_list_as_yaml_or_json(text: str) -> None:
         for written in (yaml.safe_dump(value), json.dumps(value, indent=4)):
             made = compile_specs({"a.yaml": written})
             assert made.slos == wanted.slos
-            assert [each.code for each in made.findings] == [each.code for each in wanted.findings]
+            assert [finding.code for finding in made.findings] == [finding.code for finding in wanted.findings]
 
 
 def test_the_copy_of_kubectl_apply_is_not_passed_on() -> None:

@@ -90,4 +90,4 @@ def test_labels_that_rules_select_by_cannot_be_overridden(line: str, wanted: lis
     """Those of Sightline, of Sloth and of groups."""
     sli = f'raw: {{error_ratio_query: "avg by (http_route) (avg_over_time(b[{{{{.window}}}}]))"}}\n    {line}'
     assert codes(slo(sli)) == wanted
-    assert all(each.is_error for each in compiled(slo(sli)).findings)
+    assert all(finding.is_error for finding in compiled(slo(sli)).findings)

@@ -29,7 +29,7 @@ def test_plan_push_plan(backend: Backend, caller: Caller, capsys: pytest.Capture
     assert caller.marks() == {}
     assert caller("push", SHOP, "--json") == 0
     data = json.loads(capsys.readouterr().out)["data"]
-    made = [(each["kind"], each["key"]) for each in data["outcomes"] if each["kind"] != "metric"]
+    made = [(outcome["kind"], outcome["key"]) for outcome in data["outcomes"] if outcome["kind"] != "metric"]
     assert {f"{kind} {key}" for kind, key in made} == set(caller.marks())
     assert [kind for kind, _ in made] == sorted((kind for kind, _ in made), reverse=True), "SLOs come before monitors"
     assert caller("plan", SHOP) == 0
@@ -50,8 +50,8 @@ def test_what_is_pushed_says_whose_it_is(backend: Backend, caller: Caller, file:
     assert "sightline_key:pay-success" in slo["tags"]
     monitors = [each for each in backend.monitors() if f"sightline_project:{caller.project}" in each["tags"]]
     assert len(monitors) == 3
-    assert all(f'burn_rate("{slo["id"]}")' in each["query"] for each in monitors)
-    assert all(f"sightline:{caller.project}:monitor:pay-success-" in each["message"] for each in monitors)
+    assert all(f'burn_rate("{slo["id"]}")' in monitor["query"] for monitor in monitors)
+    assert all(f"sightline:{caller.project}:monitor:pay-success-" in monitor["message"] for monitor in monitors)
 
 
 def test_changes_are_made_in_the_order_in_which_they_depend(backend: Backend, caller: Caller, file: Path) -> None:

@@ -23,8 +23,8 @@ FREE = {"team", "env", "tier", "area", "runbook", "urgency", "dashboard"}
 
 def places(text: str, **others: str) -> list[tuple[str, int, int]]:
     """Return (code, line, column) of every finding of `a.yaml`, and of files by the names of `others`."""
-    findings = compile_specs({"a.yaml": text} | {f"{name}.yaml": each for name, each in others.items()}).findings
-    return [(each.code, each.span.line, each.span.column) for each in findings if each.span is not None]
+    findings = compile_specs({"a.yaml": text} | {f"{name}.yaml": other for name, other in others.items()}).findings
+    return [(finding.code, finding.span.line, finding.span.column) for finding in findings if finding.span is not None]
 
 
 def test_a_spec_with_every_field_has_no_findings() -> None:
@@ -40,7 +40,7 @@ def test_every_misspelt_field_is_reported(line: int, key: str) -> None:
     findings = compile_specs({"a.yaml": "\n".join(lines)}).findings
     unknown = [each for each in findings if each.code == "SLO002" and each.span is not None and each.span.line == line]
     if key == "version":  # without it nothing else is read
-        assert [each.code for each in findings] == ["SLO001"]
+        assert [finding.code for finding in findings] == ["SLO001"]
         return
     assert len(unknown) == 1
     assert unknown[0].span is not None
@@ -152,7 +152,7 @@ def test_any_text_is_read_without_a_crash(text: str) -> None:
     """It has documents, or findings with locations inside of the text."""
     compiled = compile_specs({"a.yaml": text})
     lines = text.count("\n") + text.count("\r") + 2
-    assert all(each.span is not None and each.span.line <= lines for each in compiled.findings)
+    assert all(finding.span is not None and finding.span.line <= lines for finding in compiled.findings)
     assert not (compiled.broken and compiled.documents)
 
 
@@ -161,4 +161,4 @@ def test_a_typo_causes_no_crash(at: int, put: str) -> None:
     """One added or removed character results in a spec or in findings with locations."""
     compiled = compile_specs({"a.yaml": FULL[:at] + put + FULL[at + 1 :]})
     assert bool(compiled.documents) != compiled.broken
-    assert all(each.span is not None for each in compiled.findings)
+    assert all(finding.span is not None for finding in compiled.findings)

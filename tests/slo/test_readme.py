@@ -66,7 +66,7 @@ def test_each_command_of_a_section_takes_its_options(title: str, capsys: pytest.
         command = words[:3] if words[1] == "import" else words[:2]
         assert run([*command, "--help"]) == 0
         said = capsys.readouterr().out
-        assert [each for each in words[len(command) :] if each.startswith("-") and each not in said] == [], line
+        assert [word for word in words[len(command) :] if word.startswith("-") and word not in said] == [], line
 
 
 def test_the_policy_of_the_page_is_one() -> None:

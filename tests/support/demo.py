@@ -61,9 +61,9 @@ def foreign(root: int) -> set[str]:
         except psutil.Error:
             continue
         found |= {
-            f"{process.name()} -> {each.raddr.ip}"
-            for each in connections
-            if each.raddr and not ipaddress.ip_address(each.raddr.ip.removeprefix("::ffff:")).is_loopback
+            f"{process.name()} -> {connection.raddr.ip}"
+            for connection in connections
+            if connection.raddr and not ipaddress.ip_address(connection.raddr.ip.removeprefix("::ffff:")).is_loopback
         }
     return found
 

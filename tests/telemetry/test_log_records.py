@@ -106,7 +106,7 @@ def test_wrong_arguments_keep_the_line(lines: Lines, capsys: pytest.CaptureFixtu
     """A wrong placeholder shows the template and its arguments instead of nothing."""
     root = logging.getLogger()
     # pytest's own handlers raise an error for it.
-    root.handlers[:] = [each for each in root.handlers if isinstance(each, logs.JsonLogHandler)]
+    root.handlers[:] = [handler for handler in root.handlers if isinstance(handler, logs.JsonLogHandler)]
     logging.getLogger("pay").info("paid %d", "much")
     (line,) = lines()
     assert (line["message"], line["args"]) == ("paid %d", ["much"])

@@ -32,8 +32,8 @@ def _otel(run: Run, name: str) -> dict[Series, float]:
                 for metric in scope.metrics:
                     if metric.name != name:
                         continue
-                    counts = [(each.attributes, each.as_int) for each in metric.sum.data_points]
-                    counts += [(each.attributes, each.count) for each in metric.histogram.data_points]
+                    counts = [(point.attributes, point.as_int) for point in metric.sum.data_points]
+                    counts += [(point.attributes, point.count) for point in metric.histogram.data_points]
                     for attributes, value in counts:
                         own = {(item.key, item.value.string_value) for item in attributes}
                         found[frozenset(own | process)] = value

@@ -79,7 +79,7 @@ def test_all_signals_have_one_identity(tmp_path: Path, mode: str, variables: dic
         ]
         assert {each["deployment.environment.name"] for each in (*resources, *sent)} == {"production"}
         assert {each["service.name"] for each in sent} == {"checkout"}
-        assert {(each["service.version"], each["team"], each["tier"]) for each in resources} == {
+        assert {(resource["service.version"], resource["team"], resource["tier"]) for resource in resources} == {
             ("4.2.0", "pay", "one two")
         }
 

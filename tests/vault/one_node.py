@@ -35,14 +35,14 @@ def one_node(folder: Path, moto: Moto) -> Iterator[VaultCluster]:
 def root_client(cluster: VaultCluster) -> VaultClient:
     """Return a client of all nodes, as root."""
     sites = [node.site for node in cluster.nodes]
-    return VaultClient(Connection(tuple(each.api for each in sites), sites[0].ca), Secret(cluster.root))
+    return VaultClient(Connection(tuple(site.api for site in sites), sites[0].ca), Secret(cluster.root))
 
 
 def model_for(node: VaultNode) -> VaultClusterSpec:
     """Return the hub's model for a server that runs in no pod: audit where it may write, no CA of a pod."""
     spec = hub()
-    ca = next(each.ca for each in spec.clusters if each.ca)
-    clusters = tuple(replace(each, local=False, ca=ca) for each in spec.clusters)
+    ca = next(cluster.ca for cluster in spec.clusters if cluster.ca)
+    clusters = tuple(replace(cluster, local=False, ca=ca) for cluster in spec.clusters)
     # Not to stdout: a failing test shows the end of the server's log.
     audit = tuple(AuditDevice(each.name, "file", str(node.site.folder / f"{each.name}.log")) for each in spec.audit)
     return replace(spec, clusters=clusters, audit=audit)

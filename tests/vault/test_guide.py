@@ -21,7 +21,7 @@ def test_the_spec_of_the_guide_has_no_finding(addition):
     spec, added = yaml.safe_load(BLOCKS[0].replace("sha256:…", "sha256:" + "0" * 64)), yaml.safe_load(addition)
     spec |= added | {"clusters": spec["clusters"] + added.get("clusters", [])}
     checked = lint({"cluster.yaml": yaml.safe_dump(spec, sort_keys=False)}, dt.date(2026, 1, 1))
-    assert [each.message for each in checked.findings] == []
+    assert [finding.message for finding in checked.findings] == []
 
 
 def test_the_reference_has_each_field_with_its_default():

@@ -114,7 +114,7 @@ def test_a_comma_in_a_flow_mapping_gets_a_hint(small):
 
 
 def list_changes(small, *points):
-    return {each["id"]: each["direction"] for each in small.ask("diff", *points)["changes"]}
+    return {change["id"]: change["direction"] for change in small.ask("diff", *points)["changes"]}
 
 
 def test_diff_finds_regressions_between_runs_and_times(small):

@@ -81,7 +81,7 @@ def test_a_new_date_does_not_cover_a_change_of_a_bound_document(small):
     small.record()
     (small.root / "policy.txt").write_text("Another policy.\n")
     small.record()
-    changes = {each["id"]: each["direction"] for each in small.ask("diff")["changes"]}
+    changes = {change["id"]: change["direction"] for change in small.ask("diff")["changes"]}
     assert changes == {"policy.txt": "regression", POLICY: "regression"}
 
 

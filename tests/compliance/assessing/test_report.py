@@ -96,7 +96,7 @@ def test_every_reference_of_oscal_resolves(report):
 def test_oscal_keeps_proven_and_declared_apart(report):
     """They are two results, and partly proven is not satisfied."""
     (results,) = find_values(list(read_oscal(report).values()), "results")
-    statuses = {each["title"]: {finding["props"][0]["value"] for finding in each["findings"]} for each in results}
+    statuses = {result["title"]: {finding["props"][0]["value"] for finding in result["findings"]} for result in results}
     assert statuses == {
         "Checked": {"proven", "partly-proven", "not-satisfied", "no-evidence"},
         "Declared": {"declared"},

@@ -9,7 +9,7 @@ from tests.compliance.assessing.small import BACKUP, DECLARATION, POLICY, REVIEW
 def test_only_checked_controls_are_proven(small):
     """A declaration is counted apart, and related controls get nothing."""
     data = small.run()
-    proven = {name for name, each in data["controls"].items() if each["status"] == "proven"}
+    proven = {name for name, control in data["controls"].items() if control["status"] == "proven"}
     assert proven == {BACKUP, REVIEW, "samm:I-SB-1-A"}
     assert set(load_controls()[REVIEW].related) - proven
     counts = {

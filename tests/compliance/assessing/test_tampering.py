@@ -128,7 +128,7 @@ def test_a_retired_key_vouches_only_for_its_time(small):
     new = {"public": "new.pub", "private": "new"}
     small.configure(keys=[new, {"public": "key.pub", "private": "key", "not_after": "2026-06-15T01:30:00Z"}])
     checks = small.run("backup")["checks"]
-    assert len({each["observation"]["key"] for each in checks.values()}) == 2
+    assert len({check["observation"]["key"] for check in checks.values()}) == 2
     small.configure(keys=[new, {"public": "key.pub", "not_after": "2026-06-15"}])
     assert small.states() == {"backup": "passed", "restore": "untrusted", "review": "untrusted"}
 
@@ -164,7 +164,7 @@ def test_strict_sees_damage_to_observations_that_no_longer_count(failing):
     (failing.evidence / FAILED).write_text(json.dumps(envelope | {"signatures": other["signatures"]}))
     assert failing.call("status", REVIEW) == 0
     data = failing.ask("status", REVIEW, "--strict")
-    assert (failing.code, [each.partition(":")[0] for each in data["chain"]["problems"]]) == (1, [FAILED])
+    assert (failing.code, [problem.partition(":")[0] for problem in data["chain"]["problems"]]) == (1, [FAILED])
     history = data["checks"]["review"]["history"]
     assert (history["runs"], history["failures"], history["last_failed_run"], history["failing"]) == (3, 1, 2, False)
 

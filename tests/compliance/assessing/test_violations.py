@@ -30,9 +30,9 @@ SAMPLE = random.Random(1).sample(list(find_checks()), 6)
 def test_the_catalogues_are_complete():
     """Each control is in a group, and has checks or says what to declare."""
     controls = load_controls().values()
-    assert Counter(each.framework for each in controls) == {"iso27001": 93, "ssdf": 42, "samm": 90}
+    assert Counter(control.framework for control in controls) == {"iso27001": 93, "ssdf": 42, "samm": 90}
     assert [each.id for each in controls if each.group not in load_frameworks()[each.framework].groups] == []
-    assert [each.id for each in controls if not each.declare and each.id not in list_automated()] == []
+    assert [control.id for control in controls if not control.declare and control.id not in list_automated()] == []
 
 
 def test_each_control_is_related_or_says_why_not():
@@ -83,7 +83,7 @@ def test_the_good_company_proves_exactly_the_automated_controls(good):
     """Every check passes, and has read something."""
     _, assessment = good
     assert list_not_passed(assessment) == {}
-    assert {name for name, each in assessment.verdicts.items() if each.status == "proven"} == list_automated()
+    assert {name for name, verdict in assessment.verdicts.items() if verdict.status == "proven"} == list_automated()
     assert [name for name, each in assessment.evidence.items() if not each.observation.inputs] == []
 
 
@@ -113,6 +113,6 @@ def test_a_violation_flips_exactly_the_controls_of_its_check(name, good, tmp_pat
     company.VIOLATIONS[name](copy, company.NOW)
     after = run_all(copy)
     assert (list(list_not_passed(after)), after.evidence[name].state) == ([name], "failed"), list_not_passed(after)
-    pairs = {control: (before.verdicts[control].status, each.status) for control, each in after.verdicts.items()}
+    pairs = {control: (before.verdicts[control].status, verdict.status) for control, verdict in after.verdicts.items()}
     flipped = {control: pair for control, pair in pairs.items() if pair[0] != pair[1]}
     assert flipped == dict.fromkeys(find_checks()[name].controls, ("proven", "not-satisfied"))

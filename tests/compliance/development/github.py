@@ -32,7 +32,7 @@ def commit(number, parents, time):
     """Return an entry of the list of commits."""
     return {
         "sha": sha(number),
-        "parents": [{"sha": sha(each)} for each in parents],
+        "parents": [{"sha": sha(parent)} for parent in parents],
         "commit": {"committer": {"date": time}},
     }
 

@@ -144,7 +144,7 @@ def test_an_index_is_asked_only_for_packages_that_are_not_accepted(shop, monkeyp
         "packages": {f"node_modules/@{each}/a": {"version": "1.0.0"} for each in ("open", "own")},
     }
     times = {"1.0.0": ago(shop.now, 900), "1.0.1-1": ago(shop.now, 800)}
-    body = json.dumps({"versions": {each: {} for each in times}, "time": times}).encode()
+    body = json.dumps({"versions": {time: {} for time in times}, "time": times}).encode()
     accepted = [{"check": "dependency-age", "where": "pkg:npm/@own/*", "reason": "Ours."}]
     with ScriptedServer((200, {}, body), (200, {}, b"<html>"), (403, {}, b"")) as server:
         shop.write({"package-lock.json": lock}, source=".", dependencies={"npm": server.url}, accepted=accepted)

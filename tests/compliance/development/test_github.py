@@ -67,7 +67,7 @@ def test_classic_protection_and_rulesets_add_up(changes, problem, shop):
 def test_only_another_persons_approval_before_the_merge_counts(changes, counts, shop):
     """Not that of the author or a bot."""
     review = github.describe_repository(shop.now)[REVIEWS][0]
-    problems = save(shop, {REVIEWS: [review | each for each in changes]}).problems("reviews-given")
+    problems = save(shop, {REVIEWS: [review | change for change in changes]}).problems("reviews-given")
     assert problems == ([] if counts else ["#1: was merged with 0 of 1 approvals"])
 
 
@@ -137,12 +137,12 @@ def test_a_check_may_be_a_run_or_a_status_of_the_head_or_the_merge(runs, statuse
     """A merge queue tests the commit that it makes."""
     changes = {}
     for number, conclusions, states in ((11, runs, statuses), (1, queued, [])):
-        listed = [{"name": "analyse", "conclusion": each} for each in conclusions]
+        listed = [{"name": "analyse", "conclusion": conclusion} for conclusion in conclusions]
         changes[f"/commits/{sha(number)}/check-runs?{PAGE}"] = {
             "check_runs": [*listed, {"name": "lint", "conclusion": "success"}]
         }
         changes[f"/commits/{sha(number)}/status?{PAGE}"] = {
-            "statuses": [{"context": "analyse", "state": each} for each in states]
+            "statuses": [{"context": "analyse", "state": state} for state in states]
         }
     assert save(shop, changes).problems("required-checks-passed") == ([problem] if problem else [])
 

@@ -63,10 +63,10 @@ def test_empty_and_foreign_files_pass_no_check(shop):
     for name, checks in READERS.items():
         file = shop.root / "development" / name
         good = file.read_bytes()
-        assert all(passes(project, shop.checks[each]) for each in checks), name
+        assert all(passes(project, shop.checks[check]) for check in checks), name
         for content in (b"", b"\n", b"{}", b"[]", b"null", b"<html/>", b"\xff\x00\xfe", b"[" * 5000, good[:3]):
             file.write_bytes(content)
-            passed = [each for each in checks if passes(project, shop.checks[each])]
+            passed = [check for check in checks if passes(project, shop.checks[check])]
             assert passed == [], (name, content[:20])
         file.write_bytes(good)
 
@@ -78,7 +78,7 @@ def list_places(value):
 
 
 @pytest.mark.extended
-@pytest.mark.parametrize("name", [each for each in READERS if each.endswith((".json", ".sarif"))])
+@pytest.mark.parametrize("name", [reader for reader in READERS if reader.endswith((".json", ".sarif"))])
 def test_a_value_of_another_type_crashes_no_check(name, shop):
     """Any part of a document is replaced."""
     project = shop.write({}, **development.build(shop.root, shop.now)).open()

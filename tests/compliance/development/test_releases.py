@@ -20,7 +20,7 @@ def test_evidence_of_another_key_or_another_file_counts_for_nothing(name, shop):
     shop.write(
         {"development/ci.pub": KeyHolder().pem} if name == "signing key" else {"development/release/shop.whl": "x"}
     )
-    assert [each for each in CHECKS if not shop.problems(each)] == []
+    assert [check for check in CHECKS if not shop.problems(check)] == []
 
 
 def test_a_file_is_not_its_own_second_build(shop):
@@ -47,5 +47,5 @@ def test_an_image_is_verified_in_its_registry_and_recorded_by_digest(shop):
         assert shop.write({}, releases={"images": [str(image)]}).problems("release-signatures")
         publisher.sign_image(registry, image)
         project = shop.open()
-        assert [bool(shop.checks[each].run(project).problems) for each in CHECKS] == [False, True, True]
+        assert [bool(shop.checks[check].run(project).problems) for check in CHECKS] == [False, True, True]
     assert project.inputs[f"{image.repository}@{image.digest}"] == image.digest.removeprefix("sha256:")

@@ -10,7 +10,7 @@ from sightline_compliance.project.operations import Operations
 from sightline_core.spec import Codes, read_spec_text
 
 NOW = datetime(2026, 6, 15, 12, tzinfo=UTC)
-CHECKS = {name: each for name, each in find_checks().items() if ".checks.operations." in each.run.__module__}
+CHECKS = {name: check for name, check in find_checks().items() if ".checks.operations." in check.run.__module__}
 
 
 def write_section(root, section):

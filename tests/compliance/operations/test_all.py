@@ -29,10 +29,10 @@ def test_nothing_named_is_no_evidence(name, tmp_path):
 def test_each_finding_has_one_check():
     """The codes exist, no code is in two subjects, and no point of Vault's checklist is left out."""
     codes = [code for page in ("eks", "kube", "pss", "flow") for code in _list_codes(page)]
-    starts = [start for each in finding_routes.SUBJECTS.values() for start in each]
+    starts = [start for subject in finding_routes.SUBJECTS.values() for start in subject]
     assert [start for start in starts if not any(code.startswith(start) for code in codes)] == []
     assert [code for code in codes if sum(map(code.startswith, starts)) > 1] == []
-    assert sorted(number for each in vault.SUBJECTS.values() for number in each) == [each.number for each in POINTS]
+    assert sorted(number for each in vault.SUBJECTS.values() for number in each) == [point.number for point in POINTS]
     assert {*finding_routes.SUBJECTS, finding_routes.OTHERS, *vault.SUBJECTS} <= set(CHECKS)
 
 

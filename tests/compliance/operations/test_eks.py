@@ -27,7 +27,7 @@ def test_a_folder_of_specs_is_compared_with_what_it_rendered(tmp_path):
     shutil.copytree(SPECS, tmp_path / "operations", ignore=shutil.ignore_patterns("src"))
     write_section(tmp_path, {"eks": "operations"})
     replace_text(tmp_path, "prod.yaml", "replicas: 3", "replicas: 4")
-    assert [each[-8:] for each in run("images-pinned", tmp_path).problems] == ["(EKS210)"] * 3
+    assert [problem[-8:] for problem in run("images-pinned", tmp_path).problems] == ["(EKS210)"] * 3
     stale = run("gitops-deployment", tmp_path).problems
     assert {(each.startswith("operations/rendered/prod/"), each[-8:]) for each in stale} == {(True, "(EKS202)")}
 

@@ -143,4 +143,4 @@ def test_an_invalid_review_is_an_error_at_its_place(root):
 def test_a_rule_that_names_everybody_restricts_nothing(root, peer, is_open):
     """It is as open as a rule without peers."""
     replace_text(root, BILLING, "  ingress:", f"  egress: [{{to: [{peer}]}}]\n  ingress:")
-    assert sum(each.endswith("allows all egress") for each in run("network-policies", root).problems) == is_open
+    assert sum(problem.endswith("allows all egress") for problem in run("network-policies", root).problems) == is_open

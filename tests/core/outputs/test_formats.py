@@ -78,4 +78,4 @@ def test_markdown_shows_a_text_as_code(text):
     from markdown_it import MarkdownIt
 
     (inline,) = (each for each in MarkdownIt("commonmark").parse(f"a {code(text)} b") if each.type == "inline")
-    assert [each.type for each in inline.children] == ["text", "code_inline", "text"]
+    assert [child.type for child in inline.children] == ["text", "code_inline", "text"]

@@ -64,7 +64,7 @@ def read(text: str) -> tuple[Service | None, list[str]]:
     """Return the service and the findings as `code line:column message (help)`."""
     documents, findings = load_all(text, "a.yaml")
     found = read_spec(Service, documents[0], findings, CODES)
-    told = [f"{each.code} {str(each.span)[7:]} {each.message} ({each.help})" for each in findings]
+    told = [f"{finding.code} {str(finding.span)[7:]} {finding.message} ({finding.help})" for finding in findings]
     return (found.value if found else None), told
 
 
@@ -187,6 +187,6 @@ def test_a_spec_is_one_document_of_a_known_version(text: str, told: str) -> None
     """Other versions are refused."""
     spec, findings = read_spec_text(Port, text, "a.yaml", CODES, version="v1")
     assert spec is None
-    assert [f"{each.message} ({each.help})" for each in findings] == [told]
+    assert [f"{finding.message} ({finding.help})" for finding in findings] == [told]
     spec, findings = read_spec_text(Port, "version: v1\nnumber: 1", "a.yaml", CODES, version="v1")
     assert (spec and spec.value, findings) == (Port(1), [])

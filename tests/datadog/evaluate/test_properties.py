@@ -136,7 +136,7 @@ def test_the_order_of_series_and_tags_changes_nothing(world: list[Column], query
 )
 def test_refining_the_points_of_a_count_changes_nothing(counts: list[float | None], window: int, parts: int) -> None:
     """The same events told in shorter intervals add up to the same."""
-    fine = [None if each is None else each / parts for each in counts for _ in range(parts)]
+    fine = [None if count is None else count / parts for count in counts for _ in range(parts)]
     start = NOW - 60 * len(counts)
     query = f"sum(last_{window}m):sum:c{{*}}.as_count() > 20"
     one = simple(query, column("c", counts, start=start, kind="count"))

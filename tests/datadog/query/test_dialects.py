@@ -41,7 +41,7 @@ def test_parts_of_a_log_alert_come_out() -> None:
     """Source, calls with their arguments, comparison."""
     found, _ = read_monitor_query("log alert", LOGS.format("a"))
     assert isinstance(found, alerts.SearchAlert)
-    assert [(each.name, each.arguments) for each in found.calls] == [
+    assert [(call.name, call.arguments) for call in found.calls] == [
         ("index", ('"main"',)),
         ("rollup", ('"count"',)),
         ("last", ('"5m"',)),

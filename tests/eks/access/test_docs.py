@@ -16,7 +16,7 @@ PAGE = (SPECS.parents[1] / "docs/eks/access.md").read_text()
 def test_the_page_lists_all_personas_and_escalations():
     """Waivers use these names."""
     assert set(re.findall(r"(?m)^\| `([\w-]+)` \|", PAGE)) == {*read_builtin_personas(), *ESCALATIONS}
-    assert [name for name, each in ESCALATIONS.items() if f"| `{name}` | {each.why} |" not in PAGE] == []
+    assert [name for name, escalation in ESCALATIONS.items() if f"| `{name}` | {escalation.why} |" not in PAGE] == []
 
 
 @pytest.mark.slow

@@ -68,8 +68,8 @@ def test_only_break_glass_and_waivers_escalate(matrix):
 def test_the_tables_name_only_known_resources():
     """A misspelt resource would give or find nothing."""
     permissions = [one for each in read_builtin_personas().values() for one in (*each.cluster, *each.namespaced)]
-    assert {name for each in permissions for name in each.resources} <= KNOWN
-    assert {name for each in ESCALATIONS.values() for name, _ in each.rights} <= KNOWN
+    assert {name for permission in permissions for name in permission.resources} <= KNOWN
+    assert {name for escalation in ESCALATIONS.values() for name, _ in escalation.rights} <= KNOWN
 
 
 @pytest.mark.parametrize(
@@ -139,5 +139,5 @@ def test_the_command_prints_escalations_and_fails_for_an_expired_waiver(tmp_path
     assert "escalations: exec (waived by shell)" in text.stdout
     assert "the waiver `shell` expired on 2020-01-01" in text.stderr
     assert data["data"]["nonprod"][1]["escalations"] == {"exec": ["shell"]}
-    assert [each["code"] for each in data["diagnostics"]] == ["EKS023"]
+    assert [diagnostic["code"] for diagnostic in data["diagnostics"]] == ["EKS023"]
     assert run("--env", "prod").return_value == 0

@@ -50,7 +50,7 @@ def list_peers(env, namespace):
 
 
 def select(pods, labels):
-    return [each for each in pods if labels.items() <= each.labels.items()]
+    return [pod for pod in pods if labels.items() <= pod.labels.items()]
 
 
 def list_called(rendering):
@@ -72,41 +72,41 @@ def test_the_folder_has_the_versions_of_the_table(renderings):
 
 def test_the_charts_know_our_values(renderings):
     """Helm ignores a misspelt key."""
-    assert [(str(each), key) for each in renderings for key in list_unknown_values(each)] == []
+    assert [(str(rendering), key) for rendering in renderings for key in list_unknown_values(rendering)] == []
 
 
 def test_a_second_render_is_the_same(renderings, helm):
     """A generated certificate would keep Argo CD out of sync."""
-    last = {each.part.name: each for each in renderings}.values()
+    last = {rendering.part.name: rendering for rendering in renderings}.values()
     assert [str(each) for each in last if render(helm, each.env, each.part, each.chart).text != each.text] == []
 
 
 def test_webhooks_lead_to_the_declared_pods_and_ports(renderings):
     """Security groups and network policies open what is declared, and the control plane calls what is rendered."""
     found, declared = set(), set()
-    for each in renderings:
-        for service, port in list_called(each):
-            for pod in (pod for pod in each.pods if equals(service.get("spec", "selector"), pod.labels)):
+    for rendering in renderings:
+        for service, port in list_called(rendering):
+            for pod in (pod for pod in rendering.pods if equals(service.get("spec", "selector"), pod.labels)):
                 target = port.get("targetPort", port["port"])
                 number = next((number for name, _, number in pod.ports() if name == target), target)
-                found.add((str(each), pod.owner.name, number))
+                found.add((str(rendering), pod.owner.name, number))
         # Kyverno registers its webhooks when it runs, for the port 443 of this Service.
-        for service in (one for one in each.bundle.of("Service") if one.name == "kyverno-svc"):
+        for service in (one for one in rendering.bundle.of("Service") if one.name == "kyverno-svc"):
             (target,) = (one["targetPort"] for one in service.items("spec", "ports") if one["port"] == 443)
-            for pod in (pod for pod in each.pods if equals(service.get("spec", "selector"), pod.labels)):
-                found |= {(str(each), pod.owner.name, number) for name, _, number in pod.ports() if name == target}
-        for hook in each.part.webhooks:
-            names = [pod.owner.name for pod in select(each.pods, hook.pods.labels)] or ["no pod"]
-            declared |= {(str(each), name, hook.port) for name in names}
+            for pod in (pod for pod in rendering.pods if equals(service.get("spec", "selector"), pod.labels)):
+                found |= {(str(rendering), pod.owner.name, number) for name, _, number in pod.ports() if name == target}
+        for hook in rendering.part.webhooks:
+            names = [pod.owner.name for pod in select(rendering.pods, hook.pods.labels)] or ["no pod"]
+            declared |= {(str(rendering), name, hook.port) for name in names}
     assert found == declared
 
 
 def test_no_webhook_can_block_the_pods_or_services_of_the_platform(renderings):
     """One that fails closed is for namespaces or objects that ask for it."""
     blocking = [
-        (str(each), hook["name"])
-        for each in renderings
-        for configuration in each.bundle.of(*CALLERS)
+        (str(rendering), hook["name"])
+        for rendering in renderings
+        for configuration in rendering.bundle.of(*CALLERS)
         for hook in configuration.items("webhooks")
         if hook.get("failurePolicy", "Fail") == "Fail"
         and any(
@@ -138,12 +138,12 @@ def test_peers_select_pods_and_each_pod_is_a_peer(renderings):
 def test_flows_go_to_ports_of_the_pods(renderings):
     """A Service's port would not be allowed by a policy."""
     wrong = {
-        (str(each), flow.source.name, port)
-        for each in renderings
-        for part in components_of(each.env)
+        (str(rendering), flow.source.name, port)
+        for rendering in renderings
+        for part in components_of(rendering.env)
         for flow in part.flows
-        if isinstance(flow.target, Pods) and flow.target.namespace == each.part.namespace.name
-        for pod in select(each.pods, flow.target.labels)
+        if isinstance(flow.target, Pods) and flow.target.namespace == rendering.part.namespace.name
+        for pod in select(rendering.pods, flow.target.labels)
         for port in flow.ports
         if int(str(port).partition("/")[0]) not in {number for *_, number in pod.ports()}
     }
@@ -182,10 +182,10 @@ def test_the_cluster_scoped_kinds_are_declared(renderings):
 def test_pods_meet_the_level_of_their_namespace(renderings):
     """The API server would refuse them."""
     found = [
-        (str(each), pod.owner.name, finding.message)
-        for each in renderings
-        for pod in each.pods
-        for _, finding in violations(pod, Profile(each.part.namespace.level))
+        (str(rendering), pod.owner.name, finding.message)
+        for rendering in renderings
+        for pod in rendering.pods
+        for _, finding in violations(pod, Profile(rendering.part.namespace.level))
     ]
     assert found == []
 
@@ -193,9 +193,9 @@ def test_pods_meet_the_level_of_their_namespace(renderings):
 def test_pods_have_resources_and_run_on_the_system_nodes(renderings):
     """Only a DaemonSet runs elsewhere, and several replicas have a disruption budget."""
     wrong = set()
-    for each in renderings:
-        budgets = [one.get("spec", "selector") for one in each.bundle.of("PodDisruptionBudget")]
-        for pod in each.pods:
+    for rendering in renderings:
+        budgets = [one.get("spec", "selector") for one in rendering.bundle.of("PodDisruptionBudget")]
+        for pod in rendering.pods:
             on_system = SYSTEM_NODES.items() <= (pod.spec.get("nodeSelector") or {}).items()
             tolerated = any(one.get("key") == "CriticalAddonsOnly" for one in pod.spec.get("tolerations") or ())
             containers = [one for one in pod.containers() if one.name not in WITHOUT_RESOURCES]
@@ -206,19 +206,19 @@ def test_pods_have_resources_and_run_on_the_system_nodes(renderings):
                 "budget": (pod.owner.get("spec", "replicas") or 1) < 2
                 or any(matches(one, pod.labels) for one in budgets),
             }
-            wrong |= {(str(each), pod.owner.name, claim) for claim, holds in claims.items() if not holds}
+            wrong |= {(str(rendering), pod.owner.name, claim) for claim, holds in claims.items() if not holds}
     assert wrong == set()
 
 
 def test_an_api_server_accepts_the_addons(renderings, tmp_path):
     """With strict validation and the charts' own CRDs, whose rules also judge the NodePool and the Schedules."""
     require("etcd", "kube-apiserver")
-    chosen = [each for each in renderings if each.part.name in ADDONS]
+    chosen = [rendering for rendering in renderings if rendering.part.name in ADDONS]
     definitions = {name_of(one): one for each in chosen for one in each.definitions}
     definitions |= {name_of(one): one for (group, _), one in read_definitions().items() if group == "cert-manager.io"}
-    groups, complaints = {each["spec"]["group"] for each in definitions.values()}, []
+    groups, complaints = {definition["spec"]["group"] for definition in definitions.values()}, []
     with kube_apiserver(tmp_path, within=180) as server, closing(Client(server)) as client:
-        assert [name for name, each in definitions.items() if client.apply(each).status >= 300] == []
+        assert [name for name, definition in definitions.items() if client.apply(definition).status >= 300] == []
         for each in chosen:
             namespace, own = each.part.namespace.name, [one for found in each.part.manifests.values() for one in found]
             labels = {"pod-security.kubernetes.io/enforce": each.part.namespace.level}

@@ -65,7 +65,7 @@ def test_velero_leaves_out_the_namespace_of_vault():
     """Vault has its own snapshots."""
     hub = environment("hub")
     namespace, schedules = component(hub, "vault").namespace.name, component(hub, "velero").release.values["schedules"]
-    assert {namespace in each["template"]["excludedNamespaces"] for each in schedules.values()} == {True}
+    assert {namespace in schedule["template"]["excludedNamespaces"] for schedule in schedules.values()} == {True}
 
 
 def test_certificates_have_their_controller():

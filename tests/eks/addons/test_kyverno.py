@@ -68,7 +68,7 @@ def test_kyverno_only_pulls_the_repositories_of_the_rules(tmp_path):
 
     def allows(action, name):
         request = Request("", f"ecr:{action}", f"arn:aws:ecr:eu-west-1:999999999999:repository/{name}", {})
-        return [verdict(iam.document(list(each.statements)), request) == Verdict.ALLOWED for each in roles]
+        return [verdict(iam.document(list(role.statements)), request) == Verdict.ALLOWED for role in roles]
 
     assert allows("BatchGetImage", "team/a/b") == [True, True]
     assert allows("BatchGetImage", "other") == allows("PutImage", "team/a") == [False, False]

@@ -47,7 +47,7 @@ class Folder:
 @pytest.fixture(autouse=True)
 def _only_this_machine(monkeypatch, tmp_path):
     def look_up_here(names, _environ):
-        return look_up([each for each in names if each.startswith("127.0.0.1:")], configure(tmp_path))
+        return look_up([name for name in names if name.startswith("127.0.0.1:")], configure(tmp_path))
 
     monkeypatch.setattr(lock_file, "look_up", look_up_here)
 
@@ -83,7 +83,7 @@ def test_without_an_answer_an_image_is_unresolved(tmp_path, capsys):
     with refusing() as url:
         folder = Folder(tmp_path, url, capsys)
         code, output = folder.lock("--json")
-    (entry,) = (each for each in json.loads(output)["data"]["images"] if each["error"])
+    (entry,) = (image for image in json.loads(output)["data"]["images"] if image["error"])
     assert (code, entry["name"], entry["state"], entry["digest"]) == (1, folder.name, "unresolved", None)
     assert "refused" in entry["error"]
     assert folder.read()[folder.name] == "unresolved"
@@ -118,7 +118,7 @@ def test_a_silent_registry_is_asked_for_one_image(tmp_path):
     """So the time without a network does not grow with the number of images."""
     with refusing() as url:
         answers = look_up([f"{urlsplit(url).netloc}/{name}:1" for name in "abc"], configure(tmp_path))
-    assert [each.where for each in answers.values()] == [f"GET {url}/v2/a/manifests/1"] * 3
+    assert [answer.where for answer in answers.values()] == [f"GET {url}/v2/a/manifests/1"] * 3
 
 
 def test_the_samples_lock_lists_their_images():

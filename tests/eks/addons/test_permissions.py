@@ -79,7 +79,7 @@ def test_the_role_for_spot_is_created_only_where_spot_is_used(env, allowed):
 def test_only_reading_is_allowed_on_all_resources(name):
     """Each action is named, and the policy fits the 10,240 characters of a role's inline policies."""
     (role,) = component(environment("nonprod"), name).pod_roles
-    assert [action for each in role.statements for action in each["Action"] if "*" in action] == []
+    assert [action for statement in role.statements for action in statement["Action"] if "*" in action] == []
     anywhere = [
         action.partition(":")[2] for each in role.statements if each["Resource"] == "*" for action in each["Action"]
     ]
@@ -94,8 +94,8 @@ def test_velero_has_valid_needs(env):
     """Its bucket is the one in its values, and no backup expires while it is locked."""
     part = component(environment(env), VELERO)
     findings = read_needs(needs.render(part.needs), "needs.json")[1]
-    assert [each.message for each in findings if not each.message.startswith("no endpoint")] == []
+    assert [finding.message for finding in findings if not finding.message.startswith("no endpoint")] == []
     (bucket,), values = part.needs.buckets, part.release.values
     assert [each["bucket"] for each in values["configuration"]["backupStorageLocation"]] == [bucket.name]
-    hours = [int(each["template"]["ttl"].partition("h")[0]) for each in values["schedules"].values()]
+    hours = [int(schedule["template"]["ttl"].partition("h")[0]) for schedule in values["schedules"].values()]
     assert min(hours) >= bucket.lock_days * 24

@@ -98,7 +98,7 @@ def make_pod(workload, namespace):
         return None
     template, name = dig(workload, TEMPLATES[workload["kind"]]), workload["metadata"]["name"]
     claims = [each["metadata"]["name"] for each in workload["spec"].get("volumeClaimTemplates", [])]
-    volumes = [{"name": each, "persistentVolumeClaim": {"claimName": f"{each}-{name}-0"}} for each in claims]
+    volumes = [{"name": claim, "persistentVolumeClaim": {"claimName": f"{claim}-{name}-0"}} for claim in claims]
     identity = {"name": f"{name}-0", "namespace": workload["metadata"].get("namespace", namespace)}
     spec = template["spec"] | {"volumes": [*template["spec"].get("volumes", []), *volumes]}
     return {"apiVersion": "v1", "kind": "Pod", "metadata": template.get("metadata", {}) | identity, "spec": spec}

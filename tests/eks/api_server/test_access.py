@@ -56,7 +56,7 @@ def list_differences(client, matrix, requests):
 def test_the_matrix_has_no_differences(cluster, record_property):
     """In the cluster, and in each namespace where a group is bound: elsewhere only the cluster's bindings apply."""
     matrix = evaluate(cluster.env, components_of(cluster.env))
-    assert {each.group for each in matrix} == {group for each in list_entries(cluster.env) for group in each.groups}
+    assert {each.group for each in matrix} == {group for entry in list_entries(cluster.env) for group in entry.groups}
     bound = [each for each in cluster.of("RoleBinding") if any(one["kind"] == "Group" for one in each["subjects"])]
     requests = list_requests(sorted({each["metadata"]["namespace"] for each in bound}))
     record_property("questions", len(matrix) * len(requests))
@@ -68,7 +68,7 @@ def test_the_matrix_has_no_differences(cluster, record_property):
 def test_the_matrix_has_no_differences_in_any_namespace(cluster, record_property):
     """Every group, verb and resource, also in the namespaces without a binding."""
     matrix = evaluate(cluster.env, components_of(cluster.env))
-    namespaces = [each["metadata"]["name"] for each in cluster.client.send("GET", "/api/v1/namespaces").body["items"]]
+    namespaces = [item["metadata"]["name"] for item in cluster.client.send("GET", "/api/v1/namespaces").body["items"]]
     requests = list_requests(namespaces)
     record_property("questions", len(matrix) * len(requests))
     assert list_differences(cluster.client, matrix, requests) == []
@@ -102,7 +102,7 @@ def test_the_evaluator_reads_unusual_rules_as_the_server_does(client):
     wait_until(lambda: client.allows("two", "get", "secrets", here), "the last binding")
     evaluator, names = Evaluator(objects), [x for x in KNOWN if split(x)[0] in {"", "apps", "batch"}]
     questions = product(("one", "two"), ("get", "list", "watch", "create"), names, ("", here, there))
-    assert [each for each in questions if client.allows(*each) != evaluator.allows(*each)] == []
+    assert [question for question in questions if client.allows(*question) != evaluator.allows(*question)] == []
 
 
 def test_a_grant_for_one_namespace_is_true_and_a_difference_is_noticed(client, tmp_path):
@@ -112,18 +112,18 @@ def test_a_grant_for_one_namespace_is_true_and_a_difference_is_noticed(client, t
     part, group = render_access(env), "sightline:debugger:narrow-a"
     apply_all(client, [*part.manifests["rbac.yaml"], *give(group, rule("get", "secrets"), namespace="narrow-b")])
     wait_until(lambda: client.allows(group, "get", "secrets", "narrow-b"), "the last binding")
-    requests = [each for each in list_requests(["narrow-a", "narrow-b"]) if not split(each[1])[0]]
+    requests = [request for request in list_requests(["narrow-a", "narrow-b"]) if not split(request[1])[0]]
     assert list_differences(client, evaluate(env, [part])[1:], requests) == [(group, "get", "secrets", "narrow-b")]
 
 
 def test_the_table_has_all_resources_of_kubernetes(client):
     """With their scopes. Metrics come from an add-on."""
     groups = [
-        each for each in client.send("GET", "/apis").body["groups"] if re.fullmatch(r"\w+|.*\.k8s\.io", each["name"])
+        group for group in client.send("GET", "/apis").body["groups"] if re.fullmatch(r"\w+|.*\.k8s\.io", group["name"])
     ]
     served = {
         join(version.rpartition("/")[0], each["name"]): each["namespaced"]
-        for version in ("v1", *(each["preferredVersion"]["groupVersion"] for each in groups))
+        for version in ("v1", *(group["preferredVersion"]["groupVersion"] for group in groups))
         for each in client.list_resources(version)
     }
     ours = {name for name in KNOWN - set(AUTHORIZED_ONLY) if is_built_in(split(name)[0]) and ".metrics." not in name}
@@ -132,9 +132,9 @@ def test_the_table_has_all_resources_of_kubernetes(client):
 
 def test_the_table_has_the_add_ons_resources_as_they_are_defined():
     """With their scopes, for each API group that SIGHTLINE_CRDS has."""
-    specs = [each["spec"] for each in read_definitions().values()]
+    specs = [definition["spec"] for definition in read_definitions().values()]
     if not specs:
         pytest.skip("optional: SIGHTLINE_CRDS names no folder with CustomResourceDefinitions")
-    defined = {(join(each["group"], each["names"]["plural"]), each["scope"] == "Cluster") for each in specs}
-    groups = {each["group"] for each in specs}
+    defined = {(join(spec["group"], spec["names"]["plural"]), spec["scope"] == "Cluster") for spec in specs}
+    groups = {spec["group"] for spec in specs}
     assert {(name, name in CLUSTER_SCOPED) for name in KNOWN if split(name)[0] in groups} <= defined

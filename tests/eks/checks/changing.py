@@ -65,7 +65,7 @@ class Change:
     def select(self, findings):
         """Return the findings that are recorded as catching it."""
         code, _, own = self.fields["caught"].partition(" ")
-        return [each for each in findings if each.code.startswith(code) and each.message.startswith(own)]
+        return [finding for finding in findings if finding.code.startswith(code) and finding.message.startswith(own)]
 
     def _edit(self, text):
         if "replace" in self.fields:
@@ -91,8 +91,8 @@ def _find(documents, name):
         return documents, 0
     if "/" not in name:
         resources = documents[0]["Resources"]
-        return resources, next(each for each in resources if fnmatchcase(each, name))
-    return documents, [f"{each['kind']}/{each['metadata']['name']}" for each in documents].index(name)
+        return resources, next(resource for resource in resources if fnmatchcase(resource, name))
+    return documents, [f"{document['kind']}/{document['metadata']['name']}" for document in documents].index(name)
 
 
 def _descend(parent, key, path):
@@ -138,7 +138,7 @@ def find_own(change, files):
 def subtract(findings, earlier):
     """Return the findings that a change adds; it moves the places of the others."""
     known = {(each.code, each.message) for each in earlier}
-    return [each for each in findings if (each.code, each.message) not in known]
+    return [finding for finding in findings if (finding.code, finding.message) not in known]
 
 
 EXAMPLE_CHANGES = [Change(yaml.safe_load(file.read_text())) for file in sorted(EXAMPLES.glob("EKS[12]??.yaml"))]

@@ -6,7 +6,7 @@ import pytest
 
 from tests.eks.checks.changing import CHANGES, PROGRAMS, RULES, Change, find_own, sample_files, subtract
 
-OWN = [each for each in CHANGES if each.code not in {*PROGRAMS, "EKS203", "EKS209"}]
+OWN = [change for change in CHANGES if change.code not in {*PROGRAMS, "EKS203", "EKS209"}]
 _clean = {}
 
 
@@ -35,6 +35,6 @@ def test_a_misspelt_site_is_caught_even_if_all_files_agree():
 
 def test_there_are_enough_changes_and_one_for_each_rule():
     """They cover templates, manifests and Helm values."""
-    assert RULES.keys() <= {each.code for each in CHANGES}
+    assert RULES.keys() <= {change.code for change in CHANGES}
     for suffix, least in {"template.json": 60, "values.yaml": 25, ".yaml": 60}.items():
-        assert sum(each.file.endswith(suffix) for each in CHANGES) >= least
+        assert sum(change.file.endswith(suffix) for change in CHANGES) >= least

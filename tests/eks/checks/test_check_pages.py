@@ -7,7 +7,7 @@ from tests.eks.checks.changing import EXAMPLE_CHANGES, PROGRAMS, TODAY, find_own
 from tests.eks.checks.pages import hold_page
 from tests.support.check_pages import examples
 
-EXAMPLES = {each.code: each for each in EXAMPLE_CHANGES}
+EXAMPLES = {change.code: change for change in EXAMPLE_CHANGES}
 CODES = [name[:6] for name in examples("EKS") if "EKS100" <= name < "EKS300" and name[:6] not in PROGRAMS]
 """test_stock_tools.py holds the pages of the programs."""
 

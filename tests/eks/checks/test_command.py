@@ -32,14 +32,14 @@ def specs(tmp_path):
 def test_missing_tools_are_named_and_fail_only_on_request(capsys):
     """Nonprod has only warnings, which fail with --strict."""
     code, data, findings = check(capsys, RENDERED / "nonprod")
-    assert (code, {each["code"] for each in findings}) == (0, {"EKS210"})
-    assert [each["name"] for each in data["tools"] if each["state"] == "ran"] == ["sightline"]
+    assert (code, {finding["code"] for finding in findings}) == (0, {"EKS210"})
+    assert [tool["name"] for tool in data["tools"] if tool["state"] == "ran"] == ["sightline"]
     assert run(["eks", "check", str(RENDERED), "--env", "nonprod", "--strict", "--format", "text"]) == 1
     lines = capsys.readouterr().err.splitlines()
     assert "checkov: not run: SIGHTLINE_CHECKOV names no program" in lines
     assert lines.count("unresolved: docker.io/hashicorp/vault:1.21.0") == 1
     code, _, findings = check(capsys, RENDERED / "nonprod", "--require-tools")
-    assert (code, sum(each["code"] == "EKS203" for each in findings)) == (1, 5)
+    assert (code, sum(finding["code"] == "EKS203" for finding in findings)) == (1, 5)
 
 
 @pytest.mark.slow
@@ -50,7 +50,7 @@ def test_a_tool_that_fails_is_an_error(capsys, tmp_path, monkeypatch):
         (tmp_path / name).chmod(0o755)
         monkeypatch.setenv(f"SIGHTLINE_{name.upper().replace('-', '_')}", str(tmp_path / name))
     code, data, _ = check(capsys, RENDERED / "nonprod")
-    assert (code, [each["state"] for each in data["tools"]][:3]) == (1, ["failed"] * 3)
+    assert (code, [tool["state"] for tool in data["tools"]][:3]) == (1, ["failed"] * 3)
 
 
 @pytest.mark.slow
@@ -87,7 +87,7 @@ def test_a_deleted_environment_is_a_finding(capsys, specs):
 )
 def test_wrong_arguments_are_errors(capsys, tmp_path, words, said):
     """Nothing that was not checked passes."""
-    assert run(["eks", "check", *(str(each).format(empty=tmp_path) for each in words)]) == 2
+    assert run(["eks", "check", *(str(word).format(empty=tmp_path) for word in words)]) == 2
     assert said in capsys.readouterr().err
 
 
@@ -118,9 +118,9 @@ def test_values_of_any_type_are_findings(junk, depth):
     """No rule raises an exception, whatever stands at some depth of all files."""
     clean = sample_files("hub")
     texts = dict(clean.texts)
-    for path in (each for each in texts if "/kubernetes/" in each or each.endswith("template.json")):
+    for path in (text for text in texts if "/kubernetes/" in text or text.endswith("template.json")):
         documents = load(path, texts[path])
-        texts[path] = "\n---\n".join(json.dumps(scramble(each, junk, depth)) for each in documents)
+        texts[path] = "\n---\n".join(json.dumps(scramble(document, junk, depth)) for document in documents)
     env, findings = read_rendered(replace(clean, texts=texts), None, None)
     findings += [*check_by_project(env, TODAY), *check_by_rules(env, TODAY)]
-    assert {"EKS104", "EKS240"} <= {each.code for each in findings}
+    assert {"EKS104", "EKS240"} <= {finding.code for finding in findings}

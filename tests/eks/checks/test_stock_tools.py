@@ -22,11 +22,11 @@ def make_options():
 
 def run_programs(changes):
     """Return the parsed environments, and what the programs find in each: first the samples by name, then changes."""
-    names = sorted({each.environment for each in changes})
+    names = sorted({change.environment for change in changes})
     environments = [read(each, programs=True)[0] for each in (*map(sample_files, names), *(c.files for c in changes))]
     outcomes = list(parallel.ordered(lambda run: run(), list_stock_runs(environments, make_options()), 3))
-    assert [(each.state, each.tool) for each in outcomes] == [("ran", name) for name in PROGRAMS.values()]
-    found = [[one for each in outcomes for one in each.findings[index]] for index in range(len(environments))]
+    assert [(outcome.state, outcome.tool) for outcome in outcomes] == [("ran", name) for name in PROGRAMS.values()]
+    found = [[one for outcome in outcomes for one in outcome.findings[index]] for index in range(len(environments))]
     keys = [*names, *changes]
     return dict(zip(keys, environments, strict=True)), dict(zip(keys, found, strict=True))
 
@@ -35,13 +35,13 @@ def run_programs(changes):
 def test_the_samples_have_no_finding_but_unresolved_images():
     """Each is listed once for each environment: as an error in production, else as a warning."""
     answer = judge([sample_files(name) for name in ENVIRONMENTS], make_options())
-    assert [(each.code, each.message) for each in answer.findings if each.code != "EKS210"] == []
-    assert sorted((each.span.file, each.is_error) for each in answer.findings) == [
+    assert [(finding.code, finding.message) for finding in answer.findings if finding.code != "EKS210"] == []
+    assert sorted((finding.span.file, finding.is_error) for finding in answer.findings) == [
         ("hub/environment.json", True),
         ("nonprod/environment.json", False),
         ("prod/environment.json", True),
     ]
-    assert {each.state for each in answer.tools} == {"ran"}
+    assert {tool.state for tool in answer.tools} == {"ran"}
 
 
 @pytest.mark.real_servers
@@ -60,11 +60,11 @@ def test_the_programs_catch_their_changes():
 @pytest.mark.long
 def test_all_stock_tools_miss_the_example_of_each_own_rule():
     """These are cfn-lint, checkov, kubeconform, `sightline kube` and `sightline vault lint`."""
-    changes = [each for each in EXAMPLE_CHANGES if each.code in RULES]
+    changes = [change for change in EXAMPLE_CHANGES if change.code in RULES]
     environments, found = run_programs(changes)
     for key, env in environments.items():
         # These do not read templates.
         if key in ENVIRONMENTS or not key.file.endswith("template.json"):
             found[key] += check_by_project(env, TODAY)
-    caught = {each.code: subtract(found[each], found[each.environment]) for each in changes}
+    caught = {change.code: subtract(found[change], found[change.environment]) for change in changes}
     assert {code: [each.message for each in new] for code, new in caught.items() if new} == {}

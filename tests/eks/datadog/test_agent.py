@@ -36,7 +36,7 @@ def list_leaves(value, path=()):
 
 def read_checks(agent):
     files = (each.get("extraConfd", {}).get("configDataMap", {}) for each in agent["override"].values())
-    return {name.removesuffix(".yaml"): yaml.safe_load(text) for each in files for name, text in each.items()}
+    return {name.removesuffix(".yaml"): yaml.safe_load(text) for file in files for name, text in file.items()}
 
 
 @pytest.mark.parametrize("name", ENVIRONMENTS)
@@ -47,7 +47,7 @@ def test_the_key_comes_from_the_environments_own_path(name):
     assert agent["global"]["credentials"] == {"apiKey": f"ENC[vault://secret/data/{name}/datadog#/data/api_key]"}
     assert config["vault_session"]["vault_kubernetes_mount_path"] == f"auth/kubernetes/{name}/login"
     for override in agent["override"].values():
-        volumes = {each["name"]: each for each in override["volumes"]}
+        volumes = {volume["name"]: volume for volume in override["volumes"]}
         for container in (each for key, each in override["containers"].items() if not key.startswith("init-")):
             mounted = {each["mountPath"]: volumes[each["name"]] for each in container["volumeMounts"]}
             folder, _, file = config["vault_session"]["vault_kubernetes_jwt_path"].rpartition("/")
@@ -85,8 +85,8 @@ def test_each_check_is_for_pods_that_another_component_declares(name):
     others = [part for part in declared_parts(sample())[name] if part.name != "datadog"]
     ends = [end for part in others for flow in part.flows for end in (flow.source, flow.target)]
     declared = [(end.namespace, end.labels) for end in ends if isinstance(end, Pods)]
-    checks = [each for each in list_checks(environment(name)) if not each.host_network]
-    assert [each.name for each in checks if (each.pods.namespace, each.pods.labels) not in declared] == []
+    checks = [check for check in list_checks(environment(name)) if not check.host_network]
+    assert [check.name for check in checks if (check.pods.namespace, check.pods.labels) not in declared] == []
 
 
 @pytest.mark.slow
@@ -94,7 +94,7 @@ def test_applications_may_send_otlp(tmp_path):
     """Their namespace denies all else."""
     specs = copy_specs(tmp_path, prod={"applications": [{"name": "blog", "path": "apps/blog"}]})
     flows = build(fleet_of(specs).select(["prod"])[0])["datadog"].flows
-    assert [(each.target.name, each.ports) for each in flows if each.source.name == "blog"] == [
+    assert [(flow.target.name, flow.ports) for flow in flows if flow.source.name == "blog"] == [
         ("datadog-agent", (4317, 4318))
     ]
 
@@ -108,8 +108,8 @@ def pinned(tmp_path_factory):
 def test_the_operator_keeps_the_digests(pinned):
     """It takes what is between the first two colons of a name for the tag, and drops the rest."""
     images = [each["image"] for each in read_agent(pinned)["override"].values()]
-    assert all(re.fullmatch(r"[\w./-]+@sha256:[0-9a-f]{64}", each["name"]) for each in images)
-    assert all(re.fullmatch(r"7\.\d+\.\d+", each["tag"]) for each in images)
+    assert all(re.fullmatch(r"[\w./-]+@sha256:[0-9a-f]{64}", image["name"]) for image in images)
+    assert all(re.fullmatch(r"7\.\d+\.\d+", image["tag"]) for image in images)
 
 
 @pytest.mark.real_servers
@@ -121,7 +121,7 @@ def test_a_chart_renders_what_its_component_declares(helm, pinned, name):
     assert list_unknown_values(rendering) == []
     assert rendering.list_cluster_kinds() == set(part.kinds)
     (pod,) = (each["spec"]["template"] for each in rendering.objects if each["kind"] in {"Deployment", "DaemonSet"})
-    assert {each["image"] for each in pod["spec"]["containers"]} == {str(each) for each in part.images}
+    assert {container["image"] for container in pod["spec"]["containers"]} == {str(image) for image in part.images}
     assert all(flow.source.labels.items() <= pod["metadata"]["labels"].items() for flow in part.flows)
 
 
@@ -139,6 +139,6 @@ def test_a_check_finds_its_container_and_port_in_the_chart(helm, name, component
     pods = [each["spec"]["template"] for each in objects if each["kind"] in {"Deployment", "StatefulSet"}]
     (pod,) = (each for each in pods if check.pods.labels.items() <= each["metadata"]["labels"].items())
     (container,) = (each for each in pod["spec"]["containers"] if each["name"] == check.container)
-    assert check.port in [each["containerPort"] for each in container["ports"]]
+    assert check.port in [port["containerPort"] for port in container["ports"]]
     if name == "velero":
         assert "velero-daily" in [each["metadata"]["name"] for each in objects if each["kind"] == "Schedule"]

@@ -58,7 +58,7 @@ def test_the_documents_have_no_finding(tmp_path, name):
 
 def test_each_monitor_has_a_scenario():
     """So the tests below miss none."""
-    assert {each.key for name in ENVIRONMENTS for each in list_monitors(environment(name))} <= SCENARIOS.keys()
+    assert {monitor.key for name in ENVIRONMENTS for monitor in list_monitors(environment(name))} <= SCENARIOS.keys()
 
 
 @pytest.mark.slow
@@ -98,11 +98,11 @@ def test_each_monitor_notifies_and_links_to_a_runbook(tmp_path):
     messages = [message for message in messages if not message.startswith("A part of the monitor")]
     assert all(each.endswith("\n@pagerduty-eks @ops@acme.com") for each in messages)
     links = {re.search(r"https://git.example.com/sightline/blob/HEAD/(\S+)", each)[1] for each in messages}
-    assert [each for each in links if not (ROOT / each).is_file()] == []
+    assert [link for link in links if not (ROOT / link).is_file()] == []
     slos = [body["sli_specification"]["count"] for name, body in bodies.items() if name.startswith("slo.")]
-    queries = [each["query"] for slo in slos for each in slo["queries"]]
+    queries = [query["query"] for slo in slos for query in slo["queries"]]
     assert len(slos) > 2
-    assert [each for each in queries if not re.search(r"\{(env|kube_cluster_name):prod[,}]", each)] == []
+    assert [query for query in queries if not re.search(r"\{(env|kube_cluster_name):prod[,}]", query)] == []
 
 
 @pytest.mark.parametrize(

@@ -39,7 +39,7 @@ def test_the_pod_is_pinned_limited_probed_and_verifies_all(name):
     assert {"limits", "requests"} == set(container["resources"])
     assert {"readinessProbe", "livenessProbe"} <= set(container)
     assert options["redis-tls-enabled"] == "true"
-    assert not [each for each in options if "insecure" in each]
+    assert not [option for option in options if "insecure" in option]
     selectors = [each["spec"]["podSelector"] for each in component(env, "network-policies").manifests["argocd.yaml"]]
     assert {} in selectors
     assert {"matchLabels": {"app.kubernetes.io/name": container["name"]}} in selectors
@@ -73,7 +73,7 @@ def test_only_an_agents_certificate_logs_in():
         if "client auth" in each["usages"]
     }
     subjects |= {"vault": "CN=prod", "removed": "CN=preprod,OU=argocd-agent"}
-    assert {name: found[1] for name, each in subjects.items() if (found := re.search(pattern, each))} == {
+    assert {name: found[1] for name, subject in subjects.items() if (found := re.search(pattern, subject))} == {
         "nonprod.argocd-agent-client-tls": "nonprod",
         "prod.argocd-agent-client-tls": "prod",
     }
@@ -83,7 +83,7 @@ def test_each_file_of_the_principal_is_mounted_and_issued():
     """By the hub's CA, in the only format of keys that it reads for tokens."""
     hub = environment("hub")
     (deployment,) = objects_of(hub, "argocd-agent", "Deployment")
-    volumes = {each["name"]: each.get("secret") for each in deployment["spec"]["template"]["spec"]["volumes"]}
+    volumes = {volume["name"]: volume.get("secret") for volume in deployment["spec"]["template"]["spec"]["volumes"]}
     mounted = {each["mountPath"]: volumes[each["name"]] for each in container_of(hub, "argocd-agent")["volumeMounts"]}
     files = [value for value in options_of(hub).values() if value.startswith("/")]
     assert len(files) == 10
@@ -121,10 +121,10 @@ def test_the_load_balancer_is_internal_with_the_addresses_that_agents_may_reach(
 def test_the_hub_leaves_a_spoke_to_its_agent_and_has_no_credentials_in_git():
     """Its own application controller would otherwise sync the spoke's Applications, too."""
     secrets = objects_of(environment("hub"), "argocd-agent", "Secret")
-    assert [each["stringData"]["name"] for each in secrets] == [each.name for each in sample().spokes]
-    for each in secrets:
-        assert each["metadata"]["annotations"]["argocd.argoproj.io/skip-reconcile"] == "true"
-        assert set(each["stringData"]) == {"name", "server"}
+    assert [secret["stringData"]["name"] for secret in secrets] == [spoke.name for spoke in sample().spokes]
+    for secret in secrets:
+        assert secret["metadata"]["annotations"]["argocd.argoproj.io/skip-reconcile"] == "true"
+        assert set(secret["stringData"]) == {"name", "server"}
 
 
 def test_a_hub_without_spokes_admits_nobody(tmp_path):

@@ -36,7 +36,7 @@ def list_revisions(hub):
 def test_components_and_projects_come_from_the_revision_and_the_pin_from_main():
     """Projects from main would refuse a namespace or a chart that only the pinned revision still has."""
     revisions = list_revisions(environment("hub"))
-    assert {name for name, each in revisions.items() if each == "v0.1.0"} == {"prod", "prod-projects"}
+    assert {name for name, revision in revisions.items() if revision == "v0.1.0"} == {"prod", "prod-projects"}
     assert revisions["gitops"] == revisions["nonprod"] == revisions["nonprod-projects"] == "main"
 
 
@@ -59,7 +59,7 @@ def test_nothing_that_is_read_from_main_names_a_component_or_a_chart():
         each for found in descriptions_of(environment("prod")).values() for each in found["sources"] if "chart" in each
     ]
     assert charts
-    assert not [each for each in charts if each["chart"] in text or each["targetRevision"] in text]
+    assert not [chart for chart in charts if chart["chart"] in text or chart["targetRevision"] in text]
 
 
 @pytest.mark.parametrize("name", ENVIRONMENTS)
@@ -90,7 +90,7 @@ def test_all_sync_and_heal_themselves_and_no_retry_outlasts_the_timeout():
         each["template"]["spec"] for each in sets
     ]
     assert all("strategy" not in each and each["syncPolicy"]["preserveResourcesOnDeletion"] for each in sets)
-    for policy in (each["syncPolicy"] for each in specs):
+    for policy in (spec["syncPolicy"] for spec in specs):
         assert policy["automated"] == {"prune": True, "selfHeal": True}
         assert {"ServerSideApply=true", "RespectIgnoreDifferences=true"} <= set(policy["syncOptions"])
         assert policy["retry"]["backoff"] == {"duration": "10s", "factor": 2, "maxDuration": "3m"}
@@ -132,10 +132,10 @@ def test_a_window_names_each_application_of_its_project(changed):
     """A window that selected the cluster would match nothing on the spoke."""
     (prod,) = changed.select(["prod"])
     windows = [one for each in objects_of(prod, "projects", "AppProject") for one in each["spec"]["syncWindows"]]
-    assert {name for each in windows for name in each["applications"]} == {
+    assert {name for window in windows for name in window["applications"]} == {
         f"prod-{each}" for each in descriptions_of(prod)
     }
-    assert {(each["kind"], each["duration"], each["timeZone"]) for each in windows} == {
+    assert {(window["kind"], window["duration"], window["timeZone"]) for window in windows} == {
         ("deny", "64h", "Europe/Berlin")
     }
 

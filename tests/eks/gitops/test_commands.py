@@ -43,10 +43,10 @@ def test_a_dry_run_prints_the_steps_and_what_would_be_refused(folder):
     """Policies come before pods, and the injector before the agent."""
     code, out, _ = run("bootstrap", folder, "--env", "nonprod", "--dry-run", "--json")
     data = json.loads(out)["data"]
-    installed = [each["step"].split()[1] for each in data["steps"] if each["step"].startswith("install")]
+    installed = [step["step"].split()[1] for step in data["steps"] if step["step"].startswith("install")]
     assert code == 0
     assert installed == ["namespaces", "network-policies", "cert-manager", "vault-injector", "argocd", "argocd-agent"]
-    assert [each["message"] for each in data["obstacles"]] == [
+    assert [obstacle["message"] for obstacle in data["obstacles"]] == [
         "the output `ClusterEndpoint` of `nonprod` is missing",
         "the certificate of the hub's CA is missing",
     ]
@@ -83,7 +83,7 @@ def test_a_changed_rendered_file_is_an_obstacle(folder):
 @pytest.mark.slow
 def test_unresolved_images_are_listed_for_production(tmp_path):
     """Also those of components that Argo CD installs later."""
-    found = {each.message: each.why for each in find_obstacles(environment("prod"), tmp_path, tmp_path)}
+    found = {obstacle.message: obstacle.why for obstacle in find_obstacles(environment("prod"), tmp_path, tmp_path)}
     assert "karpenter" in found["`prod` is a production environment, and has images without a digest"]
 
 

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.slow
 
 
 def find(folder, **changes):
-    return [(each.code, each.message) for each in load(copy_some(folder, **changes)).findings]
+    return [(finding.code, finding.message) for finding in load(copy_some(folder, **changes)).findings]
 
 
 def test_an_application_cannot_take_a_name(tmp_path):
@@ -41,7 +41,7 @@ def test_values_need_a_chart(tmp_path):
 def test_a_window_is_read_as_argo_cd_reads_it(tmp_path):
     """Its cron has no Sunday 7, no range backwards and no step 0."""
     schedules = ["*/15 08-17 1,15 jan-DEC MON-fri", "0 0 * * 7", "0 22-2 * * *", "*/0 * 0 * *"]
-    windows = [{"kind": "deny", "schedule": each, "duration": "1h"} for each in schedules]
+    windows = [{"kind": "deny", "schedule": schedule, "duration": "1h"} for schedule in schedules]
     windows += [{"kind": "allow", "schedule": "* * * * *", "duration": "0h0m"}]
     assert [message for _, message in find(tmp_path, prod={"sync_windows": windows})] == [
         "invalid weekday `7`",
@@ -57,4 +57,4 @@ def test_a_url_has_no_password_and_no_path_for_a_port(url, tmp_path):
     """The second would crash the flows."""
     hub = copy_specs(tmp_path) / "hub.yaml"
     hub.write_text(re.sub("repository: .*", f"repository: {url}", hub.read_text()))
-    assert [each.code for each in load(tmp_path).findings] == ["EKS033"]
+    assert [finding.code for finding in load(tmp_path).findings] == ["EKS033"]

@@ -48,7 +48,7 @@ def _list_users(template):
         return next(iter(find_resources(template, kind).values()))
 
     def in_subnets(test):
-        return [name for name, each in find_resources(template, "EC2::Subnet").items() if test(read_tags(each))]
+        return [name for name, resource in find_resources(template, "EC2::Subnet").items() if test(read_tags(resource))]
 
     plane, host = one("EKS::Cluster")["ResourcesVpcConfig"], one("EC2::Instance")
     endpoint = template["Resources"]["Ec2Endpoint"]["Properties"]
@@ -89,7 +89,7 @@ def list_rules(template):
 @cache
 def _find_hosts(cidr, hosts):
     network = IPv4Network(cidr)
-    return [each for each in hosts if each.address in network]
+    return [host for host in hosts if host.address in network]
 
 
 def list_allowed(name, rules, hosts, ports):
@@ -98,12 +98,12 @@ def list_allowed(name, rules, hosts, ports):
     for group, direction, rule in rules:
         other = rule.get("SourceSecurityGroupId") or rule.get("DestinationSecurityGroupId")
         if other:
-            peers = [each for each in hosts if (each.env, each.group) == (name, refer(other))]
+            peers = [host for host in hosts if (host.env, host.group) == (name, refer(other))]
         else:
             peers = _find_hosts(rule["CidrIp"], hosts)
         numbers = ANY_PORT if rule["IpProtocol"] == "-1" else range(rule["FromPort"], rule["ToPort"] + 1)
         passing = [each for each in ports if rule["IpProtocol"] in {"-1", each[0]} and each[1] in numbers]
-        for own in (each for each in hosts if (each.env, each.group) == (name, group)):
+        for own in (host for host in hosts if (host.env, host.group) == (name, group)):
             pairs = [(own, peer) if direction == "Egress" else (peer, own) for peer in peers]
             allowed |= {(direction, *pair, *port) for pair in pairs for port in passing}
     return allowed
@@ -124,7 +124,7 @@ def list_routed(name, routes, hosts, peerings):
         if pair[1].env
         == (peerings[refer(route["VpcPeeringConnectionId"])] if "VpcPeeringConnectionId" in route else "")
     }
-    own = [each for each in hosts if each.env == name]
+    own = [host for host in hosts if host.env == name]
     return {(one, other) for one in own for other in hosts if other.env == name or (one.table, other) in arriving}
 
 

@@ -26,7 +26,7 @@ def test_parameters_come_from_the_outputs_of_the_other_stacks():
     """They are empty until those are deployed."""
     assert list_parameters(environment("prod")) == {"HubVpcId": "", "ZoneDelegated": ""}
     outputs = {"hub": {"VpcId": "vpc-1"}, "prod": {"PeeringId": "pcx-2", "DnsZoneNameServers": "ns-1.example"}}
-    members = tuple(replace(each, outputs=outputs.get(each.spec.name, {})) for each in sample().members)
+    members = tuple(replace(member, outputs=outputs.get(member.spec.name, {})) for member in sample().members)
     assert list(map(list_parameters, replace(sample(), members=members).environments)) == [
         {"NonprodPeeringId": "", "ProdPeeringId": "pcx-2"},
         {"HubVpcId": "vpc-1", "ZoneDelegated": ""},
@@ -99,8 +99,8 @@ def test_the_regions_without_budgets_are_those_of_cfn_lint():
     """A new release of cfn-lint shows when AWS adds the type to a region."""
     from cfnlint.schema import PROVIDER_SCHEMA_MANAGER
 
-    regions = {each for each in read_offers() if not each.startswith(("cn-", "us-gov-"))}
+    regions = {offer for offer in read_offers() if not offer.startswith(("cn-", "us-gov-"))}
     lacking = {
-        each for each in regions if "AWS::Budgets::Budget" not in PROVIDER_SCHEMA_MANAGER.get_resource_types(each)
+        region for region in regions if "AWS::Budgets::Budget" not in PROVIDER_SCHEMA_MANAGER.get_resource_types(region)
     }
     assert lacking == WITHOUT_BUDGETS

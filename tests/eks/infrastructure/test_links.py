@@ -31,7 +31,7 @@ SERVICES = {"vault": 8200, "argocd-agent": 8443}
 
 
 def list_webhook_ports(name):
-    return {each.port for part in components_of(find_environment(name)) for each in part.webhooks}
+    return {webhook.port for part in components_of(find_environment(name)) for webhook in part.webhooks}
 
 
 @cache
@@ -51,7 +51,7 @@ def list_routes(name):
 
 
 def route(name, routes):
-    peerings = {"HubPeering": "hub"} | {name_peering_parameter(find_environment(each)): each for each in SPOKES}
+    peerings = {"HubPeering": "hub"} | {name_peering_parameter(find_environment(spoke)): spoke for spoke in SPOKES}
     return list_routed(name, routes, list_all_hosts(), peerings)
 
 

@@ -64,7 +64,7 @@ def test_a_replicated_bucket_has_a_second_template():
     (rule,) = find_resources(first, "S3::Bucket")["AcmeInvoicesBucket"]["ReplicationConfiguration"]["Rules"]
     (replica,) = find_resources(second, "S3::Bucket").values()
     assert rule["Destination"]["Bucket"]["Fn::Sub"].endswith(f":::{replica['BucketName']}")
-    aliases = {each["AliasName"] for each in find_resources(second, "KMS::Alias").values()}
+    aliases = {resource["AliasName"] for resource in find_resources(second, "KMS::Alias").values()}
     assert rule["Destination"]["EncryptionConfiguration"]["ReplicaKmsKeyID"]["Fn::Sub"].rpartition(":")[2] in aliases
     assert f"role{find_resources(first, 'IAM::Role')['AcmeInvoicesCopier']['Path']}*" in text
     assert first["Outputs"]["BillingReplicaParameters"]["Value"] == {"Fn::Sub": "SigningKeyId=${SigningKey}"}

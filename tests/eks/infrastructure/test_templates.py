@@ -63,7 +63,7 @@ def test_deployments_of_addons_fit_the_system_nodes():
     )
     for values in (dns, volumes["controller"]):
         assert values["nodeSelector"] == group["Labels"]
-        assert [each["key"] for each in values["tolerations"]] == [each["Key"] for each in group["Taints"]]
+        assert [toleration["key"] for toleration in values["tolerations"]] == [each["Key"] for each in group["Taints"]]
 
 
 def test_node_groups_follow_their_spec():
@@ -178,8 +178,8 @@ def test_the_hub_can_be_deployed_before_its_spokes():
     for parameter in list_parameters(find_environment("hub")):
         users = [each for each in template["Resources"].values() if {"Ref": parameter} in walk(each)]
         assert len(users) == 8
-        for each in users:
-            assert template["Conditions"][each["Condition"]] == {"Fn::Not": [{"Fn::Equals": [{"Ref": parameter}, ""]}]}
+        for user in users:
+            assert template["Conditions"][user["Condition"]] == {"Fn::Not": [{"Fn::Equals": [{"Ref": parameter}, ""]}]}
 
 
 @each_environment
@@ -194,7 +194,7 @@ def test_parameters_and_outputs_are_those_that_others_use(name):
 def test_each_vpc_resolves_the_hubs_services():
     """The records have the fixed addresses of the load balancers."""
     records = find_resources(read_template("edge-2"), "Route53::RecordSet").values()
-    assert {each["Name"]: each["ResourceRecords"] for each in records} == {
+    assert {record["Name"]: record["ResourceRecords"] for record in records} == {
         "vault.platform.internal": ["10.0.224.4", "10.0.224.36", "10.0.224.68"],
         "argocd-agent.platform.internal": ["10.0.224.5", "10.0.224.37", "10.0.224.69"],
     }

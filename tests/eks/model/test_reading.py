@@ -67,7 +67,7 @@ def test_files_from_windows_are_read(encoding, tmp_path):
     for file in (*tmp_path.glob("*.yaml"), tmp_path / "outputs/hub.json"):
         file.write_text(file.read_text(), encoding=encoding, newline="\r\n")
     fleet = read_fleet(tmp_path).fleet
-    assert [each.spec for each in fleet.members] == [each.spec for each in sample().members]
+    assert [member.spec for member in fleet.members] == [member.spec for member in sample().members]
     assert fleet.hub.outputs == {"VpcId": "vpc-1"}
 
 

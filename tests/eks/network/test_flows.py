@@ -23,7 +23,7 @@ def prove_environment(env, *, mutate=False):
 def test_each_dropped_or_widened_rule_is_noticed(name):
     """Declared and computed flows are equal, and no change to one part of one policy leaves them so."""
     proof = prove_environment(environment(name), mutate=True)
-    assert [each.message for each in proof.findings] == []
+    assert [finding.message for finding in proof.findings] == []
     assert proof.mutants > 300
     assert proof.unnoticed == 0
 
@@ -32,12 +32,12 @@ def test_each_dropped_or_widened_rule_is_noticed(name):
 def test_no_pod_reaches_the_instance_metadata_or_another_environment(name):
     """Only Vault's servers, whose policies are in their chart, talk to other clusters' API servers."""
     env = environment(name)
-    others = [each.spec.network.cidr for each in env.fleet.spokes if each is not env]
+    others = [spoke.spec.network.cidr for spoke in env.fleet.spokes if spoke is not env]
     peers = yaml.safe_load(render_kubernetes(env)[f"{name}/flows.yaml"])["peers"]
     networks = [IPv4Network(cidr) for peer in peers.values() for cidr in peer.get("cidrs", ())]
     metadata = IPv4Network("169.254.169.254/32")
     assert len(networks) > 10
-    assert [each for each in networks if any(map(each.overlaps, (metadata, *others)))] == []
+    assert [network for network in networks if any(map(network.overlaps, (metadata, *others)))] == []
 
 
 @pytest.mark.slow
@@ -46,7 +46,7 @@ def test_an_application_reaches_the_aws_resources_that_it_declares(tmp_path):
     readme = (SPECS.parents[1] / "docs/eks/aws-policies.md").read_text()
     copy_specs(tmp_path, nonprod={"addons": {"needs": ["billing.yaml"]}})
     (tmp_path / "billing.yaml").write_text(readme.split("```yaml\n")[1].split("```")[0])
-    assert [each.help for each in load(tmp_path).findings] == ["add it to `applications`"]
+    assert [finding.help for finding in load(tmp_path).findings] == ["add it to `applications`"]
     with (tmp_path / "nonprod.yaml").open("a") as spec:
         spec.write("applications: [{name: billing, path: apps/billing}]\n")
     (env,) = fleet_of(tmp_path).select(["nonprod"])

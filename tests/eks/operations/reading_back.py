@@ -99,7 +99,7 @@ def _list_rules(it, group, *, egress):
 def _security_group(it):
     found = _describe("security_groups", "GroupIds")(it)
     for key, egress in (("SecurityGroupIngress", False), ("SecurityGroupEgress", True)):
-        found[key] = [each for each in _list_rules(it, it.name, egress=egress) if each["CidrIp"]]
+        found[key] = [rule for rule in _list_rules(it, it.name, egress=egress) if rule["CidrIp"]]
     return found | {"GroupDescription": found["Description"]}
 
 
@@ -220,7 +220,7 @@ def _zone(it):
 def _record(it):
     zone = {"HostedZoneId": it.wanted["HostedZoneId"]}
     records = it.client("route53").list_resource_record_sets(**zone)["ResourceRecordSets"]
-    (found,) = (each for each in records if each["Name"] == f"{it.name}.")
+    (found,) = (record for record in records if record["Name"] == f"{it.name}.")
     return found | zone | {"Name": it.name, "ResourceRecords": [each["Value"] for each in found["ResourceRecords"]]}
 
 
@@ -238,7 +238,7 @@ def _budget(it):
 
 
 def _find(items, key, value):
-    return next(each for each in items if each[key] == value)
+    return next(item for item in items if item[key] == value)
 
 
 READERS = {

@@ -202,7 +202,7 @@ def test_the_diff_of_a_folder(specs, tmp_path, capsys):
     changed = copy_specs(tmp_path / "changed", nonprod={"karpenter": {"cpu_limit": 48, "spot": True}})
     assert run(["eks", "diff", str(changed), *arguments]) == 1
     (part,) = json.loads(capsys.readouterr().out)["data"]["parts"]
-    (pool,) = (each for each in part["changes"] if each["kind"] == "NodePool")
+    (pool,) = (change for change in part["changes"] if change["kind"] == "NodePool")
     assert pool["fields"] == [{"path": "spec.limits.cpu", "before": "32", "after": "48"}]
 
 

@@ -55,7 +55,7 @@ def test_a_large_template_goes_through_a_bucket(plan):
 
 def test_an_update_may_roll_back(plan):
     """CloudFormation replaces no resource in an update that cannot."""
-    (deploy,) = (each for each in plan(Stack("CREATE_COMPLETE")).commands if "cloudformation deploy" in each)
+    (deploy,) = (command for command in plan(Stack("CREATE_COMPLETE")).commands if "cloudformation deploy" in command)
     assert "--disable-rollback" not in deploy
 
 

@@ -22,7 +22,7 @@ def step(current="1.36", target="1.36", today=TODAY, name="prod", **spec):
 
 
 def statuses(reasons):
-    return [each.status for each in reasons]
+    return [reason.status for reason in reasons]
 
 
 @pytest.mark.parametrize(
@@ -129,6 +129,6 @@ def test_the_command_reads_the_rendered_folder_and_the_applications(tmp_path, ca
         (tmp_path / name).write_text(text)
     assert run([*arguments, "--json"]) == 1
     answer = json.loads(capsys.readouterr().out)
-    messages = [each["message"] for each in answer["diagnostics"]]
+    messages = [diagnostic["message"] for diagnostic in answer["diagnostics"]]
     assert messages == ["1.34 to 1.36 skips a minor version", "PodDisruptionBudget/a allows no disruption"]
     assert "no plain manifests were found for elsewhere" in str(answer["data"])

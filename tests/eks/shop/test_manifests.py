@@ -37,7 +37,7 @@ def read_calls(service):
 def test_the_flows_of_a_service_are_the_calls_of_its_code(service):
     """No more and no fewer."""
     flows = build(environment("prod")).flows
-    assert {each.target.name for each in flows if each.source.name == f"shop-{service}"} == {
+    assert {flow.target.name for flow in flows if flow.source.name == f"shop-{service}"} == {
         f"shop-{name}" for name in read_calls(service)
     }
 
@@ -56,7 +56,7 @@ def test_each_role_may_read_what_its_templates_read():
     for patch in part.manifests["patches.yaml"]:
         name, pod = patch["metadata"]["name"], patch["spec"]["template"]
         role = roles[pod["metadata"]["annotations"]["vault.hashicorp.com/role"]]
-        read[name] = {each for text in list_templates(pod).values() for each in list_secrets(text)}
+        read[name] = {secret for text in list_templates(pod).values() for secret in list_secrets(text)}
         assert role.service_accounts == (name,)
         assert read[name] == {(f"secret/data/nonprod/{each.path}", key) for each in role.secrets for key in each.keys}
     common = {each for one in SERVICES for two in SERVICES if one != two for each in read[one.name] & read[two.name]}
@@ -76,7 +76,7 @@ def test_the_load_balancer_reaches_only_the_storefront(name, scheme, group, sour
     (ingress,) = part.manifests["ingress.yaml"]
     settings = {key.rpartition("/")[2]: value for key, value in ingress["metadata"]["annotations"].items()}
     assert (settings["scheme"], settings["security-groups"], settings["ssl-redirect"]) == (scheme, group, "443")
-    outside = [(each.source.name, each.target.name) for each in part.flows if isinstance(each.source, Addresses)]
+    outside = [(flow.source.name, flow.target.name) for flow in part.flows if isinstance(flow.source, Addresses)]
     assert outside == [(source, "shop-storefront")]
 
 
@@ -85,7 +85,7 @@ def test_without_a_host_nothing_reaches_the_shop(tmp_path):
     """There is neither an Ingress nor its flow."""
     part = build(fleet_of(copy_specs(tmp_path, prod={"shop": {}})).select(["prod"])[0])
     assert "ingress.yaml" not in part.manifests
-    assert not [each for each in part.flows if isinstance(each.source, Addresses)]
+    assert not [flow for flow in part.flows if isinstance(flow.source, Addresses)]
 
 
 @pytest.mark.real_servers
@@ -100,7 +100,7 @@ def test_the_build_has_the_values_of_the_spec_and_no_finding(tmp_path):
     assert done.exit_code == 0, done.output
     pods = list_pods(text)
     assert sorted(pods) == sorted(WORKLOADS)
-    assert set(re.findall(r"image: (\S+)", text)) == {str(each) for each in build(env).images}
+    assert set(re.findall(r"image: (\S+)", text)) == {str(image) for image in build(env).images}
     assert text.count("replicas: 7") == len(SERVICES)
     assert pods["cart"]["metadata"]["labels"]["tags.datadoghq.com/version"] == "1.10"
     variables = {each["name"]: each["value"] for each in pods["postgres"]["spec"]["containers"][0]["env"]}

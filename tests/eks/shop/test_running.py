@@ -39,7 +39,7 @@ def node(tmp_path_factory, folder, agent):  # noqa: ARG001 - the agent listens f
     require("kubectl")
     made = Node(list_pods(kustomize(environment("prod"), tmp_path_factory.mktemp("shop"))), folder)
     try:
-        for wave in (("postgres", "redis"), [each.name for each in SERVICES]):
+        for wave in (("postgres", "redis"), [service.name for service in SERVICES]):
             for name in wave:
                 made.start(name)
             made.wait(*wave)

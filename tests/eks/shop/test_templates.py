@@ -43,7 +43,7 @@ def test_the_agent_encodes_each_secret_for_its_file(tmp_path):
     (tmp_path / "agent.json").write_text(json.dumps(config))
     try:
         server.start()
-        for path, key in {each for text in templates.values() for each in list_secrets(text)}:
+        for path, key in {secret for text in templates.values() for secret in list_secrets(text)}:
             server.until(lambda path=path, key=key: write(path, key), 60, "take a secret")
         command = [need("vault"), "agent", f"-config={tmp_path / 'agent.json'}"]
         done = subprocess.run(

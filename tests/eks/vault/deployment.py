@@ -119,7 +119,7 @@ def _await_reviewer(made):
 
     # The controllers also compute the status of quotas, without which no pod is admitted.
     def has_quotas():
-        return all(each["status"] for each in made.kube.ask("GET", "/api/v1/resourcequotas").expect()["items"])
+        return all(item["status"] for item in made.kube.ask("GET", "/api/v1/resourcequotas").expect()["items"])
 
     with kube_apiserver.controller_manager(made.kube, made.folder / "controllers") as controllers:
         controllers.until(lambda: read() and has_quotas(), 60, "write the reviewer's token")

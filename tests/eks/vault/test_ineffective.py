@@ -25,7 +25,7 @@ RIGHT = {"path": "secret/data/prod/mine/*", "cluster": "prod", "namespace": "sho
 def test_a_role_that_gives_no_secret(change, helps):
     """The help has the right spelling."""
     _, findings = complete_with(TEXT.format(**RIGHT | change))
-    assert [each.help for each in findings] == helps
+    assert [finding.help for finding in findings] == helps
 
 
 def test_unusable_outputs_are_named():

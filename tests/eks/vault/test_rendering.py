@@ -28,8 +28,8 @@ DIGEST = f"sha256:{'1' * 64}"
 
 def deploy(*names):
     members = [
-        replace(each, outputs=build_outputs(each.spec.name)) if each.spec.name in names else each
-        for each in sample().members
+        replace(member, outputs=build_outputs(member.spec.name)) if member.spec.name in names else member
+        for member in sample().members
     ]
     digests = {image.name: DIGEST for image in list_images(sample())}
     return replace(sample(), members=tuple(members), digests=digests, ca=CERTIFICATE)
@@ -50,7 +50,7 @@ def test_a_deployed_fleet_gives_a_spec_without_findings():
     part = build_vault("hub", "nonprod", "prod")
     spec, findings = read_cluster(part)
     assert findings == []
-    assert [(each.name, each.api, each.issuer[-4:], each.ca) for each in spec.clusters] == [
+    assert [(cluster.name, cluster.api, cluster.issuer[-4:], cluster.ca) for cluster in spec.clusters] == [
         ("hub", "https://kubernetes.default.svc", "/hub", ""),
         ("nonprod", "https://nonprod.eks.example", "prod", CERTIFICATE),
         ("prod", "https://prod.eks.example", "prod", CERTIFICATE),
@@ -69,7 +69,7 @@ def test_each_role_may_only_read_secrets_of_its_environment():
     for env, parts in declared_parts(sample()).items():
         for wanted in (role for part in parts for role in part.vault_roles):
             (policy,) = roles[env, wanted.name].policies
-            assert policies[policy] == {f"secret/data/{env}/{each.path}": ("read",) for each in wanted.secrets}
+            assert policies[policy] == {f"secret/data/{env}/{secret.path}": ("read",) for secret in wanted.secrets}
 
 
 def test_the_hubs_components_leave_vaults_own_roles_alone():
@@ -84,7 +84,7 @@ def test_an_environment_that_is_not_deployed_is_left_out_and_named():
     part, whole = build_vault("hub", "nonprod"), build_vault("hub", "nonprod", "prod")
     spec, findings = read_cluster(part)
     assert findings == []
-    assert {each.name for each in spec.clusters} == {each.cluster for each in spec.roles} == {"hub", "nonprod"}
+    assert {cluster.name for cluster in spec.clusters} == {role.cluster for role in spec.roles} == {"hub", "nonprod"}
     assert re.findall("# PENDING: (.*?) ", part.files["hub/vault/cluster.yaml"]) == ["auth/kubernetes/prod"]
     assert part.release.values | {"specification": ""} == whole.release.values | {"specification": ""}
     assert (part.needs, part.flows) == (whole.needs, whole.flows)
@@ -93,7 +93,7 @@ def test_an_environment_that_is_not_deployed_is_left_out_and_named():
 def test_vault_cannot_be_initialised_without_the_hubs_issuer():
     """Nobody could log in after the root token is revoked."""
     spec, findings = read_cluster(build_vault())
-    assert (spec, [each.message for each in findings]) == (None, ["missing field `issuer`"])
+    assert (spec, [finding.message for finding in findings]) == (None, ["missing field `issuer`"])
 
 
 def test_no_digest_is_made_up():
@@ -110,7 +110,7 @@ def test_the_certificate_has_the_name_that_each_environment_calls():
     balancer = component(environment("hub"), "vault").release.values["loadBalancer"]
     addresses = balancer["annotations"]["service.beta.kubernetes.io/aws-load-balancer-private-ipv4-addresses"]
     assert addresses == "10.0.224.4,10.0.224.36,10.0.224.68"
-    assert balancer["sourceRanges"] == [str(each) for env in sample().spokes for each in env.addresses.nodes]
+    assert balancer["sourceRanges"] == [str(node) for env in sample().spokes for node in env.addresses.nodes]
 
 
 def test_a_secret_of_two_roles_is_written_with_the_keys_of_both():

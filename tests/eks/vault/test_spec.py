@@ -17,7 +17,7 @@ SECRET_KEY = "-----BEGIN PGP PRIVATE KEY BLOCK-----\n\nc2VjcmV0\n-----END PGP PR
 
 
 def place(findings):
-    return [(each.code, each.span.line, each.span.column) for each in findings]
+    return [(finding.code, finding.span.line, finding.span.column) for finding in findings]
 
 
 def write_role(cluster, policy, name="billing"):
@@ -44,7 +44,7 @@ def test_the_users_fields_and_entries_stay_beside_the_fleets():
     assert (spec.nodes, spec.storage.data_gib, spec.storage.class_name) == (5, 50, "gp3-encrypted")
     assert (spec.snapshots.keep_days, spec.snapshots.bucket) == (90, "sightline-hub-vault-111111111111")
     assert (spec.administrators.ttl, spec.alerts.page, spec.alerts.ticket) == ("20m", ("@me",), ("@team",))
-    assert [each.path for each in spec.mounts] == ["transit", "secret", "sightline"]
+    assert [mount.path for mount in spec.mounts] == ["transit", "secret", "sightline"]
 
 
 def test_a_seal_can_be_migrated_to_a_second_key():
@@ -109,7 +109,7 @@ def test_a_role_of_nonprod_reaches_no_secret_of_another_environment(path, crosse
         policy = f"policies: [{{name: own, paths: {{'{path}': [{capability}]}}}}]"
         _, findings = complete_with(f"{write_role(cluster, 'own')}\n{policy}")
         expected = crosses and (cluster, capability) == ("nonprod", "read")
-        assert [each.code for each in findings if each.is_error] == (["EKS012"] if expected else [])
+        assert [finding.code for finding in findings if finding.is_error] == (["EKS012"] if expected else [])
 
 
 @pytest.mark.parametrize("tag", ["latest", "1.21.6"])
@@ -135,7 +135,7 @@ def test_a_key_is_read_from_a_file_beside_the_spec(tmp_path):
 def test_a_key_file_that_does_not_exist_yet_is_pending(tmp_path):
     """All is rendered, but Vault's commands refuse the spec."""
     spec, findings = complete_with_file(tmp_path)
-    assert [(each.code, each.is_error) for each in findings] == [("EKS013", False)]
+    assert [(finding.code, finding.is_error) for finding in findings] == [("EKS013", False)]
     text = format_spec(sample(), spec)
     assert "# PENDING: the key of ada" in text
     assert "missing field `pgp_key`" in [each.message for each in read_spec(text, "cluster.yaml")[1]]

@@ -34,7 +34,7 @@ def outside(*objects: dict[str, Any], **cidrs: str) -> World:
     """Return a world with networks beside the objects."""
     read = bundle(*objects)
     declared, findings = read_declared(
-        declaration([], {name: {"cidrs": [each]} for name, each in cidrs.items()}), "f", read
+        declaration([], {name: {"cidrs": [cidr]} for name, cidr in cidrs.items()}), "f", read
     )
     assert findings == []
     return world(*objects, declared=declared)
@@ -74,4 +74,4 @@ def proof(objects: list[dict[str, Any]], declared: str, *, mutate: bool = False)
 
 def messages(found: Proof) -> Mapping[str, str]:
     """Return what was found, by message, with its code."""
-    return {each.message: each.code for each in found.findings}
+    return {finding.message: finding.code for finding in found.findings}

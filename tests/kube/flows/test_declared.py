@@ -215,7 +215,7 @@ def test_a_block_means_the_pods_it_overlaps(block: dict[str, Any], meant: bool) 
 def test_a_declaration_that_cannot_be_read_says_why(text: str, message: str) -> None:
     """Each fault is one finding with a place."""
     _, findings = read_declared(text, "flows.yaml", bundle())
-    assert [each.message for each in findings] == [message]
+    assert [finding.message for finding in findings] == [message]
     assert findings[0].span is not None
 
 
@@ -245,7 +245,7 @@ REFUSED: list[tuple[dict[str, Any], str]] = [
 def test_a_policy_that_the_api_server_refuses_says_why(rule: dict[str, Any], message: str) -> None:
     """Each fault of a rule is one finding at its place, and nothing is compared."""
     proved = proof([WEB, policy("p", {}, ingress=[rule])], declaration([], {}))
-    assert [each.code for each in proved.findings] == ["FLOW004"]
+    assert [finding.code for finding in proved.findings] == ["FLOW004"]
     assert message in proved.findings[0].message
     assert list(proved.flows) == []
 
@@ -275,7 +275,7 @@ def test_every_mutant_of_a_manifold_policy_is_noticed() -> None:
     ]
     watch = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "watch"}}
     proved = proof([WEB, DENY, watch, allow(ingress=both, egress=out)], declaration(flows, peers), mutate=True)
-    wrong = [each for each in proved.findings if "any other pod of watch" not in each.message]
+    wrong = [finding for finding in proved.findings if "any other pod of watch" not in finding.message]
     assert wrong == []
     assert proved.mutants == 23
     assert proved.unnoticed == 0

@@ -29,7 +29,7 @@ def found(text: str, profile: Profile) -> set[str]:
 
 def test_every_control_has_cases_of_both_kinds() -> None:
     """No control is without a pod that it takes and one that it does not."""
-    assert {(each.control, each.passes) for each in CASES} == {
+    assert {(case.control, case.passes) for case in CASES} == {
         (each.id, passes) for each in all_controls() for passes in (True, False)
     }
 
@@ -96,5 +96,5 @@ def test_the_admission_controller_s_own_pods(profile: Profile, verdict: str) -> 
         )
     pods = sorted((folders[-1] / verdict).glob("*.yaml"))
     assert len(pods) > 10
-    wrong = [each.name for each in pods if bool(found(each.read_text(), profile)) != (verdict == "fail")]
+    wrong = [pod.name for pod in pods if bool(found(pod.read_text(), profile)) != (verdict == "fail")]
     assert wrong == []

@@ -84,7 +84,7 @@ def test_a_name_that_no_file_can_have_leads_nowhere() -> None:
 def test_a_fence_is_closed_by_its_like() -> None:
     """A longer fence holds a shorter one, tildes hold backticks, and one that is never closed holds the rest."""
     page = read_page("````md\n```sh\nls\n```\n````\n~~~sh\n```\n~~~\n  ```sh\n  ls\n", "r.md")
-    assert [(each.language, [line.text for line in each.lines]) for each in page.blocks] == [
+    assert [(block.language, [line.text for line in block.lines]) for block in page.blocks] == [
         ("md", ["```sh", "ls", "```"]),
         ("sh", ["```"]),
         ("sh", ["ls", ""]),

@@ -77,8 +77,8 @@ def recordings(folder: Path, *, every: bool = False) -> Iterator[Recording]:
     for file in sorted(each for each in folder.rglob("*") if each.suffix in {".yaml", ".yml"}):
         content = yaml.load(file.read_text(encoding="utf-8"), Loader=yaml.CSafeLoader)
         items = _interactions(content)
-        exchanges = tuple(_exchange(each) for each in items)
-        if exchanges and (every or any(each.family for each in exchanges)):
+        exchanges = tuple(_exchange(item) for item in items)
+        if exchanges and (every or any(exchange.family for exchange in exchanges)):
             yield Recording(f"{file.parent.name}/{file.stem}", _frozen(file), exchanges)
 
 

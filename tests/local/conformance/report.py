@@ -18,20 +18,20 @@ WANTED = 0.95
 
 def share(outcomes: Sequence[Outcome]) -> float:
     """Return which share of the requests replays."""
-    return sum(not each.differs for each in outcomes) / len(outcomes)
+    return sum(not outcome.differs for outcome in outcomes) / len(outcomes)
 
 
 def scoreboard(outcomes: Sequence[Outcome]) -> Iterator[tuple[str, int, int]]:
     """Yield each family with how many of its requests replay, and how many there are; all of them last."""
-    total = Counter(each.exchange.family for each in outcomes)
-    good = Counter(each.exchange.family for each in outcomes if not each.differs)
+    total = Counter(outcome.exchange.family for outcome in outcomes)
+    good = Counter(outcome.exchange.family for outcome in outcomes if not outcome.differs)
     yield from ((family, good[family], total[family]) for family in sorted(total))
     yield "all", good.total(), total.total()
 
 
 def fingerprint(conversations: Sequence[Recording]) -> str:
     """Return what tells one set of recordings from another."""
-    names = "\n".join(sorted(each.name for each in conversations))
+    names = "\n".join(sorted(conversation.name for conversation in conversations))
     return f"{len(conversations)} recordings, {hashlib.sha256(names.encode()).hexdigest()[:12]}"
 
 
@@ -59,16 +59,16 @@ def _lines(conversations: Sequence[Recording], outcomes: Sequence[Outcome]) -> I
     yield ""
     yield "## Misses"
     yield ""
-    for each in outcomes:
-        if each.differs:
-            more = f" (and {len(each.differs) - 1} more)" if len(each.differs) > 1 else ""
-            yield f"- `{each.exchange.call}` in {each.recording}: {_plain(each.differs[0])}{more}"
+    for outcome in outcomes:
+        if outcome.differs:
+            more = f" (and {len(outcome.differs) - 1} more)" if len(outcome.differs) > 1 else ""
+            yield f"- `{outcome.exchange.call}` in {outcome.recording}: {_plain(outcome.differs[0])}{more}"
     yield ""
     yield "## Calls of other families"
     yield ""
     yield "They stand in the same recordings and are not part of the score."
     yield ""
-    others = Counter(each.call for one in conversations for each in one.exchanges if not each.family)
+    others = Counter(exchange.call for one in conversations for exchange in one.exchanges if not exchange.family)
     for call, count in sorted(others.items()):
         yield f"- `{call}`: {count}"
 

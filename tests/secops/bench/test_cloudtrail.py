@@ -74,5 +74,5 @@ def test_renaming_exposes_a_cheat(folder, monkeypatch):
     """A detector that reads the tool's name fails the renaming."""
     monkeypatch.setattr(ranking, "find_spec", lambda _: None)
     monkeypatch.setattr(ranking, "measure", lambda *_: None)
-    monkeypatch.setattr(ranking, "_score", lambda events, _: np.array(["stratus" in each.target for each in events]))
+    monkeypatch.setattr(ranking, "_score", lambda events, _: np.array(["stratus" in event.target for event in events]))
     assert ranking.compare(load(folder, "first"), seeds=1).changed == 1

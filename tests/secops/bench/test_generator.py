@@ -27,7 +27,7 @@ def list_events(run):
 
 def split(run, events):
     ids = {event_id for episode in run.episodes for event_id in episode.events}
-    return [each for each in events if each.id not in ids], [each for each in events if each.id in ids]
+    return [event for event in events if event.id not in ids], [event for event in events if event.id in ids]
 
 
 # An odd and an even seed together play all kinds of a set of twenty.

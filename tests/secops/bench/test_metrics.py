@@ -40,7 +40,7 @@ def test_agrees_with_scikit_learn(seed):
     attacks = random.random(300) < 0.1
     scores = random.integers(8, size=300) + 2 * attacks
     expected = reference.roc_auc_score(attacks, scores), reference.average_precision_score(attacks, scores)
-    assert measure_values(scores, ["a" if each else "" for each in attacks])[:2] == pytest.approx(expected)
+    assert measure_values(scores, ["a" if attack else "" for attack in attacks])[:2] == pytest.approx(expected)
 
 
 @pytest.mark.slow

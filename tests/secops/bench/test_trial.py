@@ -36,8 +36,8 @@ def try_incidents(monkeypatch):
 
     def run(*revisions, evidence=(), roll_out=None, episode=EPISODE):
         def build(_settings, witness):
-            for each in revisions:
-                witness(each, evidence)
+            for revision in revisions:
+                witness(revision, evidence)
             return SimpleNamespace(observe=lambda _: SimpleNamespace(incidents=revisions), finish=tuple)
 
         monkeypatch.setattr(trial, "Detector", build)

@@ -80,7 +80,7 @@ def test_shadow_incidents_do_not_notify_and_do_not_swallow_later_ones():
     detector = Detector(Settings())
     events = [*work(0, 4), act(at(2, 23.5), "user-1", STOP), act(at(3, 0.5), "user-1", RISKY[0])]
     incidents = detector.observe(sorted(events)).incidents
-    assert [each.status for each in incidents if each.actor == "user-1"] == ["shadow", "raised"]
+    assert [incident.status for incident in incidents if incident.actor == "user-1"] == ["shadow", "raised"]
 
 
 @pytest.mark.slow
@@ -108,7 +108,7 @@ def test_a_noisy_morning_leaves_room_for_an_evening_attack():
     morning = [act(at(7, 1 + n / 2), f"app-new-{n}", f"service{n}:Do", marks=("logging-off",)) for n in range(20)]
     incidents = run([*morning, *break_in()])
     assert "user-1" in {each.actor for each in raised(incidents)}
-    assert any(each.status == "over-budget" for each in incidents)
+    assert any(incident.status == "over-budget" for incident in incidents)
 
 
 def test_the_threshold_follows_the_last_days():
@@ -175,4 +175,4 @@ def test_leftovers_do_not_spend_the_next_budget():
     going_on = [act(at(7, hour), "app-0", RISKY[0]) for hour in (22, 23, 25)]
     for later, status in (([], "over-budget"), ([act(at(7, 26), "app-0", STOP)], "raised")):
         incidents = run([first, *going_on, *later], days=2, detector=resume(Settings(budget=1)))
-        assert {each.actor: each.status for each in incidents} == {"user-2": "raised", "app-0": status}
+        assert {incident.actor: incident.status for incident in incidents} == {"user-2": "raised", "app-0": status}

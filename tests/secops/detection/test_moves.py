@@ -73,7 +73,7 @@ def test_what_one_of_those_accounts_then_does_is_its_own_incident():
     read, grave = (strangers[n]._replace(time=at(10, 13) + n, source="cloudtrail") for n in range(2))
     later = [read._replace(action=READS[0]), grave._replace(action="cloudtrail:StopLogging")]
     incidents = raised(run([*SHOP, *sign_ins(9, 9, 5), *sign_ins(10, 9, 5), *strangers, *later], days=4))
-    assert [each.actor for each in incidents] == ["203.0.113.50", grave.actor]
+    assert [incident.actor for incident in incidents] == ["203.0.113.50", grave.actor]
 
 
 def test_a_gateway_that_accounts_have_always_shared_is_none():

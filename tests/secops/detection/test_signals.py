@@ -237,7 +237,7 @@ def test_feedback_can_cover_credential_stuffing():
     """It needs no addresses, as they differ."""
     expected = Feedback("f-1", "many-addresses:sign-in", ("sign-in",), (), (), at(7), at(9), "analyst", "load test")
     incidents = run([*SHOP, *sign_ins(8, 7, 60, outcome="denied", first=20_000)], days=2, feedback=[expected])
-    assert [each.status for each in incidents] == ["suppressed"]
+    assert [incident.status for incident in incidents] == ["suppressed"]
 
 
 def test_a_roll_out_does_not_excuse_bulk_use_of_its_action():
@@ -257,6 +257,6 @@ def test_the_second_program_of_a_roll_out_waits_for_the_third():
 
     detector = resume()
     early = detector.observe(sorted([*(each for each in work(7, 13) if each.time < at(12, 1)), *fleet, *changes[:2]]))
-    assert [each.actor for each in early.incidents] == ["app-0"]
+    assert [incident.actor for incident in early.incidents] == ["app-0"]
     assert detector.advance(changes[1].time + 14 * 60) == ()
     assert [(each.actor, each.status) for each in detector.advance(changes[1].time + 17 * 60)] == [("app-1", "raised")]

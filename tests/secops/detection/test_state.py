@@ -121,7 +121,7 @@ def test_an_attack_after_a_silence_is_one_incident(days):
     """Its first events arrive before the clock believes the jump."""
     detector = resume()
     revisions = detector.observe(break_in(7 + days)).incidents + detector.finish()
-    assert (len({each.id for each in revisions}), revisions[-1].event_count) == (1, 4)
+    assert (len({revision.id for revision in revisions}), revisions[-1].event_count) == (1, 4)
 
 
 def test_two_clocks_that_disagree_do_not_age_the_history():
@@ -180,5 +180,5 @@ def test_any_events_give_finite_scores_and_whole_incidents():
     scores, incidents, saved = replay(events, settings=settings)
     assert (scores, incidents, saved) == replay(events, (100, 333), settings)
     assert np.isfinite(scores).all()
-    assert {len(each.reasons) for each in incidents} == {3}
-    assert json.dumps([asdict(each) for each in incidents], allow_nan=False)
+    assert {len(incident.reasons) for incident in incidents} == {3}
+    assert json.dumps([asdict(incident) for incident in incidents], allow_nan=False)

@@ -76,7 +76,7 @@ def attempt(number, **fields):
 
 
 def lines(records):
-    return "".join(json.dumps(each) + "\n" for each in records).encode()
+    return "".join(json.dumps(record) + "\n" for record in records).encode()
 
 
 def delivery(second, account=ACCOUNT, region="eu-west-1", kind="CloudTrail"):
@@ -99,7 +99,7 @@ class Run:
             self._check()
         self._check()
         self.saved = stream.snapshot()
-        self.ids = [int(each.id) if each.id.isdigit() else each.id for each in self.events]
+        self.ids = [int(event.id) if event.id.isdigit() else event.id for event in self.events]
 
     def _check(self):
         counts = self.counts

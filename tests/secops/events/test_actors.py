@@ -51,8 +51,8 @@ def test_a_chain_is_resolved_in_any_order_within_one_second(tmp_path, seed):
         call(4, 0, userIdentity=session("c")),
     ]
     random.Random(seed).shuffle(records)
-    events = {each.id: each for each in read(tmp_path, records).events}
-    assert {(each.actor, each.kind, each.group) for each in events.values()} == {(PERSON, "person", "Admin")}
+    events = {event.id: event for event in read(tmp_path, records).events}
+    assert {(event.actor, event.kind, event.group) for event in events.values()} == {(PERSON, "person", "Admin")}
     assert events["4"].via == tuple(map(role, (SSO, "a", "b", "c")))
 
 
@@ -134,8 +134,8 @@ def test_identity_center_names_a_user_once_for_all_records(tmp_path):
         identity_center(5, "GetRoleCredentials", "u18"),
     ]
     events = read(tmp_path, records).events
-    assert [(each.actor, each.kind) for each in events] == [(PERSON, "person")] * 4 + [("u18", "person")]
-    assert [each.id for each in events if each.outcome == "denied"] == ["2"]
+    assert [(event.actor, event.kind) for event in events] == [(PERSON, "person")] * 4 + [("u18", "person")]
+    assert [event.id for event in events if event.outcome == "denied"] == ["2"]
 
 
 def test_a_wrong_name_in_identity_center_is_nobody(tmp_path):
@@ -144,7 +144,7 @@ def test_a_wrong_name_in_identity_center_is_nobody(tmp_path):
         identity_center(1, "CredentialChallenge", AuthWorkflowID="w", UserName="HIDDEN_DUE_TO_SECURITY_REASONS"),
         identity_center(2, "CredentialVerification", outcome="Failure", AuthWorkflowID="w"),
     ]
-    assert [each.actor for each in read(tmp_path, records).events] == ["anonymous:192.0.2.1"] * 2
+    assert [event.actor for event in read(tmp_path, records).events] == ["anonymous:192.0.2.1"] * 2
 
 
 def test_the_chain_outranks_what_the_caller_claims(tmp_path):
@@ -169,7 +169,7 @@ def test_a_call_across_accounts_is_one_event(tmp_path, step):
     outside = {"type": "AWSAccount", "accountId": ACCOUNT, "principalId": "AIDA1"}
     pair = [assume(1, None, session("a"), sharedEventID="x"), assume(2, outside, session("a"), sharedEventID="x")]
     run = read(tmp_path, [*pair[::step], call(3, userIdentity=session("a"))])
-    assert ([each.actor for each in run.events], run.counts.paired) == ([USER, USER], 1)
+    assert ([event.actor for event in run.events], run.counts.paired) == ([USER, USER], 1)
 
 
 def test_one_person_is_one_actor_in_all_sources(tmp_path):
@@ -183,7 +183,7 @@ def test_one_person_is_one_actor_in_all_sources(tmp_path):
         entry(4, auth={"display_name": f"oidc-{PERSON}"}),
     ]
     events = read(tmp_path, records).events
-    assert [each.actor for each in events] == [PERSON] * 4
+    assert [event.actor for event in events] == [PERSON] * 4
     assert events[1].via == (role(SSO), role("a"), "user-18")
 
 
@@ -195,7 +195,7 @@ def test_short_lived_names_become_their_workload(tmp_path):
         audit(2, user={"username": POD}),
         entry(3, auth={"display_name": "kubernetes-shop-cart", "metadata": metadata}),
     ]
-    assert [each.actor for each in read(tmp_path, records).events] == ["system:node", POD, POD]
+    assert [event.actor for event in read(tmp_path, records).events] == ["system:node", POD, POD]
 
 
 @pytest.mark.usefixtures("small_buffer")
@@ -206,4 +206,4 @@ def test_sessions_in_use_outlive_those_that_are_not(tmp_path, monkeypatch):
     for number in range(2, 1600, 2):
         records += [assume(number, None, session(f"r{number}"), number), call(number + 1, userIdentity=session("busy"))]
     events = read(tmp_path, [*records, call(2000, userIdentity=session("idle"))]).events
-    assert [each.actor for each in events[-2:]] == [USER, role("idle")]
+    assert [event.actor for event in events[-2:]] == [USER, role("idle")]

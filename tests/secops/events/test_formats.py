@@ -107,7 +107,7 @@ def test_other_lines_of_a_service_are_skipped(tmp_path):
     """So are its tracebacks, and a message that looks like an audit record, which a user may have typed."""
     other = [{"level": "info", "message": json.dumps(call(7))}, attempt(2, **{"evt.name": "user.logout"})]
     run = read(tmp_path, b"Starting\n" + lines([attempt(1), *other]) + b"Traceback:\n  File\n" + b'{"level": "in\n')
-    assert ([each.source for each in run.events], run.counts.skipped, run.counts.broken) == (["sign-in"], 5, 1)
+    assert ([event.source for event in run.events], run.counts.skipped, run.counts.broken) == (["sign-in"], 5, 1)
 
 
 def test_text_with_a_time_is_skipped(tmp_path):
@@ -178,7 +178,7 @@ def test_invalid_unicode_hides_no_event(tmp_path):
         b"BYTE", b"\xff"
     )
     run = read(tmp_path, content)
-    assert [each.agent for each in run.events] == ["\ufffd \U0001f600 \\ud800", "\ufffd"]
+    assert [event.agent for event in run.events] == ["\ufffd \U0001f600 \\ud800", "\ufffd"]
     assert run.counts.repaired == 2
 
 

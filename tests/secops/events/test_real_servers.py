@@ -42,7 +42,7 @@ def test_the_log_of_an_api_server(tmp_path):
         ]:
             ask("GET", cluster.url + path, None, headers=headers | {"Audit-ID": "chosen"}, ca=cluster.ca, timeout=20)
     run = read(log)
-    chosen = [each for each in run.events if each.id == "chosen"]
+    chosen = [event for event in run.events if event.id == "chosen"]
     assert [(each.actor, each.via, each.action, each.outcome) for each in chosen] == [
         ("system:serviceaccount:shop:cart", (), "list secrets", "denied"),
         ("admin", ("user-17",), "list secrets", "denied"),
@@ -56,7 +56,7 @@ def test_the_log_of_an_api_server(tmp_path):
         (each["auditID"], each["requestReceivedTimestamp"]) for each in map(json.loads, log.read_text().splitlines())
     }
     assert (len(run.events), run.rejected, run.counts.double, run.counts.late) == (len(requests), [], 0, 0)
-    assert {each.kind for each in run.events if each.actor == "system:apiserver"} == {"service"}
+    assert {event.kind for event in run.events if event.actor == "system:apiserver"} == {"service"}
 
 
 @pytest.mark.extended
@@ -93,7 +93,7 @@ def test_the_log_of_vault_and_its_scrubbed_form(tmp_path):
         ("vault:root", "delete sys/audit/*", "ok"),
     ]
     raw = read(vault.audit_log)
-    assert ([(each.actor, each.action, each.outcome) for each in raw.events], raw.rejected) == (expected, [])
+    assert ([(event.actor, event.action, event.outcome) for event in raw.events], raw.rejected) == (expected, [])
     scrubber = Scrubber(Vocabulary(frozenset({*words()["segments"], "team", "staff"}), frozenset({"root", "shop"})), ())
     (tmp_path / "shipped").write_bytes(lines(map(scrubber.line, vault.audit_log.read_bytes().splitlines())))
     shipped = read(tmp_path / "shipped")

@@ -98,7 +98,7 @@ def test_a_wrong_clock_moves_nothing(tmp_path, second):
 def test_true_times_are_left_alone(tmp_path, seconds):
     """A quiet period is no wrong clock."""
     run = read(tmp_path, [call(number, second) for number, second in enumerate(seconds)])
-    assert [each.time - START for each in run.events] == sorted(seconds)
+    assert [event.time - START for event in run.events] == sorted(seconds)
 
 
 def test_a_time_that_nothing_can_correct_is_rejected(tmp_path):
@@ -124,7 +124,7 @@ def test_every_snapshot_continues_exactly(tmp_path, monkeypatch):
         chance.shuffle(calls)
         deliver(tmp_path, start + 660, calls)
     pairs = [entry(number, kind) for number in range(0, 600, 7) for kind in ("request", "response")]
-    (tmp_path / "vault.gz").write_bytes(gzip.compress(lines(each for each in pairs if chance.random() < 0.9) + b"{"))
+    (tmp_path / "vault.gz").write_bytes(gzip.compress(lines(pair for pair in pairs if chance.random() < 0.9) + b"{"))
     audits = [audit(number) for number in range(2, 600, 5)]
     audits[50] = audit(30 * DAY)
     (tmp_path / "kube").write_bytes(json.dumps({"items": audits}, indent=1).encode("utf-16"))

@@ -92,7 +92,7 @@ SEGMENTS = st.sampled_from(["sys", "auth", "role", "keys", "login", "tune", "con
 @given(st.lists(SEGMENTS, max_size=7), st.sampled_from(["", "kv", "transit", "approle", "system"]), st.integers(0, 3))
 def test_vault_actions_have_no_chosen_names(segments, kind, depth):
     """Wherever a name is in the path or the mount, it is not in the action."""
-    mount = "".join(f"{each}/" for each in segments[:depth])
+    mount = "".join(f"{segment}/" for segment in segments[:depth])
     assert "CHOSEN" not in name_action("read", "/".join(segments), kind, mount)
 
 

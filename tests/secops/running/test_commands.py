@@ -119,7 +119,7 @@ def test_feedback_holds_until_it_is_revoked(capsys, tmp_path, revoked):
         assert "revoked at" in secops(capsys, "feedback", "revoke", start, *WHO)[1]
         assert "revoked at" in secops(capsys, "feedback", "revoke", data["feedback"][0]["id"], *WHO)[1]
     _, data, _ = secops(capsys, "replay", write(log, attack(now + 60)), "--state", "secops-state", "--json")
-    assert ("raised" in [each["status"] for each in data["incidents"]]) == revoked
+    assert ("raised" in [incident["status"] for incident in data["incidents"]]) == revoked
     assert len(secops(capsys, "feedback", "list", "--json")[1]["feedback"]) == 1 - revoked
     assert len((tmp_path / "secops-state/feedback.jsonl").read_text().splitlines()) == 1 + revoked
 
@@ -155,7 +155,7 @@ def test_sigma_matches_are_apart_from_incidents(capsys, log, found):
     copy = write(log.with_name("copy.jsonl"), attack(DAY_4))
     _, data, _ = secops(capsys, "replay", log, copy, "--sigma", RULES, "--state", "other", "--json")
     (match,) = data["matches"]
-    assert [each["id"] for each in data["incidents"]] == [found["id"]]
+    assert [incident["id"] for incident in data["incidents"]] == [found["id"]]
     assert (match["title"], match["count"], match["actor"]) == ("A trail was stopped or deleted", 2, found["actor"])
     assert secops(capsys, "sigma", "run", RULES, log, copy, "--json")[1]["matches"] == [match]
     assert match["rule"] in secops(capsys, "explain", match["id"], "--state", "other")[1]
@@ -166,6 +166,6 @@ def test_sigma_matches_keep_the_users_of_a_role_apart(capsys, tmp_path):
     pytest.importorskip("sigma", reason="the extra `sigma` is not in this environment")
     users = [session("admin", label, key=label) for label in ("a", "b", "c", "i-0a", "i-0b")]
     stop = {"eventSource": "cloudtrail.amazonaws.com", "eventName": "StopLogging"}
-    records = [assume(0, None, users[0]), *(call(n, userIdentity=each, **stop) for n, each in enumerate(users, 1))]
+    records = [assume(0, None, users[0]), *(call(n, userIdentity=user, **stop) for n, user in enumerate(users, 1))]
     matches = secops(capsys, "sigma", "run", RULES, write(tmp_path / "role.jsonl", records), "--json")[1]["matches"]
-    assert [each["actor"] for each in matches] == [USER, users[1]["arn"], users[2]["arn"], role("admin")]
+    assert [match["actor"] for match in matches] == [USER, users[1]["arn"], users[2]["arn"], role("admin")]

@@ -39,7 +39,7 @@ def test_watching_warns_of_late_events_while_it_runs_and_gives_their_total_at_th
     with open_state(Path("secops-state")) as state:
         pipeline = Pipeline(state, RunOptions([str(log)], follow=True), warnings.append)
         list(pipeline.run(lambda: pipeline.counts.events == 4100))
-    assert [each.partition(" events came late")[0] for each in warnings] == ["2,000", "4,100"]
+    assert [warning.partition(" events came late")[0] for warning in warnings] == ["2,000", "4,100"]
     assert "`watch` waits" in warnings[0]
 
 

@@ -140,5 +140,5 @@ def test_watch_continues_a_replay_and_pages_once(capsys, tmp_path):
             process.terminate()
             assert process.wait(30) == 0
         events = call(url, f"/api/v1/events?start={now - 60}&end={now + 600}")["events"]
-    assert sum(each["title"].startswith(f"Incident {found['id']}") for each in events) == 1
-    assert any(f"secops explain --state secops-state {found['id']}" in each["text"] for each in events)
+    assert sum(event["title"].startswith(f"Incident {found['id']}") for event in events) == 1
+    assert any(f"secops explain --state secops-state {found['id']}" in event["text"] for event in events)

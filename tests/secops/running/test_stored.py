@@ -38,7 +38,7 @@ def check_it_goes_on(capsys, folder):
     (before,) = secops(capsys, "explain", "user-1", "--state", folder, "--json")[1]["incidents"]
     later = write(folder.with_name("later.jsonl"), [record(NOW + 60, "user-2", ATTACK[2])])
     _, data, err = secops(capsys, "replay", later, "--state", folder, "--json")
-    by_user = {each["actor"].rpartition("/")[2]: each for each in data["incidents"]}
+    by_user = {incident["actor"].rpartition("/")[2]: incident for incident in data["incidents"]}
     revised, expected = by_user["user-1"], by_user["user-2"]
     assert (data["counts"]["read"], data["counts"]["events"], err) == (1, 3, "")
     assert (revised["id"], before["event_count"]) == (before["id"], 2)
@@ -64,7 +64,7 @@ def test_events_may_lack_the_fields_that_were_added_later(capsys, tmp_path):
         content, mark, version = state.read_snapshot("stream").rpartition(b"sightline/")
         stream = msgspec.msgpack.decode(content[:-4])
         held = stream["held"]
-        held["entries"] = [msgspec.msgpack.encode(shorten(msgspec.msgpack.decode(each))) for each in held["entries"]]
+        held["entries"] = [msgspec.msgpack.encode(shorten(msgspec.msgpack.decode(entry))) for entry in held["entries"]]
         assert len(held["entries"]) == 2
         content = msgspec.msgpack.encode(stream)
         state.write_snapshot("stream", content + zlib.crc32(content).to_bytes(4) + mark + version)

@@ -30,7 +30,7 @@ def check_set(folder, module):
     assert times == sorted(times)
     last_entries = {entry["request"]["id"]: entry for entry in entries}
     truth = json.loads((folder / "truth.json").read_text())
-    episodes = {each["name"]: [last_entries[key] for key in each["events"]] for each in truth["episodes"]}
+    episodes = {episode["name"]: [last_entries[key] for key in episode["events"]] for episode in truth["episodes"]}
     scenarios = load_scenarios(module)
     assert len(scenarios) >= 10
     assert set(episodes) == {each.name for each in scenarios}

@@ -143,7 +143,7 @@ class Stage:
         path = f"/api/v1/namespaces/{pod['metadata']['namespace']}/pods/{pod['metadata']['name']}"
         pod = self.cluster.ask("GET", path).expect()
         return self.cluster.ask(
-            "PUT", path + subresource, pod | {key: pod[key] | each for key, each in changes.items()}
+            "PUT", path + subresource, pod | {key: pod[key] | change for key, change in changes.items()}
         )
 
     def debug(self, pod, image):

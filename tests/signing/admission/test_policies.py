@@ -29,7 +29,7 @@ def make(folder, signers=None, rule=None, **admission):
 
 def list_errors(policy):
     """Return the codes of the errors."""
-    return [each.code for each in render_policies(policy).findings if each.is_error]
+    return [finding.code for finding in render_policies(policy).findings if finding.is_error]
 
 
 def list_checks(policy):

@@ -86,7 +86,7 @@ def list_cases(stage):
     cases["repository in a signature"] = Case(ci, here, [elsewhere], options={"annotations": {"repository": "a"}})
     workflow = "acme/ci/.github/workflows/sign.yml@refs/heads/main"
     tokens = (instance.issuer.github_token(each, job_workflow_ref=workflow) for each in ("acme/shop", "other/shop"))
-    own, called = (stage.sign(push(), *instance.keyless(each)) for each in tokens)
+    own, called = (stage.sign(push(), *instance.keyless(token)) for token in tokens)
     signer = IdentitySigner("ci", GITHUB_ISSUER, f"https://github.com/{workflow}")
     cases["caller of a GitHub workflow"] = Case(signer, own, [called], options={"caller": "acme/shop"})
     cases["with match conditions"] = Case(ci, usual.good, usual.bad, options={"conditions": True})
@@ -197,7 +197,7 @@ def measure_kinds(stage, cases):
         namespaces = {name: stage.create_namespace() for name in cases}
         policies = [write(stage, namespaces[name], case) for name, case in cases.items()]
         stage.kyverno.apply(policies)
-        own = [each["metadata"]["name"] for each in policies if each["kind"] != KIND]
+        own = [policy["metadata"]["name"] for policy in policies if policy["kind"] != KIND]
         stage.until(lambda own=own: all(each in stage.read_webhooks() for each in ("mutate.kyverno.svc", *own)))
         time.sleep(5)  # Nothing tells when the API server has read the webhooks.
         cells, first = measured.setdefault(policies[0]["kind"], {}), next(iter(cases))

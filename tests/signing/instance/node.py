@@ -103,7 +103,7 @@ class Node:
             data = {
                 key: base64.b64decode(text) for key, text in self._get("secret", source["secretName"])["data"].items()
             }
-        paths = {each["key"]: each["path"] for each in (source or {}).get("items", ())}
+        paths = {item["key"]: item["path"] for item in (source or {}).get("items", ())}
         for key, path in (paths or {each: each for each in data}).items():
             (folder / path).write_bytes(data[key])
         return folder

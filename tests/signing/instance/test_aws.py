@@ -71,5 +71,5 @@ def test_no_role_deletes_a_copy_of_a_log_and_only_the_backup_writes(template):
     resources = json.loads(template)["Resources"]
     for role, expected in (("Backup", {"s3:PutObject"}), ("Restore", set())):
         statements = resources[f"Log{role}RolePolicy"]["Properties"]["PolicyDocument"]["Statement"]
-        actions = {action for each in statements for action in each["Action"] if action.startswith("s3:")}
+        actions = {action for statement in statements for action in statement["Action"] if action.startswith("s3:")}
         assert actions - {"s3:GetObject", "s3:ListBucket"} == expected

@@ -51,7 +51,7 @@ def test_a_chart_has_the_names_labels_and_ports_that_the_rest_relies_on(files, s
     pod, service = objects["Deployment"]["spec"]["template"], objects["Service"]
     assert service["metadata"]["name"] == pod["spec"]["serviceAccountName"] == server.name(2)
     assert service["spec"]["selector"] == server.select(2)
-    assert {each["port"]: each["targetPort"] for each in service["spec"]["ports"]}[80] == server.port
+    assert {port["port"]: port["targetPort"] for port in service["spec"]["ports"]}[80] == server.port
     assert not pod["spec"].get("nodeSelector")
     (container,) = pod["spec"]["containers"]
     assert "@sha256:" in container["image"]
@@ -64,7 +64,7 @@ def test_a_chart_has_the_names_labels_and_ports_that_the_rest_relies_on(files, s
 
 def test_all_objects_pass_the_checks_of_manifests(files):
     """With the restricted Pod Security Standard. The chart tsa has no value for a probe."""
-    found = [each.message for each in judge(select_manifests(files), date(2026, 1, 1)).findings]
+    found = [finding.message for finding in judge(select_manifests(files), date(2026, 1, 1)).findings]
     assert found == [f"no container of Deployment/tsa-{each} has a readinessProbe" for each in (1, 2)]
 
 

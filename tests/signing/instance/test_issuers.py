@@ -47,4 +47,4 @@ def test_the_type_of_an_issuer_follows_from_the_identity(tmp_path, signer, expec
 def test_a_signer_that_would_get_no_certificate_is_an_error(tmp_path, signer):
     """Its issuer has another type already, or the network policies do not allow it."""
     _, findings = derive(tmp_path, keyless("a@acme.test"), other=signer)
-    assert [(each.code, each.message) for each in findings] == [("SIG041", "Fulcio cannot certify `other`")]
+    assert [(finding.code, finding.message) for finding in findings] == [("SIG041", "Fulcio cannot certify `other`")]

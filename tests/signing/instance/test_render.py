@@ -57,7 +57,7 @@ def test_without_its_trust_file_only_the_instance_is_rendered(render, tmp_path):
     render(admission=ADMISSION)
     fields = {"admission": {"namespaces": {"other": "audit"}}, "instance": INSTANCE, "sigstore": "sigstore.json"}
     code, said = render(**fields)
-    assert (code, {each.partition("/")[0] for each in said["data"]["files"]}) == (0, {"instance"})
+    assert (code, {file.partition("/")[0] for file in said["data"]["files"]}) == (0, {"instance"})
     assert list_folders(tmp_path) == ["admission", "ci", "instance"]
     assert render("--check", **fields)[0] == 0
 
@@ -66,7 +66,7 @@ def test_without_its_trust_file_only_the_instance_is_rendered(render, tmp_path):
 def test_any_other_unusable_trust_file_is_an_error(render, fields):
     """It is missing without an instance, or has the wrong content."""
     code, said = render(**fields)
-    assert (code, [each["code"] for each in said["diagnostics"]]) == (2, ["SIG004"])
+    assert (code, [diagnostic["code"] for diagnostic in said["diagnostics"]]) == (2, ["SIG004"])
 
 
 @pytest.mark.parametrize(
@@ -88,7 +88,7 @@ def test_any_other_unusable_trust_file_is_an_error(render, fields):
 def test_an_invalid_field_of_the_instance_is_a_finding(render, wrong):
     """These values become parts of scripts, names and policies."""
     code, said = render(instance=INSTANCE | wrong)
-    assert (code, [each["code"] for each in said["diagnostics"]]) == (2, ["SIG001"])
+    assert (code, [diagnostic["code"] for diagnostic in said["diagnostics"]]) == (2, ["SIG001"])
 
 
 def test_the_name_of_a_signer_or_a_cluster_is_never_a_path(render, tmp_path):

@@ -30,7 +30,7 @@ def test_the_glass_is_broken_while_kyverno_is_down_and_restored(tmp_path, sigsto
         webhooks = json.dumps({"namespaceSelector": select_namespaces([enforced, audited])})
         settings = {"metadata": {"name": "kyverno"}, "data": {"webhooks": webhooks}}
         stage.cluster.ask("POST", "/api/v1/namespaces/kyverno/configmaps", settings).expect()
-        stage.until(lambda: all(audited in str(each) for each in json.loads(stage.read_webhooks())["webhooks"]))
+        stage.until(lambda: all(audited in str(webhook) for webhook in json.loads(stage.read_webhooks())["webhooks"]))
         assert "sightline-images-enforce" in stage.refuse(enforced, unsigned)
 
         stage.kyverno.server.kill()

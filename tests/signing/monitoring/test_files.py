@@ -62,7 +62,7 @@ def test_the_files_of_two_clusters_have_no_finding(tmp_path):
 def test_a_message_says_what_a_failure_does(tmp_path, on_failure, text):
     """In each monitor about availability."""
     monitors = read_monitors(render(tmp_path, namespaces=BOTH, on_failure=on_failure))
-    assert {name for name, each in monitors.items() if text in each["message"]} == {
+    assert {name for name, monitor in monitors.items() if text in monitor["message"]} == {
         "unanswered",
         "silent",
         "errors",
@@ -72,15 +72,15 @@ def test_a_message_says_what_a_failure_does(tmp_path, on_failure, text):
 
 def test_each_monitor_counts_one_cluster_and_links_a_runbook(tmp_path):
     """The runbook exists, and the recipients end the message."""
-    for each in read_monitors(
+    for monitor in read_monitors(
         render(tmp_path, routing=Routing(("@ops",), "https://x.example/"), namespaces=BOTH)
     ).values():
-        assert (RUNBOOKS / re.search(r"https://x\.example/(\S+)\n\n@ops$", each["message"])[1]).is_file()
-        assert {*re.findall(r"\{([^,}]*)", each["query"])} == {"kube_cluster_name:prod"}
+        assert (RUNBOOKS / re.search(r"https://x\.example/(\S+)\n\n@ops$", monitor["message"])[1]).is_file()
+        assert {*re.findall(r"\{([^,}]*)", monitor["query"])} == {"kube_cluster_name:prod"}
 
 
 def test_an_audit_wakes_nobody(tmp_path):
     """And without a checked namespace there is nothing to watch."""
     monitors = read_monitors(render(tmp_path, namespaces={"shop": "audit"}))
-    assert ({each["priority"] for each in monitors.values()}, "refused" in monitors) == ({3}, False)
+    assert ({monitor["priority"] for monitor in monitors.values()}, "refused" in monitors) == ({3}, False)
     assert render(tmp_path) == {}

@@ -60,7 +60,7 @@ def test_a_signer_becomes_the_identity_of_its_certificates(signer, identity, tmp
 def test_an_identity_names_its_owner(identity, refused, tmp_path):
     """Everybody has an account at a public issuer."""
     findings = find(tmp_path, {"keyless": {"issuer": "https://id.example", "identity": identity}})
-    assert [each.code for each in findings] == ["SIG005"] * refused
+    assert [finding.code for finding in findings] == ["SIG005"] * refused
 
 
 def test_one_key_in_two_files_is_one_signer(tmp_path):

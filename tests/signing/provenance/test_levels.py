@@ -44,7 +44,7 @@ def ask(tmp_path, monkeypatch, capsys):
     def ask(*arguments, artifact="shop"):
         code = run(["slsa", "level", artifact, "--evidence", "evidence", "--json", *arguments])
         found = json.loads(capsys.readouterr().out)
-        first = next((each["code"] for each in found["diagnostics"]), None)
+        first = next((diagnostic["code"] for diagnostic in found["diagnostics"]), None)
         return code, found["data"]["build"]["level"], found["data"]["source"]["level"], first
 
     return ask

@@ -16,7 +16,7 @@ BAD = f"blobs/{compute_digest(b'bad')}"
 
 
 def list_contents(evidence):
-    return [each.content for each in evidence.bundles]
+    return [bundle.content for bundle in evidence.bundles]
 
 
 def test_the_api_the_fallback_tag_and_the_legacy_tag_are_all_read(memory, image, environ):
@@ -131,7 +131,7 @@ def test_a_broken_referrer_is_a_problem_and_hides_no_good_one(damage, words, mem
     memory.attach(image, b"good")
     found = fetch_evidence(image, environ)
     assert list_contents(found) == [b"good"]
-    assert [words in each for each in found.problems] == [True], found.problems
+    assert [words in problem for problem in found.problems] == [True], found.problems
 
 
 def test_a_failing_registry_is_not_taken_for_an_unsigned_image(memory, image, environ):

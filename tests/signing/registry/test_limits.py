@@ -72,7 +72,7 @@ def test_pages_end(numbers, words, memory, image, environ):
     memory.put(image, f"referrers/{image.digest}", lambda _: (200, {"Link": f"<?n={next(numbers)}>; rel=next"}, page))
     found = fetch_evidence(image, environ)
     assert list_contents(found) == [b"good"]
-    assert [words in each for each in found.problems] == [True]
+    assert [words in problem for problem in found.problems] == [True]
 
 
 def test_the_number_of_referrers_and_of_problems_is_limited(memory, image, environ):
@@ -82,7 +82,7 @@ def test_the_number_of_referrers_and_of_problems_is_limited(memory, image, envir
     problems = fetch_evidence(image, environ, replace(LIMITS, referrers=25)).problems
     assert sum("/manifests/sha256:" in path for path, _ in memory.asked) == 1 + 25
     assert (len(problems), problems[-1]) == (21, f"{image}: and 6 more problems")
-    assert any("only the first 25 are read" in each for each in problems)
+    assert any("only the first 25 are read" in problem for problem in problems)
 
 
 def test_the_newest_legacy_signatures_are_kept(memory, image, environ):
@@ -99,7 +99,7 @@ def test_large_bundles_do_not_crowd_out_small_ones(memory, image, environ):
         memory.attach(image, content)
     found = fetch_evidence(image, environ, replace(LIMITS, blobs=2 * KIB))
     assert [len(each) for each in list_contents(found)] == [KIB, 4]
-    assert ["more than 2 KiB" in each for each in found.problems] == [True]
+    assert ["more than 2 KiB" in problem for problem in found.problems] == [True]
 
 
 def test_all_answers_together_are_limited(memory, image, environ):

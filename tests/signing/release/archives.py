@@ -45,7 +45,7 @@ def write_layout(folder, layers, config=None, *, tag="1"):
         (folder / "blobs/sha256" / name).write_bytes(content)
         return {"digest": f"sha256:{name}"}
 
-    manifest = {"config": store(json.dumps(config or {}).encode()), "layers": [store(each) for each in layers]}
+    manifest = {"config": store(json.dumps(config or {}).encode()), "layers": [store(layer) for layer in layers]}
     entry = store(json.dumps(manifest).encode()) | {"annotations": {"org.opencontainers.image.ref.name": tag}}
     (folder / "index.json").write_text(json.dumps({"manifests": [entry]}))
     (folder / "oci-layout").write_text('{"imageLayoutVersion": "1.0.0"}')

@@ -34,7 +34,7 @@ class Publisher:
         folder.mkdir()
         for file in ("shop.whl", "shop.tgz"):
             (folder / file).write_text(f"{file} of {name} {version}\n")
-        write_manifest(folder, name=name, release=version, commit=COMMIT, images=[str(each) for each in images])
+        write_manifest(folder, name=name, release=version, commit=COMMIT, images=[str(image) for image in images])
         for file in list(folder.iterdir()):
             self.sign(file)
         return folder

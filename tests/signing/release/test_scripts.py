@@ -40,7 +40,7 @@ def convert(folder, time, *, architecture="amd64", compress=lambda layer: layer)
     files = {"manifest.json": json.dumps(listing).encode(), "config": json.dumps(config).encode()}
     files |= {str(number): compress(layer) for number, layer in enumerate(layers)}
     folder.mkdir()
-    (folder / "saved").write_bytes(make_tar({name: {"content": each} for name, each in files.items()}, level=None))
+    (folder / "saved").write_bytes(make_tar({name: {"content": file} for name, file in files.items()}, level=None))
     base = {"RootFS": {"Layers": [name_digest(BASE)]}, "RepoDigests": ["python@sha256:1"], "Id": "sha256:2"}
     LAYOUTS["convert"](folder / "saved", folder, EPOCH, "python:3", base)
     return folder / "cart"
@@ -58,9 +58,9 @@ def test_builds_at_two_times_give_one_image(tmp_path):
     layout = convert(tmp_path / "a", EPOCH + 10)
     assert not compare_builds(layout, convert(tmp_path / "b", EPOCH + 20, compress=gzip.compress)).counts
     manifest = read_blob(layout)
-    config, layers = read_blob(layout, manifest["config"]), [read_blob(layout, each) for each in manifest["layers"]]
+    config, layers = read_blob(layout, manifest["config"]), [read_blob(layout, layer) for layer in manifest["layers"]]
     assert (layers[0], config["history"][0]) == (BASE, {"created": "base"})
-    assert config["rootfs"]["diff_ids"] == [name_digest(each) for each in layers]
+    assert config["rootfs"]["diff_ids"] == [name_digest(layer) for layer in layers]
     assert config["config"] == {"User": "100", "Healthcheck": {"Retries": 3}}
     assert manifest["annotations"]["org.opencontainers.image.base.digest"] == "sha256:1"
     with tarfile.open(fileobj=io.BytesIO(layers[1])) as archive:
@@ -75,8 +75,8 @@ def test_two_platforms_become_one_index(tmp_path):
     with pytest.raises(SystemExit, match="not the images of two platforms"):
         LAYOUTS["join"](layout, layout)
     LAYOUTS["join"](layout, other)
-    configs = [read_blob(layout, read_blob(layout, each)["config"]) for each in read_blob(layout)["manifests"]]
-    assert [each["architecture"] for each in configs] == ["amd64", "arm64"]
+    configs = [read_blob(layout, read_blob(layout, manifest)["config"]) for manifest in read_blob(layout)["manifests"]]
+    assert [config["architecture"] for config in configs] == ["amd64", "arm64"]
 
 
 @pytest.mark.skipif(not shutil.which("git") or not (ROOT / ".git").exists(), reason="needs a checkout of git")

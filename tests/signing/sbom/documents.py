@@ -18,7 +18,7 @@ def make_component(purl, licence="", digest=""):
 
 def write_sbom(file, *components, root="pypi/shop@1", attested=False):
     """Write an SBOM, or an unsigned bundle with it, and return its path as text."""
-    listed = [make_component(each) if isinstance(each, str) else each for each in components]
+    listed = [make_component(component) if isinstance(component, str) else component for component in components]
     document = {"bomFormat": "CycloneDX", "specVersion": "1.6", "version": 1, "components": listed}
     document["metadata"] = {"component": make_component(root)}
     if attested:

@@ -53,7 +53,7 @@ def test_a_wheel_has_what_it_needs_with_hashes_and_licences(tmp_path, monkeypatc
     out = capsys.readouterr().out
     bom = json.loads(out)
     gadget, _, widget = bom["components"]
-    assert [each["name"] for each in bom["components"]] == ["gadget", "inner", "widget"]
+    assert [component["name"] for component in bom["components"]] == ["gadget", "inner", "widget"]
     assert gadget["properties"][0]["value"] == 'sys_platform == "win32"'
     assert widget["externalReferences"][0]["hashes"] == [{"alg": "SHA-256", "content": "a" * 64}]
     assert widget["licenses"][0]["license"]["id"] == "MIT"
@@ -112,4 +112,4 @@ def test_an_image_is_read_from_a_registry_a_layout_and_an_archive(registry, tmp_
         assert run(["sbom", "image", str(source)]) == 0
         outputs.append(capsys.readouterr().out)
     assert outputs[0] == outputs[1]
-    assert all("pkg:deb/debian/libwidget@2.0-1" in each and str(tmp_path) not in each for each in outputs)
+    assert all("pkg:deb/debian/libwidget@2.0-1" in output and str(tmp_path) not in output for output in outputs)

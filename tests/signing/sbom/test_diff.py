@@ -19,7 +19,7 @@ def test_each_kind_of_difference_is_found(tmp_path, capsys):
     files = write_sbom(tmp_path / "a", *old), write_sbom(tmp_path / "b", *new, root="pypi/shop@2", attested=True)
     assert run(["sbom", "diff", *files, "--json"]) == 1
     (artifact,) = json.loads(capsys.readouterr().out)["data"]["artifacts"]
-    assert [(each["kind"], each["package"].rpartition("/")[2]) for each in artifact["changes"]] == [
+    assert [(change["kind"], change["package"].rpartition("/")[2]) for change in artifact["changes"]] == [
         ("hash changed", "h"),
         ("downgraded", "down"),
         ("licence changed", "l"),

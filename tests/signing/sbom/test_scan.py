@@ -23,7 +23,7 @@ def write_vex(file, *changes):
     usual = {"vulnerability": {"name": "CVE-0000-0001"}, "products": [{"@id": "pkg:pypi/widget"}]}
     usual |= {"status": "not_affected", "justification": "vulnerable_code_not_present"}
     head = {"@context": "https://openvex.dev/ns/v0.2.0", "timestamp": "2026-01-01T00:00:00Z"}
-    file.write_text(json.dumps(head | {"statements": [usual | each for each in changes]}))
+    file.write_text(json.dumps(head | {"statements": [usual | change for change in changes]}))
     return file
 
 

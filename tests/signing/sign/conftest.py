@@ -49,7 +49,7 @@ class User:
 
     def run(self, *arguments, code=0):
         """Run `sightline`, which must end with this code."""
-        result = Result(run([str(each) for each in arguments]), *self._capsys.readouterr())
+        result = Result(run([str(argument) for argument in arguments]), *self._capsys.readouterr())
         self.printed += result.out + result.err
         assert result.code == code, result.err + result.out
         return result

@@ -75,12 +75,12 @@ def test_a_service_account_signs_and_attests_for_three_verifiers(user, sigstore,
     statements = [
         json.loads(verifier.verify_dsse(Bundle.from_json(each.content), identity)[1]) for each in fetch(image).bundles
     ]
-    assert {each["predicateType"]: each["predicate"] for each in statements} == {
+    assert {statement["predicateType"]: statement["predicate"] for statement in statements} == {
         SIGNATURE: {},
         PROVENANCE_TYPE: PROVENANCE,
         SBOM_TYPE: SBOM,
     }
-    assert {(each["_type"], each["subject"][0]["digest"]["sha256"]) for each in statements} == {
+    assert {(statement["_type"], statement["subject"][0]["digest"]["sha256"]) for statement in statements} == {
         ("https://in-toto.io/Statement/v1", image.rpartition(":")[2])
     }
 

@@ -105,7 +105,7 @@ def test_planted_secrets_are_found_nowhere(
     planted += [part for token in tokens for part in token.split(".")[1:]]
     planted += key.splitlines()[2:-2]
     files = [each for each in tmp_path.rglob("*") if each.is_file() and each.name != "file.key"]
-    places = {each.name: each.read_text(errors="replace") for each in files} | {"output": user.printed}
+    places = {file.name: file.read_text(errors="replace") for file in files} | {"output": user.printed}
     assert "--identity-token=/dev/stdin" in places["cosign.arguments"]
     assert [each.name[:16] for each in (tmp_path / "tmp").iterdir()] == ["sightline-crash-"]
     assert [name for name, text in places.items() for secret in planted if secret in text] == []

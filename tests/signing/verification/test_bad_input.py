@@ -50,7 +50,7 @@ def flip(text, chance):
 
 def summarise(verdict):
     """Return all that a verdict says was signed."""
-    return [(each.signers, each.identity, each.time, each.statement, each.certificate) for each in verdict.claims]
+    return [(claim.signers, claim.identity, claim.time, claim.statement, claim.certificate) for claim in verdict.claims]
 
 
 @pytest.mark.parametrize(
@@ -126,7 +126,7 @@ def test_bundles_are_found_in_lines_and_under_the_digest(world):
     (world.folder / f"{DIGEST}.jsonl").write_text(f"junk\n{lines[0]}\n\n{lines[1]}\n")
     verdict = world.verify_file(policy, json.dumps(world.sign("alice"), indent=2).encode())
     assert verdict.verified
-    assert [each.where.rpartition(".")[2] for each in verdict.claims] == ["json", "jsonl:2", "jsonl:4"]
+    assert [claim.where.rpartition(".")[2] for claim in verdict.claims] == ["json", "jsonl:2", "jsonl:4"]
 
 
 def test_the_number_of_bundles_is_limited(world):
@@ -136,7 +136,7 @@ def test_the_number_of_bundles_is_limited(world):
     for bundles in ([b"{}\n" * MOST_LINES + good], [*[b"{}"] * MOST_FILES, good], [*spread, good]):
         verdict = world.verify_file(policy, *bundles)
         assert not verdict.verified
-        assert any("only the first" in each.note for each in verdict.findings)
+        assert any("only the first" in finding.note for finding in verdict.findings)
 
 
 @pytest.mark.parametrize(
@@ -185,7 +185,7 @@ def test_claims_are_read_without_rules(world):
     policy = world.make_policy()
     for artifact, signer in ((DIGEST, "bob"), (world.file, "bob"), (commit, "alice")):
         claims, findings = read_claims(artifact, paths, policy, now=NOW)
-        assert ([each.signers for each in claims], [each.severity for each in findings]) == (
+        assert ([claim.signers for claim in claims], [finding.severity for finding in findings]) == (
             [(signer,)],
             ["warning"] * 2,
         )

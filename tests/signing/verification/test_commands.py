@@ -38,7 +38,7 @@ def test_one_refusal_leaves_stdout_empty(world, run):
     assert "refused other.bin\n\nerror[SIG102]" in err
     code, out, _ = run("blob", "app.bin", "other.bin", "--json")
     printed = json.loads(out)
-    assert (code, [each["verified"] for each in printed["data"]["artifacts"]]) == (1, [True, False])
+    assert (code, [artifact["verified"] for artifact in printed["data"]["artifacts"]]) == (1, [True, False])
     assert [(each["code"], each["label"]) for each in printed["diagnostics"]] == [("SIG102", "other.bin")]
 
 

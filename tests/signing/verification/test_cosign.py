@@ -69,7 +69,7 @@ def test_an_image_of_a_github_workflow_needs_signature_and_attestation(sigstore,
     assert list_errors(check_image(image, policy)) == ["SIG113"]
     sigstore.cosign("sign", *keyless, image)
     verdict = check_image(image, policy)
-    assert [each.code for each in verdict.findings] == ["SIG119"]
+    assert [finding.code for finding in verdict.findings] == ["SIG119"]
     assert verdict.claims[0].certificate["source_repository_ref"] == "refs/tags/v1"
     assert datetime.now(UTC) - verdict.claims[0].time < timedelta(minutes=5)
     command = [SIGHTLINE, "verify", "image", f"{registry.host}/verify/github:v1"]

@@ -110,7 +110,7 @@ def test_a_retired_key_verifies_what_was_provably_signed_before(world, options, 
 def test_max_age_needs_a_recent_verified_time(world, options, found):
     """For a key it warns, because a timestamp can be renewed."""
     verdict = world.verify_file(world.make_policy("ci", "alice", max_age="1d"), world.sign(**options))
-    assert [each.code for each in verdict.findings] == found
+    assert [finding.code for finding in verdict.findings] == found
 
 
 def test_a_new_timestamp_does_not_renew_a_signature(world):
@@ -123,7 +123,7 @@ def test_a_new_timestamp_does_not_renew_a_signature(world):
     assert list_errors(world.verify_file(policy, bundle)) == ["SIG110"]
     for stated, at, found in ((NOW - 9 * DAY, NOW, ["SIG110"]), (NOW, NOW - 9 * DAY, ["SIG110"]), (NOW, NOW, [])):
         bundle = world.sign("alice", make_statement(annotations={"signed-at": stated.isoformat()}), stamp=True, at=at)
-        assert [each.code for each in world.verify_image(policy, bundle).findings] == found
+        assert [finding.code for finding in world.verify_image(policy, bundle).findings] == found
 
 
 @pytest.mark.parametrize(
@@ -154,7 +154,7 @@ def test_a_signature_without_a_repository_has_a_warning(world):
     """`require_repository` makes it an error."""
     bundle = world.sign("alice", make_statement(name=""))
     verdict = world.verify_image(world.make_policy("alice"), bundle)
-    assert (verdict.verified, [each.code for each in verdict.findings]) == (True, ["SIG119"])
+    assert (verdict.verified, [finding.code for finding in verdict.findings]) == (True, ["SIG119"])
     assert list_errors(world.verify_image(world.make_policy("alice", require_repository=True), bundle)) == ["SIG119"]
 
 

@@ -169,8 +169,8 @@ def test_a_log_entry_must_have_the_digest_and_the_signer(world, part):
     """The signature alone is not enough, because monitors search a log by these."""
     bundles = [world.sign("alice", log=2), world.sign("bob", b"other", log=2)]
     ours, theirs = (
-        json.loads(base64.b64decode(each["verificationMaterial"]["tlogEntries"][0]["canonicalizedBody"]))
-        for each in bundles
+        json.loads(base64.b64decode(bundle["verificationMaterial"]["tlogEntries"][0]["canonicalizedBody"]))
+        for bundle in bundles
     )
     holder = "data" if part == "digest" else "signature"
     ours["spec"]["hashedRekordV002"][holder][part] = theirs["spec"]["hashedRekordV002"][holder][part]
@@ -184,7 +184,7 @@ def test_a_time_counts_only_if_it_is_signed_for_this_signature(world):
     material = bundle["verificationMaterial"]
     material["timestampVerificationData"] = other["verificationMaterial"]["timestampVerificationData"]
     material["tlogEntries"][0]["integratedTime"] = str(int(SIGNED.timestamp()))
-    assert [each.time for each in world.verify_file(world.make_policy("alice"), bundle).claims] == [None]
+    assert [claim.time for claim in world.verify_file(world.make_policy("alice"), bundle).claims] == [None]
 
 
 def test_a_reusable_workflow_counts_only_for_its_caller(world):

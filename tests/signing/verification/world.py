@@ -28,7 +28,7 @@ CI = "ci@example.test"
 
 def list_errors(verdict):
     """Return the codes of the reasons for a refusal."""
-    return [each.code for each in verdict.findings if each.is_error]
+    return [finding.code for finding in verdict.findings if finding.is_error]
 
 
 def make_statement(kind="signature", *, name=REPOSITORY, digest=DIGEST, predicate=None, annotations=None):

@@ -67,7 +67,7 @@ def test_two_versions_are_compared_on_one_history(
     (repository / "specs" / "new.yaml").write_text(spec(name="new"))
     assert run([*command, "--json"]) == 0
     data = json.loads(capsys.readouterr().out)["data"]
-    changes = {each["key"]: (each["before"], each["after"]) for each in data["changes"]}
+    changes = {change["key"]: (change["before"], change["after"]) for change in data["changes"]}
     before, after = changes["pay-success"]
     assert (before["pages"], after["pages"]) == (1, 0)
     assert changes["pay-new"][0] is None

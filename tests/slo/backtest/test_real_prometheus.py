@@ -37,8 +37,8 @@ slos:
 def counted(start: int, counts: dict[str, NDArray[np.int64]]) -> str:
     """Return counters scraped on every minute, in OpenMetrics; the process starts again once."""
     lines = []
-    for name, each in counts.items():
-        values = np.concatenate([[0], np.cumsum(each[:RESTART]), np.cumsum(each[RESTART:])])
+    for name, count in counts.items():
+        values = np.concatenate([[0], np.cumsum(count[:RESTART]), np.cumsum(count[RESTART:])])
         lines.append(f"# TYPE {name} unknown")
         lines += [f'{name}{{job="pay"}} {value} {start + 60 * index}' for index, value in enumerate(values)]
     return "\n".join([*lines, "# EOF", ""])
@@ -63,5 +63,5 @@ def test_its_counters_are_the_events_of_each_minute(tmp_path: Path, capsys: pyte
         off = np.flatnonzero(known & ~np.isclose(made, counts[name], rtol=1e-9, atol=1e-9))
         assert off.size == 0, (name, off, made[off], counts[name][off])
     (result,) = json.loads(capsys.readouterr().out)["data"]["slos"]
-    (page,) = [each for each in result["episodes"] if each["severity"] == "page"]
+    (page,) = [episode for episode in result["episodes"] if episode["severity"] == "page"]
     assert 0 < page["start"] - (start + 60 * 400) < 15 * 60

@@ -45,7 +45,7 @@ def test_detection_times_are_those_of_the_workbooks_table(
 ) -> None:
     """The table of the SRE workbook's windows, cell by cell."""
     alerts = burn_rate_alerts(slo(objective=objective, windows=GOOGLE), Backend.PROMETHEUS)
-    found = first_to_trigger([each for each in alerts if each.severity is severity], ratio)
+    found = first_to_trigger([alert for alert in alerts if alert.severity is severity], ratio)
     assert found is not None
     assert found[0].name == window
     assert found[1] == pytest.approx(seconds)

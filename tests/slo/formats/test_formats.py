@@ -98,17 +98,17 @@ def test_sarif_keeps_the_rules_of_its_standard() -> None:
     document = json.loads(formats()["sarif"].render(REPORT))
     assert document["version"] == "2.1.0"
     (run_,) = document["runs"]
-    rules = [each["id"] for each in run_["tool"]["driver"]["rules"]]
+    rules = [rule["id"] for rule in run_["tool"]["driver"]["rules"]]
     assert len(set(rules)) == len(rules)
     assert [each["level"] for each in run_["results"]] == ["error", "warning", "note", "error"]
     for result in run_["results"]:
         assert rules[result["ruleIndex"]] == result["ruleId"]
         places = [*result.get("locations", ()), *result.get("relatedLocations", ())]
-        for each in places:
-            uri = each["physicalLocation"]["artifactLocation"]["uri"]
+        for place in places:
+            uri = place["physicalLocation"]["artifactLocation"]["uri"]
             assert re.fullmatch(r"[A-Za-z0-9/._%-]+", uri)
             assert unquote(uri) in REPORT.sources
-            region = each["physicalLocation"]["region"]
+            region = place["physicalLocation"]["region"]
             assert min(region.values()) >= 1
             assert (region["startLine"], region["startColumn"]) <= (region["endLine"], region["endColumn"])
     assert "locations" not in run_["results"][-1]
@@ -120,7 +120,7 @@ def test_a_sarif_fingerprint_outlives_lines_that_are_inserted_above() -> None:
     def prints(text: str, *lines: int) -> list[str]:
         found = [Diagnostic("X1", Severity.ERROR, "m", Span("a", line, 1, line, 2)) for line in lines]
         results = json.loads(formats()["sarif"].render(Report(found, {"a": text}, root=".")))["runs"][0]["results"]
-        return [each["partialFingerprints"]["sightlineLine/v1"] for each in results]
+        return [result["partialFingerprints"]["sightlineLine/v1"] for result in results]
 
     before = prints("x\ny\nx\n", 1, 2, 3)
     assert len(set(before)) == 3

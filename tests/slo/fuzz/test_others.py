@@ -40,7 +40,7 @@ def openslo(choices: random.Random) -> str:
     values.append(document(shape_of(KINDS[kind], camel=True), choices, choices.choice([0.0, 0.1])))
     index = choices.randrange(len(values))
     values[index] = mutated(values[index], choices)
-    return "---\n".join(written(each) for each in values)
+    return "---\n".join(written(value) for value in values)
 
 
 @pytest.mark.extended
@@ -51,7 +51,7 @@ def test_openslo(number: int) -> None:
     for _ in range(number):
         text = openslo(choices)
         findings = compile_specs({"a.yaml": text}).findings
-        assert all(located(each, text) for each in findings), text
+        assert all(located(finding, text) for finding in findings), text
 
 
 @pytest.mark.parametrize("number", SIZES)
@@ -66,8 +66,8 @@ def test_pyrra_and_policies(number: int) -> None:
         findings: list[Diagnostic] = []
         for each in load_all(text, "a.yaml")[0]:
             pyrra.read(each, None, findings)
-        assert all(located(each, text) for each in findings), text
+        assert all(located(finding, text) for finding in findings), text
         text = written(mutated(mutated(right, choices), choices))
         made, findings = policy.read(text, "a.yaml")
-        assert all(located(each, text) for each in findings), text
-        assert (made is None) == any(each.is_error for each in findings)
+        assert all(located(finding, text) for finding in findings), text
+        assert (made is None) == any(finding.is_error for finding in findings)

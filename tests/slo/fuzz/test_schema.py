@@ -80,7 +80,7 @@ def held(value: Any) -> tuple[str, bool]:
     """Hold one document; return what became of it, and its text."""
     text = yaml.dump(value, Dumper=_Dumper, allow_unicode=True, sort_keys=False)
     loaded, problems = load_all(text, "a.yaml")
-    assert all(located(each, text) for each in problems), text
+    assert all(located(problem, text) for problem in problems), text
     accepted = False
     for each in loaded:
         findings: list[Diagnostic] = []

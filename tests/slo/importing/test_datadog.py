@@ -82,7 +82,7 @@ def test_imported_compiled_and_planned_there_is_nothing_to_do(
     assert text.count("windows:") == 1, "windows that hold anyway are not written out"
     assert "bad" not in text
     counts = {"maintenance:": 1, "- start:": 3, "timezone:": 2, "category:": 1, "description: The": 1}
-    assert {each: text.count(each) for each in counts} == counts
+    assert {count: text.count(count) for count in counts} == counts
     again = imported.parent / "again"
     assert run(["slo", "import", "datadog", "--project", caller.project, "-o", str(again)]) == 0
     assert (again / "pay.yaml").read_text() == text

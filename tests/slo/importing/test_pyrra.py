@@ -99,7 +99,7 @@ def test_the_windows_are_pyrras(tmp_path: Path) -> None:
     out = tmp_path / "out"
     assert run(["slo", "import", "pyrra", str(tmp_path / "pyrra.yaml"), "-o", str(out)]) == 0
     assert sorted(each.name for each in out.iterdir()) == ["payments.yaml", "shop.yaml"]
-    slos = {each.key: each for each in compile_specs({"a.yaml": (out / "shop.yaml").read_text()}).slos}
+    slos = {slo.key: slo for slo in compile_specs({"a.yaml": (out / "shop.yaml").read_text()}).slos}
     month = [(each.burn_rate, each.long_s // 60, each.short_s // 60, each.severity) for each in slos["shop-up"].windows]
     assert month == [
         (14, 60, 5, Severity.PAGE),
@@ -107,7 +107,7 @@ def test_the_windows_are_pyrras(tmp_path: Path) -> None:
         (2, 1440, 120, Severity.TICKET),
         (1, 5760, 360, Severity.TICKET),
     ]
-    week = [(each.long_s // 60, each.short_s // 60) for each in slos["shop-latency"].windows]
+    week = [(window.long_s // 60, window.short_s // 60) for window in slos["shop-latency"].windows]
     assert week == [(15, 1), (90, 8), (360, 30), (1440, 90)]
     sli = slos["shop-requests"].sli[Backend.PROMETHEUS]
     assert isinstance(sli, Events)

@@ -44,7 +44,7 @@ def specs(folder: Path, when: str) -> Path:
 def contents(out: Path) -> dict[str, bytes]:
     """Return every file that a reader of the directory takes: those of a run under way lie hidden."""
     files = (each for each in out.rglob("*") if each.is_file() and ".sightline-slo-" not in str(each))
-    return {str(each.relative_to(out)): each.read_bytes() for each in files if not each.name.endswith(".tmp")}
+    return {str(file.relative_to(out)): file.read_bytes() for file in files if not file.name.endswith(".tmp")}
 
 
 def visible(out: Path) -> dict[str, bytes]:

@@ -33,7 +33,7 @@ SCHEMA = json_schema(FileSpec, f"SLOs of a service, {VERSION}", version=VERSION)
 def test_a_spec_with_every_field_is_read() -> None:
     """With each kind of SLI and backend, and one unused suppression. Only the first SLO names recipients."""
     answer = compiled(FULL)
-    assert [each.code for each in answer.findings] == ["SLO023", *["SLO048"] * 5]
+    assert [finding.code for finding in answer.findings] == ["SLO023", *["SLO048"] * 5]
     kinds = {each.kind: {backend: type(sli) for backend, sli in each.sli.items()} for each in answer.slos}
     both = dict.fromkeys(Backend, Events)
     assert kinds == {
@@ -49,8 +49,8 @@ def test_a_spec_with_every_field_is_read() -> None:
     assert (first.owner, second.owner) == ("payments", "checkout")
     assert (first.period, second.period) == ("30d", "7d")
     assert first.description == "Answered in prod."
-    assert [each.budget_percent for each in first.windows] == [2, 10]
-    assert [each.burn_rate for each in first.windows] == [14.4, 3]
+    assert [window.budget_percent for window in first.windows] == [2, 10]
+    assert [window.burn_rate for window in first.windows] == [14.4, 3]
     assert (len(first.maintenance), len(second.maintenance)) == (2, 1)
     assert first.maintenance[0].start == 1772326800  # two in the morning in Rome is one in UTC
 
@@ -62,9 +62,9 @@ def test_every_misspelt_field_is_reported(line: int, column: int, key: str) -> N
     lines[line] = f"{lines[line][:column]}{key}x{lines[line][column + len(key) :]}"
     findings = compile_specs({"a.yaml": "\n".join(lines)}).findings
     if key == "version":  # without it nothing else is read
-        assert [each.code for each in findings] == ["SLO001"]
+        assert [finding.code for finding in findings] == ["SLO001"]
         return
-    unknown = [each for each in findings if each.code == "SLO002"]
+    unknown = [finding for finding in findings if finding.code == "SLO002"]
     assert [(each.span.line, each.span.column) for each in unknown if each.span] == [(line + 1, column + 1)]
     assert unknown[0].help == f"did you mean `{key}`?"
 
@@ -73,7 +73,7 @@ def test_numbers_without_a_unit_get_advice_to_add_one() -> None:
     """Quotes alone would not fix a duration, and would leave the unit of a rate unclear."""
     tests = '    tests: [{name: a, traffic: 500, errors: "20%x1h", expect: {page: none}}]\n'
     answer = compile_specs({"a.yaml": slo("http: {measure: latency, within: 300}", more=tests)})
-    assert [each.help for each in answer.findings] == [
+    assert [finding.help for finding in answer.findings] == [
         "use a duration such as 300ms or 2s",
         "add a unit, such as 500/m",
     ]
@@ -134,7 +134,7 @@ def test_an_invalid_slo_does_not_hide_errors_of_others() -> None:
     """The other SLOs are still checked."""
     text = slo(objective="lots") + slo(objective=100).partition("slos:\n")[2].replace("success", "other")
     answer = compiled(text)
-    assert [each.code for each in answer.findings] == ["SLO004", "SLO010"]
+    assert [finding.code for finding in answer.findings] == ["SLO004", "SLO010"]
     assert [each.key for each in answer.slos] == ["pay-other"]
 
 

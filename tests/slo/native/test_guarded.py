@@ -65,7 +65,7 @@ def test_a_single_failure_at_low_traffic_does_not_page(
     until(lambda: states()["guarded-page-fast"] == "OK", states)
     capsys.readouterr()
     assert run(["slo", "status", "--project", "guarded", "--json"]) == 0
-    slos = {each["key"]: each for each in json.loads(capsys.readouterr().out)["data"]["slos"]}
+    slos = {slo["key"]: slo for slo in json.loads(capsys.readouterr().out)["data"]["slos"]}
     assert [bool(slos[key]["firing"]) for key in ("pay-guarded", "pay-stock")] == [False, True]
 
     for metric in ("pay.tried", "pay.failed"):
@@ -73,7 +73,7 @@ def test_a_single_failure_at_low_traffic_does_not_page(
     until(lambda: states()["guarded-page-fast"] == "Alert", states)
     capsys.readouterr()
     assert run(["slo", "status", "--project", "guarded", "--json"]) == 0
-    slos = {each["key"]: each for each in json.loads(capsys.readouterr().out)["data"]["slos"]}
+    slos = {slo["key"]: slo for slo in json.loads(capsys.readouterr().out)["data"]["slos"]}
     (firing,) = [each for each in slos["pay-guarded"]["firing"] if "1h" in each["name"]]
     assert firing["severity"] == "page"
 

@@ -80,7 +80,7 @@ def test_telemetry_slis_have_queries_for_both_backends(sli: str, prometheus: str
     """Both are exact."""
     answer = compiled(slo(sli), *BOTH)
     assert answer.findings == ()
-    assert {each.kind for each in answer.mappings} == {Fidelity.EXACT}
+    assert {mapping.kind for mapping in answer.mappings} == {Fidelity.EXACT}
     for backend, wanted in ((PROMETHEUS, prometheus), (DATADOG, datadog)):
         found = answer.slos[0].sli[backend]
         assert isinstance(found, Events)
@@ -93,7 +93,7 @@ def test_long_windows_are_converted() -> None:
     """3d/6h at 1 becomes 48h/4h at 1.5, which uses the same 10 % of the budget. It is an error without rewrites."""
     text = slo(more="    windows: google\n")
     answer = compiled(text, DATADOG)
-    assert [(each.code, each.severity) for each in answer.findings] == [("SLO022", "warning")]
+    assert [(finding.code, finding.severity) for finding in answer.findings] == [("SLO022", "warning")]
     assert answer.findings[0].message.endswith("a steady burn rate from 1 to 1.5 never alerts")
     assert answer.findings[0].note == "3d/6h at 1 → 2d/4h at 1.5: both use 10 % of the budget"
     assert [(each.long_s, each.short_s, each.burn_rate) for each in datadog_windows(answer.slos[0])][-1] == (
@@ -149,7 +149,7 @@ def test_unsupported_parts_have_a_fix(text: str, backend: Backend, kind: Fidelit
     """For exact, converted and unsupported SLOs."""
     found = verdict(compiled(text).slos[0], backend)
     assert found.kind is kind
-    assert fix in " ".join(each.fix for each in found.reasons)
+    assert fix in " ".join(reason.fix for reason in found.reasons)
     assert (compiled(text, backend).broken) == (kind is Fidelity.UNSUPPORTED)
 
 
@@ -176,7 +176,7 @@ def put_by(code: str, until: str = "") -> str:
 def test_a_suppression_applies_until_its_last_day(more: str, found: list[str]) -> None:
     """Expired and unused suppressions are findings."""
     answer = compile_specs({"a.yaml": slo(more=more)}, Options(today=dt.date(2026, 6, 30)))
-    assert sorted(each.code for each in answer.findings) == sorted(found)
+    assert sorted(finding.code for finding in answer.findings) == sorted(found)
 
 
 @pytest.mark.parametrize(
@@ -187,13 +187,13 @@ def test_suppressions_of_other_outputs_are_not_unused(code: str, form: str, back
     """A suppression for one output format is not reported when another one is compiled."""
     guarded = "    guard: {min_events: 20}\n"
     asked = Options(output=form, backends=backends)
-    assert code in {each.code for each in compile_specs({"a.yaml": slo(more=guarded)}, asked).findings}
+    assert code in {finding.code for finding in compile_specs({"a.yaml": slo(more=guarded)}, asked).findings}
     suppressed = {"a.yaml": slo(more=guarded + put_by(code))}
     for options in (asked, Options(), Options(output="prometheus", backends=(PROMETHEUS,))):
-        found = {each.code for each in compile_specs(suppressed, options).findings}
+        found = {finding.code for finding in compile_specs(suppressed, options).findings}
         assert not found & {code, "SLO023"}
     idle = {"a.yaml": slo("monitor: {ids: ['1']}", more=SILENT + put_by("SLO022") + "")}
-    assert "SLO023" in {each.code for each in compile_specs(idle, Options()).findings}
+    assert "SLO023" in {finding.code for finding in compile_specs(idle, Options()).findings}
 
 
 @pytest.mark.parametrize("label", ["service", "slo", "severity", "window", "long_window", "short_window"])
@@ -208,7 +208,7 @@ def test_invalid_objectives_are_reported(objective: float) -> None:
     made = compile_specs(
         {"a.yaml": slo(objective=objective, more="    windows: google\n")}, Options(backends=tuple(Backend))
     )
-    assert "SLO010" in {each.code for each in made.findings}
+    assert "SLO010" in {finding.code for finding in made.findings}
 
 
 def test_a_window_that_datadog_cannot_reach_is_left_out() -> None:
@@ -216,7 +216,7 @@ def test_a_window_that_datadog_cannot_reach_is_left_out() -> None:
     answer = compiled(slo(objective=30, more="    windows: google\n"), DATADOG)
     (finding,) = [each for each in answer.findings if each.code == "SLO022"]
     assert "from 1 to 1.429" in finding.message
-    assert {each.kind for each in answer.documents} == {"slo"}
+    assert {document.kind for document in answer.documents} == {"slo"}
 
 
 def test_errors_cannot_be_suppressed() -> None:

@@ -125,7 +125,7 @@ def test_maintenance_is_excluded_from_errors_and_events() -> None:
 
 def test_datadog_objects_match_the_schema() -> None:
     """For every kind of SLI, composite monitors and budget alerts."""
-    documents = {each.name: each.body for each in compiled(FULL).documents}
+    documents = {document.name: document.body for document in compiled(FULL).documents}
     assert check(compiled(FULL).documents) == []
     page = documents["monitor pay-http-page-fast"]
     assert page["type"] == "composite"
@@ -149,7 +149,7 @@ def test_terraform_references_resources() -> None:
     assert monitor["monitor_thresholds"] == {"critical": 14.4}
     count = resources["datadog_service_level_objective"]["pay-events"]["sli_specification"]["count"]
     assert count["good_events_formula"] == "good"
-    assert [each["metric_query"]["name"] for each in count["queries"]] == ["good", "total"]
+    assert [query["metric_query"]["name"] for query in count["queries"]] == ["good", "total"]
     corrections = resources["datadog_slo_correction"]
     assert corrections["pay-http-1"]["slo_id"] == "${datadog_service_level_objective.pay-http.id}"
     assert corrections["pay-http-1"]["rrule"] == "FREQ=DAILY;COUNT=3"
@@ -160,7 +160,7 @@ def test_openslo_output_can_be_read(tmp_path: Path) -> None:
     assert run(["slo", "compile", str(SHOP), "--backend", "openslo", "-o", str(tmp_path)]) == 0
     before = compile_specs(read([str(SHOP)])).slos
     after = compile_specs(read([str(tmp_path)]))
-    assert [each for each in after.findings if each.is_error] == []
+    assert [finding for finding in after.findings if finding.is_error] == []
     assert {(each.service, each.objective, each.period_s) for each in after.slos} == {
         (each.service, each.objective, each.period_s) for each in before
     }

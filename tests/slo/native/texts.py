@@ -129,4 +129,4 @@ def compiled(text: str, *backends: Backend, rewrites: bool = True) -> Compiled:
 
 def codes(text: str, *backends: Backend) -> list[str]:
     """Return the codes of all findings."""
-    return [each.code for each in compiled(text, *backends).findings]
+    return [finding.code for finding in compiled(text, *backends).findings]

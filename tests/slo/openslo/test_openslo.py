@@ -146,7 +146,7 @@ def plain(slo: Slo) -> Slo:
     """Return an SLO without the parts that OpenSLO does not support."""
     quiet = {each: replace(alert, annotations={}, labels={}, notify=()) for each, alert in slo.alerts.items()}
     # The export has the burn rate alone; the share of the budget that follows from it has one rounding more.
-    windows = tuple(replace(each, budget_percent=round(each.budget_percent, 6)) for each in slo.alerting_windows)
+    windows = tuple(replace(window, budget_percent=round(window.budget_percent, 6)) for window in slo.alerting_windows)
     return replace(
         slo, alerts=quiet, windows=windows, owner=None, guard=type(slo.guard)(), tests=(), traffic_alert=None
     )
@@ -158,14 +158,14 @@ def test_exported_slos_can_be_read(sources: dict[str, str]) -> None:
     before = compile_specs(sources)
     exported = dict(openslo.OUTPUT.files(before.specs))
     after = compile_specs(exported)
-    assert [each for each in after.findings if each.is_error] == []
-    wanted = {each.key: plain(each) for each in before.slos}
-    assert {each.key for each in after.slos} == set(wanted)
-    for each in after.slos:
-        (backend,) = each.sli
-        first = wanted[each.key]
-        kept = replace(first, sli={backend: first.sli[backend]}, kind=each.kind, suppressions=())
-        assert plain(each) == kept
+    assert [finding for finding in after.findings if finding.is_error] == []
+    wanted = {slo.key: plain(slo) for slo in before.slos}
+    assert {slo.key for slo in after.slos} == set(wanted)
+    for slo in after.slos:
+        (backend,) = slo.sli
+        first = wanted[slo.key]
+        kept = replace(first, sli={backend: first.sli[backend]}, kind=slo.kind, suppressions=())
+        assert plain(slo) == kept
     assert dict(openslo.OUTPUT.files(after.specs)) == exported
 
 
@@ -188,7 +188,7 @@ def test_references_across_files_are_resolved() -> None:
 def test_each_objective_becomes_an_slo() -> None:
     """With a number in its name. `target` and `targetPercent` are equivalent."""
     answer = compiled(slo=SLO_.replace("- targetPercent: 99.9", "- targetPercent: 99.9\n    - target: 0.99"))
-    assert [(each.key, each.objective) for each in answer.slos] == [("pay-success-0", 99.9), ("pay-success-1", 99.0)]
+    assert [(slo.key, slo.objective) for slo in answer.slos] == [("pay-success-0", 99.9), ("pay-success-1", 99.0)]
 
 
 def test_each_budgeting_method_is_supported() -> None:
@@ -199,7 +199,7 @@ def test_each_budgeting_method_is_supported() -> None:
 
     def one(text: str) -> Slo:
         answer = compiled(slo=text)
-        assert [each for each in answer.findings if each.is_error] == []
+        assert [finding for finding in answer.findings if finding.is_error] == []
         (slo,) = answer.slos
         return slo
 
@@ -297,9 +297,9 @@ def test_unsupported_parts_are_errors(text: str, code: str, words: str) -> None:
 def test_errors_in_a_referenced_object_are_reported_once(old: str, new: str, code: str) -> None:
     """In the file of the object."""
     assert old in OTHERS
-    findings = [each for each in compiled(others=OTHERS.replace(old, new)).findings if each.is_error]
-    assert {each.code for each in findings} == {code}
-    assert all(each.span is not None and each.span.file == "others.yaml" for each in findings)
+    findings = [finding for finding in compiled(others=OTHERS.replace(old, new)).findings if finding.is_error]
+    assert {finding.code for finding in findings} == {code}
+    assert all(finding.span is not None and finding.span.file == "others.yaml" for finding in findings)
 
 
 def test_slos_of_monitors_are_not_exported() -> None:

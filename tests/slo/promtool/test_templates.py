@@ -87,8 +87,8 @@ def refused(templates, folder):
     """Return the templates that promtool refuses."""
     tool = program("promtool")
     rules = [
-        {"alert": f"n{index}", "expr": "vector(1)", "annotations": {"text": each}}
-        for index, each in enumerate(templates)
+        {"alert": f"n{index}", "expr": "vector(1)", "annotations": {"text": template}}
+        for index, template in enumerate(templates)
     ]
     (folder / "rules.yaml").write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
     done = subprocess.run(
@@ -101,7 +101,7 @@ def refused(templates, folder):
 @pytest.mark.parametrize("templates", [GOOD, BAD])
 def test_our_parser_says_what_that_of_prometheus_says(templates, tmp_path):
     """Of each template."""
-    assert {each for each in templates if find_template_error(each)} == refused(templates, tmp_path)
+    assert {template for template in templates if find_template_error(template)} == refused(templates, tmp_path)
 
 
 def test_the_samples_are_what_they_are_called():
@@ -114,11 +114,11 @@ def test_the_samples_are_what_they_are_called():
 def test_escaped_text_is_shown_as_it_is(tmp_path):
     """Prometheus fills in the template."""
     tool = program("promtool")
-    texts = {f"text{index}": each for index, each in enumerate(TEXTS)}
+    texts = {f"text{index}": text for index, text in enumerate(TEXTS)}
     rule = {
         "alert": "a",
         "expr": "vector(1)",
-        "annotations": {name: escape_template(each) for name, each in texts.items()},
+        "annotations": {name: escape_template(text) for name, text in texts.items()},
     }
     (tmp_path / "rules.yaml").write_text(json.dumps({"groups": [{"name": "a", "rules": [rule]}]}))
     expected = [{"eval_time": "1m", "alertname": "a", "exp_alerts": [{"exp_annotations": texts}]}]

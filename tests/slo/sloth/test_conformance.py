@@ -29,7 +29,7 @@ def test_rules_equal_those_of_sloth(suite: Path, tmp_path: Path) -> None:
     answer = sloth("generate", "-i", str(examples), "-o", str(tmp_path), "-p", str(examples), *flags)
     assert answer.code == 0, answer.err
     assert goldens
-    assert {each.name: each.read_bytes() for each in goldens} == {
+    assert {golden.name: golden.read_bytes() for golden in goldens} == {
         each.name: each.read_bytes() for each in tmp_path.iterdir()
     }
 

@@ -94,7 +94,7 @@ def test_a_sloth_spec_is_read_into_the_common_model() -> None:
     (slo,) = compile_specs({"a.yaml": SPEC}).slos
     assert (slo.key, slo.objective, slo.labels["owner"]) == ("cart-availability", 99.9, "shop")
     assert slo.alerts[Severity.PAGE].labels == {"severity": "pageteam"}
-    assert [each.burn_rate for each in slo.windows] == [14.4, 6, 3, 1]
+    assert [window.burn_rate for window in slo.windows] == [14.4, 6, 3, 1]
     assert verdict(slo, Backend.PROMETHEUS).kind is Fidelity.EXACT
     assert verdict(slo, Backend.DATADOG).kind is Fidelity.UNSUPPORTED
 
@@ -103,7 +103,7 @@ def test_numbers_in_labels_are_only_accepted_in_sloths_own_format() -> None:
     """Kubernetes rejects them."""
     assert compile_specs({"a.yaml": SPEC.replace('"2"', "2")}).findings == ()
     labels = CRD.replace("  service: cart", "  service: cart\n  labels: {tier: 2}")
-    assert [each.code for each in compile_specs({"a.yaml": labels}).findings] == ["SLO004"]
+    assert [finding.code for finding in compile_specs({"a.yaml": labels}).findings] == ["SLO004"]
 
 
 def test_a_budget_without_traffic_is_one_warning(spec):

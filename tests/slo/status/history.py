@@ -29,7 +29,7 @@ def month(backend: Backend, metric: str, value: Callable[[int], float], *, days:
         body = {"series": [{"metric": metric, "type": COUNT, "points": points[start : start + 100], "tags": ["env:x"]}]}
         backend.call("POST", "/api/v2/series", body)
     # What was taken is written a moment later.
-    wanted = sum(float(each["value"]) for each in points)
+    wanted = sum(float(point["value"]) for point in points)
     deadline = time.monotonic() + 20
     while time.monotonic() < deadline:
         query = f"query=sum:{metric}%7B*%7D.as_count().rollup(sum,{HOUR})&from={now - days * 24 * HOUR}&to={now}"

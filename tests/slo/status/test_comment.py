@@ -53,7 +53,7 @@ def test_the_riskiest_comes_first(repository: Path, capsys: pytest.CaptureFixtur
     (repository / "specs" / "c.yaml").write_text(spec("new"))
     text = commented(capsys)
     titles = re.findall(r"^### ([A-Za-z ,]+)", text, re.MULTILINE)
-    assert [each.strip() for each in titles] == [
+    assert [title.strip() for title in titles] == [
         "Effect",
         "Deletes",
         "Paging and notifications",

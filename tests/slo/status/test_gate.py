@@ -107,7 +107,7 @@ def test_a_policy_is_read_strictly(old: str, new: str, code: str, place: str) ->
     assert old in POLICY
     made, findings = policy.read(POLICY.replace(old, new), "p.yaml")
     assert made is None
-    found = [(each.code, str(each.span)) for each in findings]
+    found = [(finding.code, str(finding.span)) for finding in findings]
     assert (code, f"p.yaml:{place}") in found
     assert {each for each, _ in found} <= {code, "GATE002"}
 

@@ -74,7 +74,7 @@ def test_a_browser_shows_it_to_everybody(scheme: str, width: int, chromium: Brow
         assert dark == (scheme == "dark")
         view.locator("summary").first.click()
         result = axe.run(view)
-        assert [each["id"] for each in result.response["violations"]] == []
+        assert [violation["id"] for violation in result.response["violations"]] == []
     finally:
         view.close()
 

@@ -61,9 +61,9 @@ def test_standings_are_what_was_counted(caller: Caller, capsys: pytest.CaptureFi
         assert proxy.writes == []
         assert len(proxy.log) == 2 + 3 + 1, "all eight queries are in one request"
     assert code == 0
-    slos = {each["key"].rpartition("-")[2]: each for each in data["slos"]}
-    assert [each["key"][-1] for each in data["slos"]] == ["b", "d", "a", "c"]
-    assert {name: each["state"] for name, each in slos.items()} == {
+    slos = {slo["key"].rpartition("-")[2]: slo for slo in data["slos"]}
+    assert [slo["key"][-1] for slo in data["slos"]] == ["b", "d", "a", "c"]
+    assert {name: slo["state"] for name, slo in slos.items()} == {
         "a": "ok",
         "b": "breached",
         "c": "ok",
@@ -74,16 +74,16 @@ def test_standings_are_what_was_counted(caller: Caller, capsys: pytest.CaptureFi
         assert slos[name]["budget_remaining"] == pytest.approx(100 * (1 - bad / 5))
         assert slos[name]["history"] == []
     assert slos["d"]["sli"] is None
-    for each in burned["slos"]:
-        name = each["key"][-1]
+    for slo in burned["slos"]:
+        name = slo["key"][-1]
         if name == "d":
-            assert (each["history"], each["burn_rate"]) == ([], None)
+            assert (slo["history"], slo["burn_rate"]) == ([], None)
             continue
-        assert each["burn_rate"] == pytest.approx(FILES[name] / 5)
-        assert each["history"][-1][1] == pytest.approx(each["budget_remaining"])
-        left = [value for _, value in each["history"]]
+        assert slo["burn_rate"] == pytest.approx(FILES[name] / 5)
+        assert slo["history"][-1][1] == pytest.approx(slo["budget_remaining"])
+        left = [value for _, value in slo["history"]]
         assert left == sorted(left, reverse=True)
-    first = next(each for each in burned["slos"] if each["key"].endswith("a"))
+    first = next(slo for slo in burned["slos"] if slo["key"].endswith("a"))
     assert first["gone_in_s"] == pytest.approx(0.6 * 30 * 86400 / 0.4)
 
 
@@ -95,7 +95,7 @@ def test_specs_limit_it_and_what_was_never_pushed_is_told(
     capsys.readouterr()
     code, data = asked(caller, capsys, str(pushed / "a.yaml"), str(pushed / "new.yaml"))
     assert code == 0
-    assert [(each["key"], each["note"]) for each in data["slos"]] == [
+    assert [(slo["key"], slo["note"]) for slo in data["slos"]] == [
         ("pay-new", "SLO not found; push it first"),
         ("pay-success-a", ""),
     ]

@@ -21,7 +21,7 @@ JOBS: dict[str, Any] = yaml.safe_load((ROOT / ".github/workflows/slo.yml").read_
 
 
 def steps(job: str, words: str) -> list[dict[str, Any]]:
-    return [each for each in JOBS[job]["steps"] if words in each.get("run", "")]
+    return [step for step in JOBS[job]["steps"] if words in step.get("run", "")]
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ def test_the_comment_is_made_once_and_then_changed(checkout: Path, tmp_path: Pat
         for _ in range(2):
             shell(posting["run"], checkout, **github.environ, NUMBER="3")
             (checkout / "comment.md").write_text(f"{text}more\n")
-        assert [(each["issue"], each["body"]) for each in github.comments.values()] == [(3, f"{text}more\n")]
+        assert [(comment["issue"], comment["body"]) for comment in github.comments.values()] == [(3, f"{text}more\n")]
 
 
 def test_a_pull_request_sees_no_secret_and_a_fork_none_that_writes() -> None:

@@ -117,5 +117,5 @@ def test_promtool_says_of_the_shops_scenarios_what_our_own_run_says(tmp_path: Pa
     assert {"availability", "latency", "buying", "success", "time"} <= kinds.keys()
     exported = promtool.export(list(kinds.values()), tmp_path)
     assert exported.skipped == {}
-    said = {each.name: promtool.check(tool, each) for each in exported.folders}
+    said = {folder.name: promtool.check(tool, folder) for folder in exported.folders}
     assert {name: each for name, each in said.items() if each} == {}

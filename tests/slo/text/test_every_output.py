@@ -95,7 +95,7 @@ def test_terraform_shows_every_text_as_it_is(tmp_path):
     require("tofu")
     terraform = need("tofu")
     texts = [*TEXTS, "${x}", "$${x}", "$$${x}", "%%{x}", "$%{x}", "~${x~}"]
-    outputs = {f"o{index}": {"value": escape_interpolation(each)} for index, each in enumerate(texts)}
+    outputs = {f"o{index}": {"value": escape_interpolation(text)} for index, text in enumerate(texts)}
     (tmp_path / "main.tf.json").write_text(json.dumps({"output": outputs}))
 
     def run(*arguments):

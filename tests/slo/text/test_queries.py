@@ -47,7 +47,7 @@ def test_a_datadog_query_asks_for_the_value_as_it_is_stored(value):
 def test_promql_asks_for_the_value_itself(value):
     """Prometheus stores any text."""
     parsed = promql_parser.parse(selection(value).prometheus().replace("{{.window}}", "5m"))
-    found = {each.name: each.value for each in parsed.expr.args[0].vector_selector.matchers.matchers}
+    found = {matcher.name: matcher.value for matcher in parsed.expr.args[0].vector_selector.matchers.matchers}
     assert found == {"job": "pay", "failure_class": value}
 
 

@@ -88,8 +88,8 @@ class Account:
         """Return the ARN of the role of each namespace and service account."""
         eks = self.client("eks", region)
         found = [
-            eks.describe_pod_identity_association(clusterName=cluster, associationId=each["associationId"])
-            for each in eks.list_pod_identity_associations(clusterName=cluster)["associations"]
+            eks.describe_pod_identity_association(clusterName=cluster, associationId=association["associationId"])
+            for association in eks.list_pod_identity_associations(clusterName=cluster)["associations"]
         ]
         described = [each["association"] for each in found]
         return {(each["namespace"], each["serviceAccount"]): each["roleArn"] for each in described}
@@ -216,13 +216,13 @@ def _get_replication(response: Any) -> Any:
 
 
 def _made(stack: Any) -> dict[str, Made]:
-    return {name: each for name, each in stack._parsed_resources.items() if isinstance(each, Made)}
+    return {name: resource for name, resource in stack._parsed_resources.items() if isinstance(resource, Made)}
 
 
 def _converge(stack: Any, template: Json, parameters: Mapping[str, Any] | None) -> bool:
     """Make the resources of a stack (moto's `ResourceMap`) those of a template."""
     stack.previous, stack.making = _made(stack), set()
-    stack._parsed_resources = {name: each for name, each in stack._parsed_resources.items() if "::" in name}
+    stack._parsed_resources = {name: resource for name, resource in stack._parsed_resources.items() if "::" in name}
     stack._parsed_resources["AWS::Partition"] = _partition(stack._region_name)
     stack._template, stack._resource_json_map, stack.resolved_parameters = template, template["Resources"], {}
     # A previous value comes back as the list that it was parsed to.

@@ -113,7 +113,7 @@ def _to_permission(rule: Json) -> Json:
 
 def _authorize(ec2: Any, direction: str, group: str, rules: list[Json]) -> Callable[[], object]:
     """Add rules to a group, and return what removes them."""
-    asked = {"GroupId": group, "IpPermissions": [_to_permission(dict(each)) for each in rules]}
+    asked = {"GroupId": group, "IpPermissions": [_to_permission(dict(rule)) for rule in rules]}
     getattr(ec2, f"authorize_security_group_{direction}")(**asked)
     return lambda: getattr(ec2, f"revoke_security_group_{direction}")(**asked)
 

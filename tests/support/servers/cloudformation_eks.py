@@ -49,7 +49,7 @@ def list_patches() -> list[Any]:
     ]
     return [
         patch.dict(urls.url_paths, dict.fromkeys(paths, EKSResponse.dispatch)),
-        *(patch.object(EKSResponse, each, _answer, create=True) for each in operations),
+        *(patch.object(EKSResponse, operation, _answer, create=True) for operation in operations),
         *(
             patch.object(EKSResponse, f"create_{noun}", _keeping(getattr(EKSResponse, f"create_{noun}"), noun))
             for noun in _DROPPED

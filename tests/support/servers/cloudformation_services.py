@@ -52,7 +52,7 @@ def _event_rule(call: Call) -> Made:
     assert not events.put_targets(Rule=call.name, Targets=targets)["FailedEntryCount"]
 
     def remove() -> None:
-        events.remove_targets(Rule=call.name, Ids=[each["Id"] for each in targets])
+        events.remove_targets(Rule=call.name, Ids=[target["Id"] for target in targets])
         events.delete_rule(Name=call.name)
 
     return Made(call.name, arn, remove)

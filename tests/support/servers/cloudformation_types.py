@@ -46,7 +46,7 @@ def _configure_key(call: Call, metadata: Json) -> Made:
     kms.put_key_policy(KeyId=key, PolicyName="default", Policy=json.dumps(given.pop("KeyPolicy")))
     kms.update_key_description(KeyId=key, Description=given.pop("Description", ""))
     if tags := given.pop("Tags", None):
-        kms.tag_resource(KeyId=key, Tags=[{"TagKey": each["Key"], "TagValue": each["Value"]} for each in tags])
+        kms.tag_resource(KeyId=key, Tags=[{"TagKey": tag["Key"], "TagValue": tag["Value"]} for tag in tags])
     days = given.pop("PendingWindowInDays", 30)
     return Made(key, metadata["Arn"], lambda: kms.schedule_key_deletion(KeyId=key, PendingWindowInDays=days))
 

@@ -148,7 +148,7 @@ def issuing_cluster(folder: Path, *, arguments: Sequence[str] = ()) -> Iterator[
 def _configure_fulcio(issuers: Sequence[Issuer], clusters: Sequence[KubeApiServer]) -> dict[str, Any]:
     known = {each.url: {"type": "email"} for each in issuers}
     known[GITHUB] = {"type": "ci-provider", "ci-provider": "github"}
-    known |= {each.url: {"type": "kubernetes", "ca-cert": each.ca.read_text()} for each in clusters}
+    known |= {cluster.url: {"type": "kubernetes", "ca-cert": cluster.ca.read_text()} for cluster in clusters}
     entries = {url: {"issuer-url": url, "client-id": "sigstore"} | entry for url, entry in known.items()}
     return {"oidc-issuers": entries, "ci-issuer-metadata": {"github": _GITHUB_CERTIFICATES}}
 

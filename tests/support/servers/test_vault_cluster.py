@@ -40,8 +40,8 @@ def mount(vault_cluster: VaultCluster) -> Iterator[str]:
 def test_three_voters_over_tls_of_which_one_leads(vault_cluster: VaultCluster) -> None:
     """They found each other by name; a client that trusts another authority gets no connection."""
     peers = vault_cluster.ask("GET", "sys/storage/raft/configuration").expect()["data"]["config"]["servers"]
-    assert sorted(each["node_id"] for each in peers) == ["vault-0", "vault-1", "vault-2"]
-    assert [each["voter"] for each in peers] == [True, True, True]
+    assert sorted(peer["node_id"] for peer in peers) == ["vault-0", "vault-1", "vault-2"]
+    assert [peer["voter"] for peer in peers] == [True, True, True]
     assert sum(node.leads for node in vault_cluster.nodes) == 1
     assert {node.health()["cluster_id"] for node in vault_cluster.nodes} == {vault_cluster.cluster_id()}
     seal = vault_cluster.ask("GET", "sys/seal-status").expect()

@@ -34,11 +34,11 @@ def plain(site: Site, peers: Sequence[Site], seal: KmsSeal) -> str:
     """Return the least: one TLS listener, Raft that joins its peers by name, the KMS seal."""
     join = [
         {
-            "leader_api_addr": each.api,
-            "leader_ca_cert_file": str(each.ca),
-            "leader_tls_servername": each.server_name,
+            "leader_api_addr": peer.api,
+            "leader_ca_cert_file": str(peer.ca),
+            "leader_tls_servername": peer.server_name,
         }
-        for each in peers
+        for peer in peers
     ]
     listener = {
         "address": f"{site.host}:{site.api_port}",

@@ -77,13 +77,13 @@ class Writers:
 def writing(cluster: VaultCluster, mount: str, names: tuple[str, ...] = ("first", "second")) -> Iterator[Writers]:
     """Write meanwhile, by as many as there are names."""
     writers = [Writer(cluster, mount, name) for name in names]
-    for each in writers:
-        each.start()
+    for writer in writers:
+        writer.start()
     try:
         yield Writers(writers)
     finally:
-        for each in writers:
-            each.stop()
+        for writer in writers:
+            writer.stop()
 
 
 def lost(cluster: VaultCluster, writers: Writers) -> list[str]:

@@ -83,7 +83,7 @@ def test_a_check_is_watched_where_it_runs() -> None:
     policy = Policy(env="prod", locations=("eu", "us"), objective=None)
     documents = compile_alerts(Catalog({check.name: check for check in checks}), policy).documents
     failing = "max(last_2m):sum:sightline.journey.failing{env:prod AND journey:"
-    assert [each.body["query"] for each in documents if each.key.endswith("failing")] == [
+    assert [document.body["query"] for document in documents if document.key.endswith("failing")] == [
         failing + "all AND location IN (eu, us)} >= 2",
         failing + "one AND location:eu} >= 1",
     ]
@@ -95,7 +95,7 @@ def test_the_texts_of_a_check_stay_text(every_s: int) -> None:
     check = Check(name="a-", summary=text, owner=text, runbook=f"https://wiki.example/?q={text}", every_s=every_s)
     alerts = compile_alerts(Catalog({check.name: check}), Policy(env="prod", notify=("@me@example.com",)))
     assert alerts.findings == ()
-    for message in (each.body["message"] for each in alerts.documents if "message" in each.body):
+    for message in (document.body["message"] for document in alerts.documents if "message" in document.body):
         assert {each.text for each in handles(message)} <= {"@me@example.com"}
         assert "${" not in message
         assert message.count("{{#is_alert}}") == message.count("{{/is_alert}}")
@@ -130,7 +130,7 @@ def test_the_local_backend_pages_and_recovers(
                 clock.now += 10
                 evaluator.run_once()
         pages = [each for each in told if "severity:page" in each.tags]
-        assert [((each.at - start) // 60, each.title) for each in pages] == [
+        assert [((page.at - start) // 60, page.title) for page in pages] == [
             (3, "[Triggered] buy is failing in staging"),
             (7, "[Recovered] buy is failing in staging"),
             (14, "[Triggered on {location:local}] Monitoring is blind: buy has no answer in staging"),
@@ -138,8 +138,8 @@ def test_the_local_backend_pages_and_recovers(
             (24, "[Triggered] Monitoring is blind: buy has no results from local in staging"),
             (27, "[Recovered] Monitoring is blind: buy has no results from local in staging"),
         ]
-        assert all("https://wiki.example/buy" in each.text and each.handles == ("@slack-web",) for each in pages)
+        assert all("https://wiki.example/buy" in page.text and page.handles == ("@slack-web",) for page in pages)
         slo = json.loads((folder.parent / "out" / "slo.journeys-buy.json").read_text())
-        queries = [each["query"] for each in slo["sli_specification"]["count"]["queries"]]
-        assert [total(local.store, each) for each in queries] == [13, 16]
+        queries = [query["query"] for query in slo["sli_specification"]["count"]["queries"]]
+        assert [total(local.store, query) for query in queries] == [13, 16]
         assert local.count("logs", "attributes LIKE '%journey_run%'") == 22

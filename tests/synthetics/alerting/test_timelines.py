@@ -71,7 +71,7 @@ def pages(tmp_path: Path) -> Callable[..., Pages]:
         monitors = list(build_monitors(check, Policy(env="staging", locations=tuple(slots) if named else ())))
         (outcome,) = run_cases([Case("", START, lasts_s, series, (), (), SPAN)], monitors)
         assert not any(run.unevaluated for run in outcome.runs.values())
-        sent = [(key, each) for key, run in outcome.runs.items() for each in run.notifications]
+        sent = [(key, notification) for key, run in outcome.runs.items() for notification in run.notifications]
         # The first evaluation is before the first result, so that each runner that starts is missed for a minute.
         for location in [name for name in slots if slots[name][0] != "-"]:
             key = f"journey.buy.silent.{location}" if named else "journey.buy.silent"

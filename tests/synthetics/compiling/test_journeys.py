@@ -191,7 +191,7 @@ def compiled(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Compilation]:
     with serve_site() as site:
         done = run_compile(folder, site, "--out", "out", "--json")
         assert done.stdout, done.stderr
-        reports = {each["name"]: each for each in json.loads(done.stdout)["data"]["tests"]}
+        reports = {test["name"]: test for test in json.loads(done.stdout)["data"]["tests"]}
         yield Compilation(folder, site, done.returncode, done.stdout + done.stderr, read_tests(folder / "out"), reports)
 
 

@@ -83,7 +83,7 @@ def test_each_type_of_probe(run: Any, tmp_path: Path) -> None:
         "database": ("tcp", {"host": "db.shop.example", "port": 5432, "timeout": 10}),
         "name": ("dns", {"host": "shop.example", "dnsServer": "192.0.2.1", "dnsServerPort": 53, "timeout": 10}),
     }
-    assert [each["target"] for each in tests["api"]["config"]["assertions"]] == [
+    assert [assertion["target"] for assertion in tests["api"]["config"]["assertions"]] == [
         "^(200|201)$",
         "open",
         {"jsonPath": "$.items[0].state", "operator": "is", "targetValue": "paid"},

@@ -60,13 +60,13 @@ def test_events_tell_changes_of_state_across_restarts(intake: Intake, path: Path
         with intake.open(path) as outbox:
             outbox.add(BUY, make_result(causes[letter], clock.now, error="ask @all"))
             outbox.flush()
-    assert [((each["date_happened"] - START) // 60, each["title"]) for each in intake.events] == [
+    assert [((event["date_happened"] - START) // 60, event["title"]) for event in intake.events] == [
         (9, "Failing: buy at local"),
         (15, "Monitoring is blind: buy at local"),
         (17, "Monitoring works again: buy at local"),
         (18, "Recovered: buy at local"),
     ]
-    assert not any(handles(each["text"]) for each in intake.events)
+    assert not any(handles(event["text"]) for event in intake.events)
 
 
 def test_runners_of_one_location_go_by_their_shared_history(intake: Intake, path: Path, clock: Clock) -> None:

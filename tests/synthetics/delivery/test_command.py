@@ -32,7 +32,7 @@ def test_it_names_what_waits_and_what_stays_local(
     assert run([*command, "--flush", "--json", "--limit=1"]) == 1
     data = json.loads(capsys.readouterr().out)["data"]
     assert [(each["state"], each["kind"]) for each in data["totals"]] == [("expired", "count"), ("expired", "duration")]
-    assert ([each["run_ids"] for each in data["items"]], data["more_items"]) == ([[result.run_id]], True)
+    assert ([item["run_ids"] for item in data["items"]], data["more_items"]) == ([[result.run_id]], True)
     assert (len(intake.logs), intake.points) == (1, {})
     assert run(command) == 1
     assert f"count of buy at local, run {result.run_id}: older than 1 h" in capsys.readouterr().out

@@ -119,7 +119,7 @@ def test_large_batches_are_split_and_a_poison_record_is_set_aside(intake: Intake
         assert outbox.flush().describe() == []
     assert arrived(intake) == (9, 9, 8)
     with closing(Spool(path)) as spool:
-        assert [(each.runs, "answers 400" in each.why) for each in spool.list_items(KEPT)] == [(poison.run_id, True)]
+        assert [(item.runs, "answers 400" in item.why) for item in spool.list_items(KEPT)] == [(poison.run_id, True)]
 
 
 def test_rejected_gauges_hold_back_no_counts(intake: Intake, path: Path) -> None:

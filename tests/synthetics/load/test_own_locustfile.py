@@ -69,8 +69,8 @@ def test_a_scenario_on_two_processes_is_judged_by_exact_times(desk: Desk) -> Non
         run.wait(1)
     assert {each.path for each in target.asked} == {"/search", "/logout"}
     assert [(each["name"], each["requests"]) for each in run.data["endpoints"]] == [("/search", 4), ("/logout", 4)]
-    assert [each["visits"] for each in run.data["workers"]] == [2, 2]
-    assert [each["held"] for each in run.data["thresholds"]] == [False, True, True]
+    assert [worker["visits"] for worker in run.data["workers"]] == [2, 2]
+    assert [threshold["held"] for threshold in run.data["thresholds"]] == [False, True, True]
     assert run.data["thresholds"][0]["measured"] >= 1507
     assert len(run.data["reasons"]) == 1
     assert "own output" in run.err

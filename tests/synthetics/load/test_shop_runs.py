@@ -71,7 +71,7 @@ def test_workers_of_plain_locust_have_own_keys_and_one_ledger(desk: Desk) -> Non
         workers = desk.start(*LOCUST, "-f", SHOP_FILE, "--worker", "--processes=2", f"--master-port={port}")
         master.wait(0)
         workers.wait(0)
-    assert sorted(each["visits"] for each in master.data["workers"]) == [10, 11]
+    assert sorted(worker["visits"] for worker in master.data["workers"]) == [10, 11]
     assert master.data["requests"]["requests"] == len(target.asked)
     assert master.data["bought"] == read_totals(desk.folder / "load-ledger.jsonl").as_json()
     assert master.data["bought"]["orders"] == len(shop.orders) == target.count("/api/checkout") > 0
@@ -90,5 +90,5 @@ def test_a_killed_worker_ends_the_run_without_an_answer(desk: Desk) -> None:
         killed.wait_until_gone()
         master.wait(2)
         other.wait(0)
-    assert sorted(each["lost"] for each in master.data["workers"]) == [False, True]
+    assert sorted(worker["lost"] for worker in master.data["workers"]) == [False, True]
     assert " was lost: " in master.data["reasons"][0]

@@ -40,7 +40,7 @@ def test_a_search_for_the_run_finds_each_of_its_requests(
         runs = {3: desk.run(*options, "--visits=3", "--run-id=release 7/a"), 5: desk.run(*options, "--visits=5")}
 
         def search(run_id: str) -> set[str]:
-            return {each["trace_id"] for each in running.context.query_backend("/traces", q=run_id)["traces"]}
+            return {trace["trace_id"] for trace in running.context.query_backend("/traces", q=run_id)["traces"]}
 
         for run in runs.values():
             run.wait(0)

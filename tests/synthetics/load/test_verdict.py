@@ -103,7 +103,7 @@ def test_the_gravest_reason_decides_the_exit_code() -> None:
     failed = measure("max < 1ms")
     lost = replace(failed, workers=(Worker("w", lost="killed"),))
     verdicts = [judge(run) for run in (failed, lost, replace(lost, interrupted=True))]
-    assert [(each.code, len(each.reasons)) for each in verdicts] == [(1, 1), (2, 2), (130, 3)]
+    assert [(verdict.code, len(verdict.reasons)) for verdict in verdicts] == [(1, 1), (2, 2), (130, 3)]
 
 
 def test_a_run_without_answers_says_whose_fault_that_is() -> None:

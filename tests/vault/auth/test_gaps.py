@@ -46,7 +46,7 @@ def test_each_gap_is_named_with_options_that_exist(words: str) -> None:
     assert findings(GAPS[words]) == []
     (gap,) = find_gaps(GAPS[words])
     assert words in gap.help
-    options = {name for each in command.params for name in each.opts}
+    options = {name for param in command.params for name in param.opts}
     assert set(re.findall(r"--[a-z-]+", re.sub("`.*?`", "", gap.help))) <= options
 
 

@@ -173,5 +173,5 @@ def test_an_audience_that_is_not_given_is_the_roles(given, codes, monkeypatch, c
     who = ["--cluster", "prod", "--role", "payments", "--namespace", "shop", "--service-account", "payments"]
     run(["vault", "why", str(HUB), *who, *given, "--path", "secret/a", "--address", "https://127.0.0.1:1", "--json"])
     answer = json.loads(capsys.readouterr().out)
-    assert [each["code"] for each in answer["diagnostics"]] == codes
+    assert [diagnostic["code"] for diagnostic in answer["diagnostics"]] == codes
     assert codes or answer["data"]["verdict"] == "no problem found with the login; secret/a was not checked"

@@ -110,7 +110,7 @@ def world(tmp_path_factory: pytest.TempPathFactory, moto: Moto, kube: KubeApiSer
             client,
             outcomes.append,
         )
-        assert [each.error for each in outcomes if each.error] == []
+        assert [outcome.error for outcome in outcomes if outcome.error] == []
         client.write("secret/data/payments/key", {"data": {"n": 1}})
         yield World(client, kube, spec, tokens)
 
@@ -138,7 +138,7 @@ def why(
     reasons = findings(evidence)
     assert text not in repr(evidence) or len(text) < 20
     line, code = verdict(evidence, reasons)
-    return line, int(code), [each.code for each in reasons]
+    return line, int(code), [reason.code for reason in reasons]
 
 
 REFUSED = {
@@ -209,7 +209,7 @@ def test_the_command_says_it_and_shows_no_token(world: World, tmp_path: Path) ->
     asked = [str(model), "--cluster", "prod", "--role", "payments", "--jwt", str(jwt)]
     run = command("why", *asked, "--address", address, "--ca-file", ca, "--json")
     told = json.loads(run.stdout)
-    assert (run.returncode, [each["code"] for each in told["diagnostics"]]) == (1, ["VLT257"])
+    assert (run.returncode, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT257"])
     assert told["diagnostics"][0]["span"]["file"] == str(model)
     assert world.tokens["other"] not in run.stdout + run.stderr
     saved = tmp_path / "evidence.json"

@@ -62,7 +62,7 @@ def test_all_resources_are_read_back(account: Account, spec: VaultClusterSpec) -
         _check_bucket(s3, bucket, key_of(account, Naming(with_snapshots(spec, bucket=bucket)).store_key, region)["Arn"])
     names = (naming.service_account, naming.snapshot_account, naming.drill_account, naming.probe_account)
     roles = account.associations("hub", FIRST)
-    assert set(roles) == {(spec.namespace, each) for each in names}
+    assert set(roles) == {(spec.namespace, name) for name in names}
     assert len(set(roles.values())) == 4
 
 

@@ -56,10 +56,10 @@ def test_helm_renders_and_lints_it_and_no_rule_finds_anything(
     """Vault, OpenBao, and another name, namespace and size: no rule of ours has anything to say."""
     made = chart(name)
     judged = judge({"rendered.yaml": made.text}, dt.datetime.now(dt.UTC).date(), profile=Profile.RESTRICTED)
-    assert [each.message for each in judged.findings] == []
-    assert {each.kind for each in judged.bundle.manifests} == PATHS.keys() - {"Pod"}
+    assert [finding.message for finding in judged.findings] == []
+    assert {manifest.kind for manifest in judged.bundle.manifests} == PATHS.keys() - {"Pod"}
     checked = lint({"rendered.yaml": made.text}, dt.datetime.now(dt.UTC).date())
-    assert [each.message for each in checked.findings] == []
+    assert [finding.message for finding in checked.findings] == []
     linted = helm.run("lint", str(CHART), "--strict", "--namespace", made.spec.namespace, "-f", str(made.values))
     assert (linted.returncode, "0 chart(s) failed" in linted.stdout) == (0, True), linted.stdout + linted.stderr
     assert "[WARNING]" not in linted.stdout

@@ -24,7 +24,7 @@ def test_every_container_of_ours_runs_a_command_that_is_there(name: str, tmp_pat
     words = [str(each) for each in LINES[name]]  # type: ignore[attr-defined]
     assert words[0] == "vault"
     (tmp_path / "ca.crt").touch()
-    words = [each.replace(SPEC_FILE, str(HUB)).replace(TLS_FOLDER, str(tmp_path)) for each in words[1:]]
+    words = [word.replace(SPEC_FILE, str(HUB)).replace(TLS_FOLDER, str(tmp_path)) for word in words[1:]]
     group: click.Command = main
     context: click.Context | None = None
     while isinstance(group, click.Group):

@@ -62,8 +62,8 @@ def test_values_say_each_name_as_the_model_does() -> None:
     spec = hub(name="keep", namespace="safe", nodes=3)
     found = values(spec)
     names = Naming(spec)
-    assert [each["name"] for each in found["servers"]] == list(names.pods)
-    assert [each["configuration"] for each in found["servers"]] == [configuration(spec, each) for each in range(3)]
+    assert [server["name"] for server in found["servers"]] == list(names.pods)
+    assert [server["configuration"] for server in found["servers"]] == [configuration(spec, each) for each in range(3)]
     assert (found["maxUnavailable"], found["services"]["internal"]) == (1, "keep-internal")
     assert set(names.dns_names) == set(found["certificate"]["dnsNames"])
     assert f"{found['folders']['token']}/token" == TOKEN_FILE
@@ -72,7 +72,7 @@ def test_values_say_each_name_as_the_model_does() -> None:
 def test_the_right_to_review_tokens_is_asked_for_only_where_they_are_reviewed() -> None:
     """Without a role for pods of its own cluster, no server needs the API server's word on a token."""
     assert values(hub())["reviewsTokens"]
-    assert not values(hub(roles=tuple(each for each in hub().roles if each.cluster != "hub")))["reviewsTokens"]
+    assert not values(hub(roles=tuple(role for role in hub().roles if role.cluster != "hub")))["reviewsTokens"]
 
 
 def test_a_folder_is_written_once_and_stale_files_go(tmp_path: Path) -> None:

@@ -100,7 +100,7 @@ def test_real_servers_start_and_roll_by_the_configuration_that_the_chart_mounts(
     with vault_cluster(tmp_path, seal, render=render) as running:
         leader = running.leader()
         shown = leader.ask("GET", "sys/config/state/sanitized", token=running.root).expect()["data"]
-        assert [each["type"] for each in shown["listeners"]] == ["tcp"]
+        assert [listener["type"] for listener in shown["listeners"]] == ["tcp"]
         assert shown["listeners"][0]["config"]["tls_min_version"] == "tls13"
         assert (shown["storage"]["type"], shown["seals"][0]["type"]) == ("raft", "awskms")
         assert b"vault_core_unsealed" in leader.ask("GET", "sys/metrics?format=prometheus", token=running.root).body

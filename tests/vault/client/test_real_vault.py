@@ -23,8 +23,8 @@ pytestmark = [pytest.mark.real_servers, pytest.mark.timeout(180)]
 def connection(cluster: VaultCluster) -> Connection:
     """Return all nodes, the leader first."""
     leader = cluster.leader()
-    nodes = [leader, *(each for each in cluster.nodes if each is not leader)]
-    return Connection(tuple(each.site.api for each in nodes), leader.site.ca)
+    nodes = [leader, *(node for node in cluster.nodes if node is not leader)]
+    return Connection(tuple(node.site.api for node in nodes), leader.site.ca)
 
 
 def test_a_killed_leader_costs_a_pause_and_no_request(vault_cluster: VaultCluster) -> None:
@@ -39,12 +39,12 @@ def test_a_killed_leader_costs_a_pause_and_no_request(vault_cluster: VaultCluste
                 leader.kill()
             client.write(f"failover/{number}", {"n": number})
         assert [client.read(f"failover/{n}")["data"]["n"] for n in range(20)] == list(range(20))  # type: ignore[index]
-        assert [health(client, each).state for each in where.addresses].count("silent") == 1
+        assert [health(client, address).state for address in where.addresses].count("silent") == 1
     finally:
         leader.start()
         vault_cluster.healthy()
         client.delete("sys/mounts/failover")
-    assert sorted(health(client, each).state for each in where.addresses) == ["active", "standby", "standby"]
+    assert sorted(health(client, address).state for address in where.addresses) == ["active", "standby", "standby"]
 
 
 def test_autopilot_is_told_by_any_node(vault_cluster: VaultCluster) -> None:

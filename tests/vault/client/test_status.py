@@ -73,7 +73,7 @@ def test_one_standby_is_enough_for_the_status(
     """It names the leader; with a token, the leader reports all servers."""
     vault_cluster.healthy()
     leader = vault_cluster.leader()
-    site = next(each.site for each in vault_cluster.nodes if each is not leader)
+    site = next(node.site for node in vault_cluster.nodes if node is not leader)
     words = ["vault", "status", str(HUB), f"--address={site.api}", f"--ca-file={site.ca}"]
     monkeypatch.delenv("VAULT_TOKEN", raising=False)
     assert run(words) == 0

@@ -63,7 +63,7 @@ def test_it_is_initialised_once_and_configured_and_its_shares_make_a_new_root_to
         assert (kept["state"], kept["root"]["state"]) == ("done", "revoked")
         assert to.stat().st_mode & 0o777 == 0o600
         shares = [who.opens(each["message"]).decode() for who, each in zip(people, kept["shares"], strict=True)]
-        assert not [each for each in shares if each in done.stdout + done.stderr + to.read_text()]
+        assert not [share for share in shares if share in done.stdout + done.stderr + to.read_text()]
         root = new_root(node, shares[:2])
         assert {"secret/", "transit/", "pki/"} <= {*node.ask("GET", "sys/mounts", token=root).expect()["data"]}
         accessor = {"accessor": kept["root"]["accessor"]}

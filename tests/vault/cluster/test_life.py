@@ -150,9 +150,9 @@ def test_renewed_certificates_reach_all_servers_under_load_without_a_failed_requ
             if number == 0:
                 swap(cluster.nodes[0].site.folder / "tls", {"tls.crt": b"none", "tls.key": b"none"})
                 time.sleep(0.5)
-    record_property("requests", [each.asked for each in askers])
-    assert [each.failed for each in askers] == [[], [], []]
-    assert min(each.asked for each in askers) > 20
+    record_property("requests", [asker.asked for asker in askers])
+    assert [asker.failed for asker in askers] == [[], [], []]
+    assert min(asker.asked for asker in askers) > 20
 
 
 @dataclass

@@ -33,7 +33,7 @@ def test_a_bad_model_is_told_with_its_places(name: str, tmp_path: Path, capsys: 
     assert "unsupported number of servers 4" in capsys.readouterr().err
     assert run(["vault", name, str(file), "--address", DEAD, "--json"]) == 1
     told = json.loads(capsys.readouterr().out)
-    assert [each["span"]["line"] for each in told["diagnostics"]] == [
+    assert [diagnostic["span"]["line"] for diagnostic in told["diagnostics"]] == [
         HUB.read_text().splitlines().index("nodes: 5") + 1
     ]
 

@@ -40,15 +40,15 @@ def planned(canned: Canned, **options: Any) -> Plan:
 
 def of(made: Plan, kind: str, key: str) -> Change:
     """Return one change."""
-    (found,) = [each for each in made.changes if (each.kind, each.key) == (kind, key)]
+    (found,) = [change for change in made.changes if (change.kind, change.key) == (kind, key)]
     return found
 
 
 def test_a_fresh_cluster_is_made_in_the_order_of_what_needs_what() -> None:
     """Everything is a creation, whatever is needed comes first, and what is done is audited from the beginning."""
     made = planned(Canned())
-    kinds = [each.kind for each in made.changes]
-    assert {each.action for each in made.changes} == {Action.CREATE}
+    kinds = [change.kind for change in made.changes]
+    assert {change.action for change in made.changes} == {Action.CREATE}
     assert kinds[:2] == ["audit", "audit"]
     for chain in (
         ("auth", "auth-config", "role", "quota"),
@@ -64,7 +64,7 @@ def test_a_fresh_cluster_is_made_in_the_order_of_what_needs_what() -> None:
 def test_the_same_in_vault_s_own_words_is_nothing_to_do() -> None:
     """Times as `24h0m0s` or numbers, slashes, null options, other white space: none of it is a change."""
     made = planned(as_wanted())
-    kept = {each.kind for each in made.changes if each.action is Action.KEEP}
+    kept = {change.kind for change in made.changes if change.action is Action.KEEP}
     assert kept == {"audit", "autopilot", "auth", "mount", "mount-config", "policy", "quota", "role"}
     assert [each.name for each in made.of(Action.UPDATE, Action.UNMANAGED, Action.DELETE)] == []
 
@@ -118,7 +118,7 @@ def test_what_somebody_changed_is_an_update_that_names_the_field(path: str, chan
     canned = as_wanted()
     canned.get[path] |= change
     (update,) = planned(canned).of(Action.UPDATE)
-    assert said in [str(each) for each in update.fields]
+    assert said in [str(field) for field in update.fields]
 
 
 def test_strangers_are_told_and_left_alone_until_they_are_to_go() -> None:
@@ -148,7 +148,7 @@ def test_what_vault_cannot_change_is_a_problem_and_not_a_failure_half_way() -> N
     old = replace(spec, mounts=(replace(spec.mounts[0], options={"version": "1"}), *spec.mounts[1:]))
     made = plan(DesiredState(old, source=SOURCE), canned.reading())
     assert made.blocked
-    assert [(each.code, each.span) for each in made.problems if each.is_error] == [
+    assert [(problem.code, problem.span) for problem in made.problems if problem.is_error] == [
         ("VLT200", SOURCE.span_of(("mounts", 0))),
         ("VLT200", SOURCE.span_of(("mounts", 2))),
         ("VLT200", SOURCE.span_of(("transit", 0))),
@@ -158,7 +158,7 @@ def test_what_vault_cannot_change_is_a_problem_and_not_a_failure_half_way() -> N
 def test_a_reviewer_is_written_where_it_is_given_and_never_forgotten_unsaid() -> None:
     """Vault tells only that one is set, and drops it at a write without it; no form of the plan shows it."""
     canned, spec = as_wanted(), hub()
-    prod = next(each for each in spec.clusters if each.name == "prod")
+    prod = next(cluster for cluster in spec.clusters if cluster.name == "prod")
     config = {"kubernetes_host": "https://old", "kubernetes_ca_cert": prod.ca, "token_reviewer_jwt_set": True}
     canned.get["auth/kubernetes/prod/config"] = config
     assert [each.code for each in planned(canned).problems if each.span == SOURCE.span_of(("clusters", 2))] == [
@@ -177,7 +177,7 @@ def test_a_password_of_the_model_is_compared_and_not_shown() -> None:
     pki = replace(spec.mounts[2], config={"acme": {"eab": {"password": "wanted-1"}, "api_token": "wanted-2"}})
     canned.get["pki/config/acme"] = {"eab": {"password": "there-1"}, "api_token": "there-2"}
     made = plan(DesiredState(replace(spec, mounts=(*spec.mounts[:2], pki))), canned.reading())
-    told = [str(each) for each in of(made, "mount-config", "pki/config/acme").fields]
+    told = [str(field) for field in of(made, "mount-config", "pki/config/acme").fields]
     assert told == ["eab.password: (hidden) → (hidden)", "api_token: (hidden) → (hidden)"]
     printed = PlanPrinter(PLANNED).text(made) + json.dumps(as_data(made))
     assert not any(text in printed for text in ("wanted-1", "there-1", "wanted-2", "there-2"))
@@ -239,7 +239,7 @@ def test_a_creation_whose_answer_was_lost_was_done(attempts: int, *, done: bool)
     outcomes: list[Outcome] = []
     change = Change(Action.CREATE, "mount", "secret", {"type": "kv"})
     apply(Plan((change,)), Answers(told), outcomes.append)
-    assert [each.error == "" for each in outcomes] == [done]
+    assert [outcome.error == "" for outcome in outcomes] == [done]
 
 
 def test_a_refusal_is_told_and_the_rest_is_done_but_silence_ends_it() -> None:
@@ -248,12 +248,12 @@ def test_a_refusal_is_told_and_the_rest_is_done_but_silence_ends_it() -> None:
     outcomes: list[Outcome] = []
     refusing = Answers(Answer(403, {"errors": ["permission denied"]}, {}, ""))
     apply(made, refusing, outcomes.append)
-    assert (len(outcomes), {each.error for each in outcomes}) == (len(made.changes), {"permission denied"})
+    assert (len(outcomes), {outcome.error for outcome in outcomes}) == (len(made.changes), {"permission denied"})
     assert not any(once for _, _, once in refusing.asked)
     outcomes.clear()
     with pytest.raises(NoAnswerError):
         apply(made, Answers(Answer(204, None, {}, ""), breaks_at=3), outcomes.append)
-    assert [each.error for each in outcomes] == ["", "", ""]
+    assert [outcome.error for outcome in outcomes] == ["", "", ""]
 
 
 def test_a_root_is_asked_for_once_and_not_where_there_is_an_issuer() -> None:

@@ -64,21 +64,21 @@ def planned(client: VaultClient, spec: VaultClusterSpec, **options: Any) -> Plan
 
 def things(spec: VaultClusterSpec) -> int:
     """Count what a model asks for."""
-    return sum(len(list(each.wanted(DesiredState(spec)))) for each in PROVIDERS.values())
+    return sum(len(list(provider.wanted(DesiredState(spec)))) for provider in PROVIDERS.values())
 
 
 def done(made: Plan, client: VaultClient) -> list[str]:
     """Apply; return what was refused."""
     outcomes: list[Outcome] = []
     apply(made, client, outcomes.append)
-    return [f"{each.change.name}: {each.error}" for each in outcomes if each.error]
+    return [f"{outcome.change.name}: {outcome.error}" for outcome in outcomes if outcome.error]
 
 
 def wipe(client: VaultClient, spec: VaultClusterSpec) -> None:
     """Prune everything, and give Raft the settings that a new server has."""
     bare = replace(spec, audit=(), clusters=(), policies=(), mounts=(), roles=(), quotas=(), transit=(), pki_roles=())
-    everything = [each.name for each in spec.audit] + [each.path for each in spec.mounts]
-    everything += [f"kubernetes/{each.name}" for each in spec.clusters]
+    everything = [each.name for each in spec.audit] + [mount.path for mount in spec.mounts]
+    everything += [f"kubernetes/{cluster.name}" for cluster in spec.clusters]
     bare = replace(bare, autopilot=replace(bare.autopilot, cleanup_dead_servers=False, min_quorum=0))
     assert done(planned(client, bare, prune=True, destroy=everything), client) == []
 
@@ -250,7 +250,7 @@ def test_the_commands_answer_by_their_exit_codes(node: VaultCluster, file: str, 
     code, out, _ = finished(command("apply", file, *where, "--plan", saved, "--json", token=node.root))
     told = json.loads(out)
     assert (code, len(told["data"]["outcomes"])) == (0, wanted)
-    assert [each["code"] for each in told["diagnostics"]] == ["VLT204"] * 2
+    assert [diagnostic["code"] for diagnostic in told["diagnostics"]] == ["VLT204"] * 2
     code, out, _ = finished(command("apply", file, *where, "--plan", saved, "--json", token=node.root))
     assert (code, [each["code"] for each in json.loads(out)["diagnostics"]]) == (1, ["VLT204", "VLT204", "VLT203"])
     assert finished(command("drift", file, *where, token=node.root))[0] == 0

@@ -216,7 +216,7 @@ def wait_for_voters(user: User) -> None:
 
     def list_voters() -> list[str]:
         servers = user.read("vault read -format=json sys/storage/raft/autopilot/state")["data"]["servers"]
-        return sorted(name for name, each in servers.items() if each["healthy"] and each["status"] != "non-voter")
+        return sorted(name for name, server in servers.items() if server["healthy"] and server["status"] != "non-voter")
 
     wait_until(lambda: list_voters() == SERVERS, "three healthy voters")
 

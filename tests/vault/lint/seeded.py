@@ -45,7 +45,7 @@ def other_cluster(world: World) -> None:
 
 def on_empty_dir(world: World) -> None:
     claims = world.stateful["volumeClaimTemplates"]
-    world.stateful["volumeClaimTemplates"] = [each for each in claims if each["metadata"]["name"] != "data"]
+    world.stateful["volumeClaimTemplates"] = [claim for claim in claims if claim["metadata"]["name"] != "data"]
     world.pod["volumes"].append({"name": "data", "emptyDir": {}})
 
 

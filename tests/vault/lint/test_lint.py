@@ -35,7 +35,7 @@ def test_a_model_is_judged_by_what_follows_from_it() -> None:
     """Configuration, network and what is asked of AWS are right; what only manifests show is not claimed."""
     found = judged(HUB.read_text())
     assert found.findings == []
-    passed = [each.point.number for each in found.score.results if each.state is State.PASSED]
+    passed = [result.point.number for result in found.score.results if result.state is State.PASSED]
     assert passed == [1, 2, 4, 6, 12, 13, 17, 18]
     assert found.score.count(State.FAILED) == 0
 
@@ -51,15 +51,15 @@ def test_the_smallest_spec_of_the_guide_has_no_findings() -> None:
 def test_a_chart_of_known_defaults_fails_what_was_measured() -> None:
     """The defaults of the vendor's chart fail 15 points of 20, and pass what it does right."""
     found = judged(UPSTREAM.read_text())
-    failed = [each.point.number for each in found.score.results if each.state is State.FAILED]
+    failed = [result.point.number for result in found.score.results if result.state is State.FAILED]
     assert failed == [1, 2, 3, 5, 6, 9, 10, 11, 12, 13, 14, 15, 17, 19, 20]
-    passed = [each.point.number for each in found.score.results if each.state is State.PASSED]
+    passed = [result.point.number for result in found.score.results if result.state is State.PASSED]
     assert passed == [4, 7, 8, 16]
 
 
 def test_a_finding_in_a_configuration_stands_at_its_own_line() -> None:
     """The place is that of the HCL inside of the block scalar, with its columns."""
-    (found,) = [each for each in judged(UPSTREAM.read_text()).findings if each.code == "VLT101"]
+    (found,) = [finding for finding in judged(UPSTREAM.read_text()).findings if finding.code == "VLT101"]
     assert found.span is not None
     assert UPSTREAM.read_text().splitlines()[found.span.line - 1][found.span.column - 1 :] == "tls_disable = 1"
 
@@ -69,7 +69,7 @@ def test_a_configuration_as_json_in_one_line_is_read_too() -> None:
     config = {"listener": {"tcp": {"tls_disable": "true"}}, "storage": {"raft": {"path": "/vault/data"}}}
     data = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "c", "namespace": "v"}}
     found = judged(json.dumps(data | {"data": {"c.json": json.dumps(config)}}))
-    assert "VLT101" in {each.code for each in found.findings}
+    assert "VLT101" in {finding.code for finding in found.findings}
 
 
 def test_a_configuration_in_a_variable_is_read_too() -> None:
@@ -77,7 +77,7 @@ def test_a_configuration_in_a_variable_is_read_too() -> None:
     objects = list(yaml.safe_load_all((EXAMPLES / "VLT111.yaml").read_text()))
     local = {"name": "VAULT_LOCAL_CONFIG", "value": 'storage "raft" { path = "/vault/data" }'}
     objects[0]["spec"]["template"]["spec"]["containers"][0]["env"].append(local)
-    assert {"VLT107", "VLT112", "VLT115"} <= {each.code for each in judged(yaml.safe_dump_all(objects)).findings}
+    assert {"VLT107", "VLT112", "VLT115"} <= {finding.code for finding in judged(yaml.safe_dump_all(objects)).findings}
 
 
 def test_parts_of_a_configuration_count_together() -> None:
@@ -107,14 +107,14 @@ def test_an_agent_s_configuration_and_other_images_are_left_alone() -> None:
     )
     assert found.estate.servers == ()
     assert found.estate.configurations == ()
-    assert not [each for each in found.findings if each.code.startswith("VLT")]
+    assert not [finding for finding in found.findings if finding.code.startswith("VLT")]
 
 
 def test_openbao_is_held_to_what_it_is() -> None:
     """It has no mlock, and takes its audit devices from the configuration, so that none is one too few."""
     text = (EXAMPLES / "VLT104.yaml").read_text().replace("docker.io/hashicorp/vault@", "quay.io/openbao/openbao@")
     found = judged(text.replace("    disable_mlock = true\n", "").replace("[vault, server", "[bao, server"))
-    assert {each.code for each in found.findings} == {"VLT104", "VLT114"}
+    assert {finding.code for finding in found.findings} == {"VLT104", "VLT114"}
 
 
 def test_a_finding_about_an_object_is_suppressed_on_it() -> None:
@@ -123,7 +123,7 @@ def test_a_finding_about_an_object_is_suppressed_on_it() -> None:
     one = "metadata: {name: vault, namespace: vault"
     assert judged(text.replace(one, one + ', annotations: {sightline/suppress-VLT127: "a test bed"}', 1)).findings == []
     unused = text.replace(one, one + ', annotations: {sightline/suppress-VLT139: "a test bed"}', 1)
-    assert [each.code for each in judged(unused).findings] == ["KUBE005", "VLT127"]
+    assert [finding.code for finding in judged(unused).findings] == ["KUBE005", "VLT127"]
 
 
 def test_each_rule_has_its_point_and_each_point_something_that_holds_it() -> None:
@@ -209,10 +209,10 @@ def paths(value: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
 def test_a_volume_without_a_proper_name_mounts_nothing() -> None:
     """Its name is a list: the server is judged by what its other volumes hold."""
     documents = list(yaml.safe_load_all(UPSTREAM.read_text()))
-    (pod,) = [each["spec"]["template"]["spec"] for each in documents if each["kind"] == "StatefulSet"]
+    (pod,) = [document["spec"]["template"]["spec"] for document in documents if document["kind"] == "StatefulSet"]
     before = {each.code for each in judged(yaml.safe_dump_all(documents)).findings if each.code.startswith("VLT")}
     pod.setdefault("volumes", []).append({"name": ["config"], "configMap": {"name": "other"}})
-    assert {each.code for each in judged(yaml.safe_dump_all(documents)).findings} >= before
+    assert {finding.code for finding in judged(yaml.safe_dump_all(documents)).findings} >= before
 
 
 @pytest.mark.parametrize("text", ["\n" * 1_000_000, 'storage "raft" {}' + "\n" * 1_000_000], ids=["nothing", "HCL"])
@@ -229,8 +229,8 @@ def test_a_configuration_may_be_a_file_by_itself(name: str) -> None:
         "vault.json": '{\n  "storage": {"raft": {"path": "/vault/data"}},\n\n\n  "disable_mlock": false\n}\n',
     }
     found = judged(texts[name], name)
-    assert {each.code for each in found.findings} == {"VLT107", "VLT112", "VLT115", "VLT140"}
-    (mlock,) = [each for each in found.findings if each.code == "VLT112"]
+    assert {finding.code for finding in found.findings} == {"VLT107", "VLT112", "VLT115", "VLT140"}
+    (mlock,) = [finding for finding in found.findings if finding.code == "VLT112"]
     assert str(mlock.span) == f"{name}:5:{1 if name == 'vault.hcl' else 3}"
     assert f"File/{name}" in mlock.message
 
@@ -239,9 +239,9 @@ def test_files_of_one_cluster_share_its_key_and_others_do_not() -> None:
     """Each server has a file, and they are told apart by the cluster's name."""
     text = 'cluster_name = "one"\nstorage "raft" {}\nseal "awskms" {\n  kms_key_id = "alias/seal"\n}\n'
     one = lint({"a.hcl": text, "b.hcl": text}, TODAY)
-    assert "VLT117" not in {each.code for each in one.findings}
+    assert "VLT117" not in {finding.code for finding in one.findings}
     two = lint({"a.hcl": text, "b.hcl": text.replace("one", "two")}, TODAY)
-    assert "VLT117" in {each.code for each in two.findings}
+    assert "VLT117" in {finding.code for finding in two.findings}
 
 
 @pytest.mark.parametrize(("schedule", "codes"), [("*/15 * ? * *", []), ("*/15 ? * * ?", []), ("0 ? ? * *", ["VLT150"])])
@@ -249,4 +249,4 @@ def test_a_question_mark_in_a_schedule_is_a_star(schedule: str, codes: list[str]
     """As it is for Kubernetes."""
     spec = yaml.safe_load(HUB.read_text())
     spec["snapshots"]["schedule"] = schedule
-    assert [each.code for each in judged(yaml.safe_dump(spec)).findings] == codes
+    assert [finding.code for finding in judged(yaml.safe_dump(spec)).findings] == codes

@@ -64,7 +64,7 @@ def world(rendered: str) -> World:
 def test_nothing_is_found_in_ours(rendered: str, world: World) -> None:
     """No finding of any kind, every point seen and passed: as Helm prints it, and with what AWS is asked for."""
     for judged in (lint({"rendered.yaml": rendered}, TODAY), world.judged()):
-        assert [(each.code, each.message) for each in judged.findings] == []
+        assert [(finding.code, finding.message) for finding in judged.findings] == []
         assert judged.score.count(State.PASSED) == 20
 
 
@@ -72,10 +72,10 @@ def test_nothing_is_found_in_openbao_but_one_audit_device(helm: Command, tmp_pat
     """It takes its devices from the configuration alone, where one is too few; mlock it does not have."""
     text = template(helm, openbao(), tmp_path)
     judged = lint({"rendered.yaml": text}, TODAY)
-    assert ([each.message for each in judged.findings], judged.score.count(State.PASSED)) == ([], 20)
+    assert ([finding.message for finding in judged.findings], judged.score.count(State.PASSED)) == ([], 20)
     spoilt = World.of(openbao(), [each for each in yaml.safe_load_all(text) if each])
     spoilt.configured(lambda config: config.update(audit=config["audit"][:1]))
-    assert {each.code for each in spoilt.judged().findings} == {"VLT114"}
+    assert {finding.code for finding in spoilt.judged().findings} == {"VLT114"}
 
 
 @pytest.mark.parametrize("name", SPECS)
@@ -84,14 +84,14 @@ def test_nothing_is_found_in_the_chart_for_any_spec(name: str, helm: Command, tm
     spec, _ = read_spec(SPECS[name], name)
     assert spec is not None
     judged = lint({"rendered.yaml": template(helm, spec, tmp_path)}, TODAY)
-    assert ([each.message for each in judged.findings], judged.score.count(State.PASSED)) == ([], 20)
+    assert ([finding.message for finding in judged.findings], judged.score.count(State.PASSED)) == ([], 20)
 
 
 def test_without_the_spec_its_wishes_are_findings(world: World) -> None:
     """The load balancer, the administrators' role and the suspended jobs."""
     other = world.copy()
     other.objects.remove(other.find("ConfigMap", "vault-model"))
-    assert {"VLT162", "VLT163", "VLT149"} <= {each.code for each in other.judged().findings}
+    assert {"VLT162", "VLT163", "VLT149"} <= {finding.code for finding in other.judged().findings}
 
 
 def test_the_rendered_pods_have_the_declared_flows(rendered: str) -> None:
@@ -109,7 +109,7 @@ def test_a_misconfiguration_is_found_by_its_check(seed: tuple[str, str, object],
     spoilt = world.copy()
     assert callable(change)
     change(spoilt)
-    assert code in {each.code for each in spoilt.judged().findings}
+    assert code in {finding.code for finding in spoilt.judged().findings}
 
 
 def test_there_are_sixty_and_each_of_our_checks_is_among_them() -> None:

@@ -71,7 +71,7 @@ class World:
 
     @property
     def server(self) -> dict[str, Any]:
-        (found,) = [each for each in self.pod["containers"] if each["name"] == "server"]
+        (found,) = [container for container in self.pod["containers"] if container["name"] == "server"]
         assert isinstance(found, dict)
         return found
 

@@ -26,7 +26,7 @@ def told(document: Any) -> list[str]:
     """Return what is said of a document."""
     spec, findings = read_spec(yaml.safe_dump(document, sort_keys=False), "cluster.yaml")
     assert (spec is None) == bool(findings)
-    return [each.message for each in findings]
+    return [finding.message for finding in findings]
 
 
 def changed(path: tuple[str | int, ...], value: Any) -> dict[str, Any]:
@@ -172,7 +172,7 @@ def test_names_follow_from_the_model() -> None:
     assert names.api(1) == "https://keep-1.keep-internal.safe.svc:8200"
     assert names.cluster(2) == "https://keep-2.keep-internal.safe.svc:8201"
     assert {names.server_name(each) for each in range(3)} <= set(names.dns_names)
-    assert not [each for each in names.dns_names if "vault" in each and each != "vault.sightline.example"]
+    assert not [name for name in names.dns_names if "vault" in name and name != "vault.sightline.example"]
     assert names.labels["app.kubernetes.io/instance"] == "keep"
 
 
@@ -207,5 +207,5 @@ def test_a_name_that_an_output_cannot_carry_is_a_finding(path, value, message):
 def test_a_tag_is_used_as_datadog_stores_it(team, kept):
     """A warning names the form, and every output has it."""
     spec, findings = read_spec(yaml.safe_dump(changed(("team",), team)), "cluster.yaml")
-    assert [each.help for each in findings] == [f"write `{kept}`"]
+    assert [finding.help for finding in findings] == [f"write `{kept}`"]
     assert f"team:{kept}" in Naming(spec).tags

@@ -25,7 +25,7 @@ def read(document):
     text = yaml.safe_dump(document, sort_keys=False, width=1000)
     spec, findings = read_spec(text, "cluster.yaml")
     lines = text.splitlines()
-    return spec, [(lines[each.span.line - 1].split(":")[0].strip(" -"), each.message) for each in findings]
+    return spec, [(lines[finding.span.line - 1].split(":")[0].strip(" -"), finding.message) for finding in findings]
 
 
 @pytest.mark.parametrize(

@@ -24,7 +24,7 @@ def with_spec(group: click.Group, above: tuple[str, ...] = ()) -> Iterator[tuple
         command = group.get_command(context, name)
         if isinstance(command, click.Group):
             yield from with_spec(command, (*above, name))
-        elif command is not None and any(each.name == "spec" for each in command.params):
+        elif command is not None and any(param.name == "spec" for param in command.params):
             yield (*above, name), command
 
 
@@ -41,10 +41,10 @@ COMMANDS = dict(with_spec(main))
 def words(names: tuple[str, ...], spec: Path, folder: Path) -> list[str]:
     """Return a command that lacks nothing."""
     found = [*names, str(spec)]
-    for each in COMMANDS[names].params:
-        if each.required and each.name != "spec":
+    for param in COMMANDS[names].params:
+        if param.required and param.name != "spec":
             other = str(folder / "other")
-            found += [each.opts[0], other] if isinstance(each, click.Option) else [other]
+            found += [param.opts[0], other] if isinstance(param, click.Option) else [other]
     return [*found, "--path", "secret/data/x"] if names == ("why",) else found
 
 
@@ -56,7 +56,7 @@ def test_a_binary_file_is_no_model(names: tuple[str, ...], no_text: Path, tmp_pa
     assert (error.value.where, "UTF-8" in error.value.why) == (str(no_text), True)
 
 
-@pytest.mark.parametrize("names", [each for each in COMMANDS if each != ("lint",)], ids=" ".join)
+@pytest.mark.parametrize("names", [command for command in COMMANDS if command != ("lint",)], ids=" ".join)
 def test_a_model_with_a_fault_is_shown_with_its_place(
     names: tuple[str, ...], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

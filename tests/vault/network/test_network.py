@@ -57,7 +57,7 @@ def test_the_allowed_flows_of_the_hub_are_the_declared_ones() -> None:
 
 def test_8201_is_spoken_between_the_servers_alone() -> None:
     """Raft's port is in one flow, from the servers to the servers."""
-    assert [(each["from"], each["to"]) for each in proven().flows if "8201" in each["ports"]] == [
+    assert [(flow["from"], flow["to"]) for flow in proven().flows if "8201" in flow["ports"]] == [
         ("servers", "servers")
     ]
 
@@ -67,10 +67,10 @@ def test_the_drill_reaches_kms_and_the_snapshots_but_no_server() -> None:
 
     The Agent takes the drill's report as datagrams, by UDP alone.
     """
-    targets = {each["to"].partition(" ")[0] for each in proven().flows if each["from"] == "drill"}
+    targets = {flow["to"].partition(" ")[0] for flow in proven().flows if flow["from"] == "drill"}
     assert targets == {"dns", "kms", "s3", "pod-identity", "datadog"}
-    assert not [each for each in proven().flows if each["to"] == "drill"]
-    assert [each["ports"] for each in proven().flows if (each["from"], each["to"]) == ("drill", "datadog")] == [
+    assert not [flow for flow in proven().flows if flow["to"] == "drill"]
+    assert [flow["ports"] for flow in proven().flows if (flow["from"], flow["to"]) == ("drill", "datadog")] == [
         "8125/UDP"
     ]
 
@@ -79,7 +79,7 @@ def test_each_call_to_aws_goes_to_a_named_endpoint() -> None:
     """No rule of egress names a network that the model does not: there is no way to the internet."""
     spec = hub()
     known = {*spec.network.kms_cidrs, *spec.network.s3_cidrs, spec.network.pod_identity}
-    known |= {cidr for each in spec.clusters for cidr in each.api_cidrs}
+    known |= {cidr for cluster in spec.clusters for cidr in cluster.api_cidrs}
     named = {
         peer["ipBlock"]["cidr"]
         for policy in network_policies(spec)
@@ -130,12 +130,12 @@ def list_ports(spec: VaultClusterSpec, source: str, target: str) -> list[str]:
     """Return the allowed ports between the peers with these words in their titles."""
     found = proof(spec)
     assert found.findings == []
-    return [each["ports"] for each in found.flows if source in each["from"] and target in each["to"]]
+    return [flow["ports"] for flow in found.flows if source in flow["from"] and target in flow["to"]]
 
 
 def test_the_load_balancer_reaches_the_api_alone() -> None:
     """Its health checks and connections come from its subnets."""
-    assert [(each["to"], each["ports"]) for each in proven().flows if "10.0.253.0/24" in each["from"]] == [
+    assert [(flow["to"], flow["ports"]) for flow in proven().flows if "10.0.253.0/24" in flow["from"]] == [
         ("servers", "8200/TCP")
     ]
 
@@ -146,7 +146,7 @@ def test_an_api_server_is_reached_at_the_port_of_its_url() -> None:
     clusters = (replace(local, api="https://10.0.254.1:6443"), replace(remote, api="https://k3s.example:8443"), other)
     found = proof(replace(hub(), clusters=clusters, clients=()))
     assert found.findings == []
-    ports = {(each["from"], each["to"].partition(" ")[2]): each["ports"] for each in found.flows}
+    ports = {(flow["from"], flow["to"].partition(" ")[2]): flow["ports"] for flow in found.flows}
     assert ports["servers", "(10.0.254.0/28)"] == ports["injector", "(10.0.254.0/28)"] == "443/TCP, 6443/TCP"
     assert (ports["servers", "(10.1.254.0/28)"], ports["servers", "(10.2.254.0/28)"]) == ("8443/TCP", "443/TCP")
 
@@ -178,7 +178,7 @@ def test_the_api_server_reaches_the_injector_of_the_official_chart(product: Lite
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {"containers": [{"name": "injector"}]}}
     found = proof(spec, [*network_policies(spec), pod])
     assert found.findings == []
-    assert {each["ports"] for each in found.flows if each["to"] == "injector"} == {"8080/TCP"}
+    assert {flow["ports"] for flow in found.flows if flow["to"] == "injector"} == {"8080/TCP"}
 
 
 @pytest.mark.parametrize("name", ["deny", "servers"])

@@ -85,10 +85,8 @@ def test_what_a_server_counted_before_it_led_is_not_sent() -> None:
 def test_each_state_fails_its_own_service_check(state: str, critical: set[str]) -> None:
     """Only the leader has metrics, so the health of a server is what tells."""
     runs = Collector(["env:prod"]).checks(ServerStatus("vault-1", replace(HEALTH, state=state, why="why")), 100)
-    assert {each["check"]: each["message"] for each in runs if each["status"]} == dict.fromkeys(
-        critical, f"{state}: why"
-    )
-    assert all(each["tags"] == ["env:prod", "pod_name:vault-1"] for each in runs)
+    assert {run["check"]: run["message"] for run in runs if run["status"]} == dict.fromkeys(critical, f"{state}: why")
+    assert all(run["tags"] == ["env:prod", "pod_name:vault-1"] for run in runs)
 
 
 def test_metrics_that_are_refused_are_told_where_they_were_asked_for() -> None:
@@ -112,4 +110,4 @@ def test_every_metric_of_the_map_has_one_name_in_datadog() -> None:
     """No two are called alike, and all as the vendor's check would call them."""
     names = [each.datadog for each in metrics().values()]
     assert len(names) == len(set(names))
-    assert all(each.startswith("vault.vault.") for each in names)
+    assert all(name.startswith("vault.vault.") for name in names)

@@ -54,8 +54,8 @@ def test_the_documents_have_no_finding_and_the_board_none_of_the_dashboards(
     """`sightline datadog check`, the references between them, and what `sightline dashboards` asks of boards."""
     documents, findings, _ = read([rendered(spec, tmp_path)])
     assert [*findings, *check(documents), *check_references(documents)] == []
-    assert board_checks.run([each for each in documents if each.kind == "dashboard"]) == []
-    kinds = {each.kind for each in documents}
+    assert board_checks.run([document for document in documents if document.kind == "dashboard"]) == []
+    kinds = {document.kind for document in documents}
     assert kinds == {"monitor", "slo", "dashboard"}
 
 
@@ -65,7 +65,7 @@ def test_the_objectives_have_no_finding(spec: VaultClusterSpec) -> None:
     made = compile_specs({"slos.yaml": render_observability(spec)["observability/slos.yaml"]})
     assert made.findings == ()
     assert len(made.slos) == 2
-    assert {each.key for each in made.documents if each.kind == "slo"} == {*slos.keys(spec)}
+    assert {document.key for document in made.documents if document.kind == "slo"} == {*slos.keys(spec)}
 
 
 @pytest.mark.extended
@@ -91,8 +91,8 @@ def test_every_monitor_and_objective_leads_to_a_runbook_that_is_there() -> None:
     assert named <= pages, named - pages
     for document in monitors.documents(spec):
         assert Naming(spec).runbook("x").removesuffix("x.md") in document.body["message"]
-    for each in slos.slos(spec)["slos"]:
-        assert each["runbook"].rpartition("/")[2].removesuffix(".md") in pages
+    for slo in slos.slos(spec)["slos"]:
+        assert slo["runbook"].rpartition("/")[2].removesuffix(".md") in pages
 
 
 def test_openbao_has_no_monitor_on_what_it_does_not_measure() -> None:
@@ -129,8 +129,8 @@ def test_the_agents_role_reads_metrics_and_nothing_else() -> None:
 
 def test_the_pipeline_maps_fields_that_records_have_and_parses_nothing() -> None:
     """Only remappers: a parser would mean that something is sent unscrubbed."""
-    kinds = {each["type"] for each in pipeline(hub())["processors"]}
-    assert all(each.endswith("-remapper") for each in kinds)
+    kinds = {processor["type"] for processor in pipeline(hub())["processors"]}
+    assert all(kind.endswith("-remapper") for kind in kinds)
     assert {"date-remapper", "status-remapper", "trace-id-remapper", "attribute-remapper"} <= kinds
 
 
@@ -138,7 +138,7 @@ def test_a_minimal_spec_is_monitored_without_a_token_for_the_agent() -> None:
     """The sidecar logs in as the servers' account, may only read metrics, and sends to the Agent's Service."""
     spec = spec_of(minimal())
     assert "ad.datadoghq.com/server.checks" not in pod_annotations(spec)
-    options = dict(each.split("=") for each in arguments(spec)["metrics"][3:])
+    options = dict(metric.split("=") for metric in arguments(spec)["metrics"][3:])
     (role,) = [each for each in spec.roles if each.name == options["--login"]]
     (policy,) = [each for each in spec.policies if each.name in role.policies]
     assert (role.service_accounts, dict(policy.paths)) == ((Naming(spec).service_account,), {"sys/metrics": ("read",)})

@@ -52,7 +52,7 @@ def collect(*addresses: str) -> tuple[int, list[str]]:
     """Run the command once; return its exit code and its datagrams."""
     with agent() as receiver:
         words = [str(HUB), "--once", f"--statsd=127.0.0.1:{receiver.getsockname()[1]}"]
-        words += [f"--address={each}" for each in addresses]
+        words += [f"--address={address}" for address in addresses]
         done = CliRunner().invoke(command, words, env={"VAULT_TOKEN": "t"}, standalone_mode=False)
         assert done.exception is None
         receiver.sendto(b"", receiver.getsockname())
@@ -60,7 +60,7 @@ def collect(*addresses: str) -> tuple[int, list[str]]:
 
 
 def critical(lines: list[str]) -> list[str]:
-    return [each for each in lines if each.startswith("_sc|") and each.split("|")[2] != "0"]
+    return [line for line in lines if line.startswith("_sc|") and line.split("|")[2] != "0"]
 
 
 def test_only_the_leader_gets_the_token_and_has_metrics() -> None:
@@ -74,7 +74,7 @@ def test_only_the_leader_gets_the_token_and_has_metrics() -> None:
         code, lines = collect(standby, leader, former, leader + "/")
     assert (code, critical(lines)) == (0, [])
     assert (at_leader, at_standby, at_other) == (["t"], [], [])
-    (active,) = [each for each in lines if each.startswith("vault.vault.core.active:")]
+    (active,) = [line for line in lines if line.startswith("vault.vault.core.active:")]
     assert "pod_name:vault-1,is_leader:true" in active
 
 
@@ -103,7 +103,7 @@ def test_a_sidecar_reports_under_the_name_of_its_pod(monkeypatch: pytest.MonkeyP
     with server({"health": (429, HEALTH)}) as (address, _):
         _, lines = collect(address.replace("127.0.0.1", "localhost"))
     assert lines
-    assert all("pod_name:vault-3" in each for each in lines)
+    assert all("pod_name:vault-3" in line for line in lines)
 
 
 def test_a_login_is_repeated_before_its_token_expires_and_after_a_refusal() -> None:

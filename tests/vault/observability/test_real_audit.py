@@ -49,7 +49,7 @@ def records_of(log: Path, state: Path) -> list[dict[str, Any]]:
     follower, scrub = Follower(log, state), scrubber()
     found: list[dict[str, Any]] = []
     while batch := follower.read():
-        found += [scrub.line(each) for each in batch.lines]
+        found += [scrub.line(line) for line in batch.lines]
         follower.delivered(batch)
     follower.close()
     return found
@@ -119,11 +119,11 @@ def test_no_secret_of_a_real_server_leaves_and_each_denial_is_counted(cluster: V
         records = records_of(log, tmp_path / f"{log.name}.position")
         said = json.dumps(records)
         assert not [each for each in secrets() if each in said]
-        assert all(each["outcome"] != "unknown" for each in records)
-        assert any(each.get("raw") for each in records) == (log == raw)
+        assert all(record["outcome"] != "unknown" for record in records)
+        assert any(record.get("raw") for record in records) == (log == raw)
         counts = count_events(records)
         assert sum(value for (name, _), value in counts.items() if name == DENIED) == denied > 8
-        kinds = {each["request"].get("mount_type") for each in records}
+        kinds = {record["request"].get("mount_type") for record in records}
         assert {"kv", "transit", "pki", "system", "userpass", "approle", "token", "identity", "cubbyhole"} <= kinds
         # What the same device writes to standard output leaves its type alone.
         assert {apply_rules(line) for line in log.read_text().splitlines()} == {
@@ -160,11 +160,11 @@ def drained(follower: Follower) -> list[str]:
     """Ship what is there; return the ids of the answers to the clients."""
     found, scrub = [], scrubber()
     while batch := follower.read():
-        records = [scrub.line(each) for each in batch.lines]
+        records = [scrub.line(line) for line in batch.lines]
         found += [
-            str(each["request"]["id"])
-            for each in records
-            if each["type"] == "response" and each["request"].get("mount_type") == "cubbyhole"
+            str(record["request"]["id"])
+            for record in records
+            if record["type"] == "response" and record["request"].get("mount_type") == "cubbyhole"
         ]
         follower.delivered(batch)
     return found

@@ -36,7 +36,7 @@ def test_the_index_names_every_runbook() -> None:
     """Each page is found from the index."""
     index = (ROOT / PAGES / "README.md").read_text(encoding="utf-8")
     pages = {each.name for each in (ROOT / PAGES).glob("*.md")} - {"README.md"}
-    assert not [each for each in pages if f"({each})" not in index]
+    assert not [page for page in pages if f"({page})" not in index]
 
 
 @pytest.mark.parametrize(

@@ -110,4 +110,4 @@ def test_the_second_device_on_standard_output_gives_types_and_the_servers_log_al
     ):
         assert apply_rules(log) == log
     assert apply_rules(planted(chance)) is None
-    assert [each["type"] for each in RULES] == ["mask_sequences", "include_at_match"]
+    assert [rule["type"] for rule in RULES] == ["mask_sequences", "include_at_match"]

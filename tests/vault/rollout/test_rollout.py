@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 def pods(*revisions: str, active: int = 0) -> tuple[Pod, ...]:
     """Return ready pods of these revisions, one of them leading."""
-    return tuple(Pod(f"vault-{i}", each, ready=True, active=i == active) for i, each in enumerate(revisions))
+    return tuple(Pod(f"vault-{i}", revision, ready=True, active=i == active) for i, revision in enumerate(revisions))
 
 
 def test_standbys_come_first_and_the_leader_last() -> None:

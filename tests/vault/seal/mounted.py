@@ -25,9 +25,9 @@ def swap(folder: Path, files: Mapping[str, bytes]) -> None:
     before = (folder / "..data").resolve() if (folder / "..data").is_symlink() else None
     (folder / "..data_tmp").symlink_to(name)
     (folder / "..data_tmp").replace(folder / "..data")
-    for each in files:
-        if not (folder / each).is_symlink():
-            (folder / each).symlink_to(f"..data/{each}")
+    for file in files:
+        if not (folder / file).is_symlink():
+            (folder / file).symlink_to(f"..data/{file}")
     if before is not None:
         for old in before.iterdir():
             old.unlink()

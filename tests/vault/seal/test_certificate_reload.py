@@ -90,7 +90,7 @@ def test_a_server_that_does_not_take_it_is_told_again_and_said_once() -> None:
     pod.obeys = True
     assert [pod.reloader.run_once() for _ in range(3)] == [Action.SIGNAL, Action.NOTHING, Action.NOTHING]
     assert pod.told == [7, 7, 7, 7]
-    assert [str(each["message"]).partition(": ")[2] for each in pod.lines] == [
+    assert [str(line["message"]).partition(": ")[2] for line in pod.lines] == [
         "reloaded [7]",
         "the certificate on disk is served",
     ]

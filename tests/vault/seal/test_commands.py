@@ -57,8 +57,8 @@ def test_a_look_at_a_certificate_answers_yes_no_or_not_at_all(
         assert looked(other, key, port) == ExitCode.FAILED
         assert looked(tmp_path / "none", key, port) == ExitCode.ERROR
     assert looked(crt, key, port) == ExitCode.ERROR
-    lines = [json.loads(each) for each in capsys.readouterr().out.splitlines()]
-    assert [each["certificate"]["action"] for each in lines] == ["signal", "refuse"]
+    lines = [json.loads(line) for line in capsys.readouterr().out.splitlines()]
+    assert [line["certificate"]["action"] for line in lines] == ["signal", "refuse"]
 
 
 def test_the_example_s_operators_get_no_shares(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

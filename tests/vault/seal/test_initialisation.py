@@ -103,7 +103,7 @@ def test_the_root_token_does_its_work_and_is_revoked(vault: Vault) -> None:
     done = vault.run(vault.initialisation(configure))
     assert (used, vault.revoked) == ([ROOT], True)
     assert (done.state, done.root) == ("done", {"accessor": "the-accessor", "state": "revoked"})
-    assert [(each.operator, each.message) for each in done.shares] == [("ada", "share-1"), ("grace", "share-2")]
+    assert [(share.operator, share.message) for share in done.shares] == [("ada", "share-1"), ("grace", "share-2")]
     assert records.read(vault.to) == done
     assert ROOT not in vault.to.read_text()
     assert vault.to.stat().st_mode & 0o777 == 0o600
@@ -119,7 +119,7 @@ def test_it_asks_for_one_share_for_each_operator(vault: Vault) -> None:
     assert asked == {
         "recovery_shares": 2,
         "recovery_threshold": 2,
-        "recovery_pgp_keys": [each.encoded for each in KEYS],
+        "recovery_pgp_keys": [key.encoded for key in KEYS],
         "root_token_pgp_key": KEYS[1].encoded,
     }
     assert done.root == {"operator": "grace", "message": ROOT}
@@ -199,7 +199,7 @@ def test_a_disk_that_fills_meanwhile_loses_no_share(vault: Vault, monkeypatch: p
     monkeypatch.setattr("sightline_vault.seal.initialisation.write", full)
     with pytest.raises(SightlineError, match="cannot write the recovery keys"):
         vault.run(vault.initialisation(rescue=shown.append))
-    assert [each["message"] for each in json.loads(shown[0])["shares"]] == ["share-1", "share-2"]
+    assert [share["message"] for share in json.loads(shown[0])["shares"]] == ["share-1", "share-2"]
     assert ROOT not in shown[0]
 
 

@@ -20,11 +20,11 @@ NOW = dt.datetime.now(dt.UTC)
 
 def read(*operators: Operator, now: dt.datetime = NOW, example: bool = False) -> tuple[list[Key], list[str], list[str]]:
     """Return the keys, the codes and the messages."""
-    written = [{"name": each.name, "pgp_key": each.pgp_key} for each in operators]
+    written = [{"name": operator.name, "pgp_key": operator.pgp_key} for operator in operators]
     documents, _ = load_all(yaml.safe_dump({"operators": written}), "hub.yaml")
     keys, findings = read_keys(operators, documents[0], now, example=example)
-    assert all(each.span is not None for each in findings)
-    return keys, [each.code for each in findings], [each.message for each in findings]
+    assert all(finding.span is not None for finding in findings)
+    return keys, [finding.code for finding in findings], [finding.message for finding in findings]
 
 
 def refused(text: str, now: dt.datetime = NOW) -> str:
@@ -38,7 +38,7 @@ def test_good_keys_are_sent_whole() -> None:
     ada, grace = person("ada"), person("grace")
     keys, codes, _ = read(ada.operator, grace.operator)
     assert codes == []
-    assert [each.fingerprint for each in keys] == [each.key.extract_certificate().fingerprint for each in (ada, grace)]
+    assert [key.fingerprint for key in keys] == [each.key.extract_certificate().fingerprint for each in (ada, grace)]
     assert keys[0].encoded.isascii()
     assert "\n" not in keys[0].encoded
 
@@ -68,7 +68,7 @@ def test_a_key_that_expires_soon_is_a_warning() -> None:
     documents, _ = load_all(yaml.safe_dump({"operators": [{"name": "ada", "pgp_key": ada.pgp_key}]}), "hub.yaml")
     keys, findings = read_keys([ada], documents[0], NOW)
     assert len(keys) == 1
-    assert [(each.code, each.severity) for each in findings] == [(UNUSABLE, Severity.WARNING)]
+    assert [(finding.code, finding.severity) for finding in findings] == [(UNUSABLE, Severity.WARNING)]
 
 
 def test_two_operators_have_two_keys() -> None:

@@ -48,11 +48,11 @@ class Estate:
     @property
     def asking(self) -> list[str]:
         nodes: list[VaultNode] = self.cluster.nodes
-        return [*(f"--address={each.site.api}" for each in nodes), f"--ca-file={nodes[0].site.ca}"]
+        return [*(f"--address={node.site.api}" for node in nodes), f"--ca-file={nodes[0].site.ca}"]
 
     def client(self) -> VaultClient:
         sites = [node.site for node in self.cluster.nodes]
-        return VaultClient(Connection(tuple(each.api for each in sites), sites[0].ca), Secret(self.cluster.root))
+        return VaultClient(Connection(tuple(site.api for site in sites), sites[0].ca), Secret(self.cluster.root))
 
 
 @contextmanager

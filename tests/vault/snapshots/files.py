@@ -61,7 +61,7 @@ def state(seed: int, entries: int = 20) -> bytes:
     """Return a state: entries of random content, each after its length."""
     made = random.Random(seed)
     messages = [field(1, b"logical/%d" % each) + field(2, made.randbytes(100)) for each in range(entries)]
-    return b"".join(varint(len(each)) + each for each in messages)
+    return b"".join(varint(len(message)) + message for message in messages)
 
 
 def members(content: bytes, kms: FakeKms, index: int = 89) -> dict[str, bytes]:

@@ -23,8 +23,8 @@ MANIFEST = manifest_of(b"content", canary=Canary("secret/data/sightline/canary",
 GOOD = Restored(
     "c1",
     "vault",
-    frozenset({"root", "default", *(each.name for each in SPEC.policies)}),
-    {f"{each.path}/": each.type for each in SPEC.mounts},
+    frozenset({"root", "default", *(policy.name for policy in SPEC.policies)}),
+    {f"{mount.path}/": mount.type for mount in SPEC.mounts},
     "ab",
 )
 

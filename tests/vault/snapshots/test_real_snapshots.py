@@ -177,7 +177,7 @@ def test_a_poisoned_snapshot_fails_the_drill(made: Estate, capsys: pytest.Captur
         where = f"--statsd=127.0.0.1:{agent.getsockname()[1]}"
         code, told = drill_of(made, content, wrong, capsys, where)
         heard = [agent.recv(65536).decode() for _ in range(4)]
-    assert (code, [each["code"] for each in told["diagnostics"]]) == (1, ["VLT305"])
+    assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT305"])
     assert told["data"]["report"]["payloadType"] == "application/vnd.in-toto+json"
     assert heard[0] == "vault.drill.failed:1|c|#env:prod,service:vault,team:platform"
     assert heard[3].startswith("_e{20,")
@@ -191,7 +191,7 @@ def test_an_old_snapshot_of_another_cluster_fails_the_drill(made: Estate, capsys
     content, manifest = taken(made)
     old = manifest.taken_at.replace(year=manifest.taken_at.year - 1)
     code, told = drill_of(made, content, replace(manifest, cluster_id="other", taken_at=old), capsys)
-    assert (code, [each["code"] for each in told["diagnostics"]]) == (1, ["VLT304", "VLT306"])
+    assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT304", "VLT306"])
 
 
 @pytest.mark.extended
@@ -204,7 +204,7 @@ def test_a_snapshot_that_was_chosen_for_its_age_pages_nobody(made: Estate, capsy
         code, told = drill_of(made, content, old, capsys, f"--statsd=127.0.0.1:{agent.getsockname()[1]}")
         with pytest.raises(BlockingIOError):
             agent.recv(65536, socket.MSG_DONTWAIT)
-    assert (code, [each["code"] for each in told["diagnostics"]]) == (1, ["VLT306"])
+    assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT306"])
 
 
 def test_a_drill_that_is_killed_leaves_no_server_and_its_state_is_swept(made: Estate) -> None:
@@ -318,7 +318,7 @@ def test_a_cluster_that_was_lost_comes_back_on_new_servers(
         asked = ["restore", made.model, "newest", f"--address={first.site.api}", f"--ca-file={first.site.ca}"]
         asked += [*made.trusting, f"--folder={tmp_path}", "--confirm=vault"]
         code, told = answer(capsys, *asked)
-        assert (code, [each["code"] for each in told["diagnostics"]]) == (1, ["VLT304"])
+        assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT304"])
         code, told = answer(capsys, *asked, f"--from-cluster={old}")
         assert (code, told["data"]["restored"]) == (0, True), told
         fresh.root = made.cluster.root
@@ -332,7 +332,7 @@ def test_a_cluster_that_was_lost_comes_back_on_new_servers(
         assert fresh.ask("GET", "secret/data/precious").expect()["data"]["data"] == {"kept": "yes"}
         monkeypatch.setenv("VAULT_TOKEN", fresh.root)
         code, told = answer(capsys, *asked)
-        assert (code, [each["code"] for each in told["diagnostics"]]) == (1, ["VLT304"])
+        assert (code, [diagnostic["code"] for diagnostic in told["diagnostics"]]) == (1, ["VLT304"])
         assert "the servers vault-1, vault-2 are not in the snapshot" in told["diagnostics"][0]["message"]
         fresh.leader().ask("PUT", "sys/step-down", token=fresh.root)
         fresh.healthy(90)
@@ -385,7 +385,7 @@ def test_snapshots_stay_whole_while_the_leader_changes(vault_cluster: VaultClust
     for number in range(20):
         vault_cluster.ask("POST", f"bulk/{number}", {"value": random.Random(number).randbytes(100_000).hex()}).expect()
     sites = [node.site for node in vault_cluster.nodes]
-    client = VaultClient(Connection(tuple(each.api for each in sites), sites[0].ca), Secret(root))
+    client = VaultClient(Connection(tuple(site.api for site in sites), sites[0].ca), Secret(root))
     for _ in range(3):
         changing = Changing(client, lambda: vault_cluster.leader().ask("PUT", "sys/step-down", token=root))
         with take(Job(changing, AwsKms("eu-west-1"), "test", utc_now), tmp_path).file as file:

@@ -92,7 +92,7 @@ def broken() -> Iterator[tuple[str, bytes, str, str]]:
 def test_what_is_broken_is_named(content: bytes, code: str, words: str) -> None:
     """One fault, one finding, in words that tell what happened."""
     checked = check(iter([content]), "here", kms=KMS)
-    assert [each.code for each in checked.findings] == [code]
+    assert [finding.code for finding in checked.findings] == [code]
     assert words in checked.findings[0].message
 
 

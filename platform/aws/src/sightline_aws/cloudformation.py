@@ -44,7 +44,7 @@ def template(needs: AwsNeeds, region: str) -> Json:
     resources = Stack(needs, region).resources()
     outputs: Json = {}
     if needs.replica_region:
-        keys = [identifier(each.name) for each in needs.keys if each.multi_region]
+        keys = [identifier(key.name) for key in needs.keys if key.multi_region]
         made["Parameters"] |= _replica_parameters(needs)
         made["Conditions"] = _conditions(needs.replica_region, keys)
         resources = _merge(resources, Stack(_replicated(needs), needs.replica_region, region).resources())
@@ -55,12 +55,12 @@ def template(needs: AwsNeeds, region: str) -> Json:
 
 def replica_template(needs: AwsNeeds, region: str, administration: tuple[str, ...]) -> Json:
     """Return a template for only the region of the replicas, if the resources in `region` have a `Host`."""
-    keys = [identifier(each.name) for each in needs.keys if each.multi_region]
+    keys = [identifier(key.name) for key in needs.keys if key.multi_region]
     host = replace(PARAMETERS, administration=administration)
     resources = Stack(_replicated(needs), needs.replica_region, region, host).resources()
-    conditions = {f"{each}Replicated": _is_known(each) for each in keys}
+    conditions = {f"{key}Replicated": _is_known(key) for key in keys}
     parameters = _replica_parameters(needs)
-    if any(each.get("Condition") == "HasCluster" for each in resources.values()):
+    if any(resource.get("Condition") == "HasCluster" for resource in resources.values()):
         conditions["HasCluster"] = _RECOVERING
     else:
         del parameters["Recovery"]
@@ -71,10 +71,10 @@ def replica_template(needs: AwsNeeds, region: str, administration: tuple[str, ..
 
 def make_replica_output(needs: AwsNeeds) -> Json:
     """Return the output with the IDs of the multi-Region keys, as parameters for the region of the replicas."""
-    keys = [identifier(each.name) for each in needs.keys if each.multi_region]
+    keys = [identifier(key.name) for key in needs.keys if key.multi_region]
     return {
         "Description": f"Deploy to {needs.replica_region} again with these parameters, to replicate the keys.",
-        "Value": {"Fn::Sub": " ".join(f"{each}KeyId=${{{each}Key}}" for each in keys)},
+        "Value": {"Fn::Sub": " ".join(f"{key}KeyId=${{{key}Key}}" for key in keys)},
     }
 
 
@@ -114,11 +114,11 @@ def _list_arns(resources: Json) -> Json:
 
 def _replicated(needs: AwsNeeds) -> AwsNeeds:
     """Return what the second region has: replicated buckets, their keys, multi-Region keys, and their users."""
-    buckets = tuple(each for each in needs.buckets if each.replica_region)
-    keys = tuple(each for each in needs.keys if each.multi_region or any(one.key == each.name for one in buckets))
-    there = {f"bucket/{each.name}" for each in buckets} | {f"key/{each.name}" for each in keys}
-    roles = (replace(each, grants=tuple(one for one in each.grants if one.resource in there)) for each in needs.roles)
-    return replace(needs, keys=keys, buckets=buckets, roles=tuple(each for each in roles if each.grants))
+    buckets = tuple(bucket for bucket in needs.buckets if bucket.replica_region)
+    keys = tuple(key for key in needs.keys if key.multi_region or any(one.key == key.name for one in buckets))
+    there = {f"bucket/{bucket.name}" for bucket in buckets} | {f"key/{key.name}" for key in keys}
+    roles = (replace(role, grants=tuple(one for one in role.grants if one.resource in there)) for role in needs.roles)
+    return replace(needs, keys=keys, buckets=buckets, roles=tuple(role for role in roles if role.grants))
 
 
 def _replica_parameters(needs: AwsNeeds) -> Json:
@@ -130,15 +130,15 @@ def _replica_parameters(needs: AwsNeeds) -> Json:
         "Default": "false",
     }
     keys = {
-        f"{identifier(each.name)}KeyId": {
+        f"{identifier(key.name)}KeyId": {
             "Type": "String",
-            "Description": f"{where} the ID of the key alias/{each.name}, from the output ReplicaParameters.",
+            "Description": f"{where} the ID of the key alias/{key.name}, from the output ReplicaParameters.",
             "AllowedPattern": f"{_NO_KEY}|mrk-[0-9a-f-]+",
             "ConstraintDescription": "must be the ID of a multi-Region key, which begins with mrk-",
             "Default": _NO_KEY,
         }
-        for each in needs.keys
-        if each.multi_region
+        for key in needs.keys
+        if key.multi_region
     }
     return {"Recovery": recovery, **keys}
 
@@ -148,7 +148,7 @@ def _conditions(replica_region: str, keys: list[str]) -> Json:
     return {
         "InPrimaryRegion": {"Fn::Not": [there]},
         "HasCluster": {"Fn::Or": [{"Condition": "InPrimaryRegion"}, _RECOVERING]},
-        **{f"{each}Replicated": {"Fn::And": [there, _is_known(each)]} for each in keys},
+        **{f"{key}Replicated": {"Fn::And": [there, _is_known(key)]} for key in keys},
     }
 
 

@@ -129,7 +129,7 @@ def key_policy(
     managers = administrators if isinstance(administrators, dict) else sorted(administrators)
     statements = [allow("Administration", administration, "*", managers)]
     for role in needs.roles:
-        actions = {action for each in role.grants if each.on == f"key/{key}" for action in each.actions}
+        actions = {action for grant in role.grants if grant.on == f"key/{key}" for action in grant.actions}
         if actions:
             statements.append(allow(f"Use{identifier(role.name)}", actions, "*", role_arns[role.name]))
     return document(statements)

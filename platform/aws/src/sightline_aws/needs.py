@@ -95,7 +95,7 @@ class AwsNeeds:
     @property
     def replica_region(self) -> str:
         """The region of the buckets' replicas; empty if there are none."""
-        return next((each.replica_region for each in self.buckets if each.replica_region), "")
+        return next((bucket.replica_region for bucket in self.buckets if bucket.replica_region), "")
 
 
 def render(needs: AwsNeeds) -> str:

@@ -52,21 +52,21 @@ class Arns:
     @classmethod
     def unknown(cls, needs: AwsNeeds, region: str) -> Arns:
         """Return placeholders (`${key/NAME}`, `${role/NAME}`), for another tool than CloudFormation to replace."""
-        names = [*(f"key/{each.name}" for each in needs.keys), *(f"bucket/{each.name}" for each in needs.buckets)]
+        names = [*(f"key/{key.name}" for key in needs.keys), *(f"bucket/{bucket.name}" for bucket in needs.buckets)]
         return cls(
             region,
-            {each: f"${{{each}}}" for each in names},
-            {each.name: f"${{role/{each.name}}}" for each in needs.roles},
+            {name: f"${{{name}}}" for name in names},
+            {role.name: f"${{role/{role.name}}}" for role in needs.roles},
             ["${administrators}"],
-            {each.name: "${role/replication}" for each in needs.buckets if each.replica_region},
+            {bucket.name: "${role/replication}" for bucket in needs.buckets if bucket.replica_region},
         )
 
 
 def key_policy(needs: AwsNeeds, key: Key, arns: Arns) -> dict[str, Any]:
     """Return the policy of a key. The key of a bucket only works through S3."""
     statements = iam.key_policy(needs, key.name, arns.roles, arns.administrators, arns.administration)["Statement"]
-    buckets = [each.name for each in needs.buckets if each.key == key.name]
-    copiers = [arns.replication[each] for each in buckets if each in arns.replication]
+    buckets = [bucket.name for bucket in needs.buckets if bucket.key == key.name]
+    copiers = [arns.replication[bucket] for bucket in buckets if bucket in arns.replication]
     via = _through_s3(arns.region)
     if key.multi_region and needs.replica_region:
         there = {"StringEquals": {"kms:ReplicaRegion": needs.replica_region}}
@@ -150,7 +150,7 @@ def replication_policy(bucket: Bucket, region: str, *, source: Text, key: Text, 
 
 
 def _users(needs: AwsNeeds, resource: str, arns: Arns) -> list[Text]:
-    return [arns.roles[role.name] for role in needs.roles if any(each.resource == resource for each in role.grants)]
+    return [arns.roles[role.name] for role in needs.roles if any(grant.resource == resource for grant in role.grants)]
 
 
 def _through_s3(region: str) -> dict[str, str]:

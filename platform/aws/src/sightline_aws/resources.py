@@ -91,16 +91,16 @@ class Stack:
     @cached_property
     def _arns(self) -> policies.Arns:
         needs, host = self.needs, self.host
-        resources = {f"key/{each.name}": self._key_arn(each) for each in needs.keys}
-        resources |= {f"bucket/{each.name}": arn_of(f"{identifier(each.name)}Bucket") for each in needs.buckets}
+        resources = {f"key/{key.name}": self._key_arn(key) for key in needs.keys}
+        resources |= {f"bucket/{bucket.name}": arn_of(f"{identifier(bucket.name)}Bucket") for bucket in needs.buckets}
         replication = {
-            each.name: _arn("iam", "", f"role{_replication_path(each)}*")
+            bucket.name: _arn("iam", "", f"role{_replication_path(bucket)}*")
             if self.primary_region
-            else arn_of(f"{identifier(each.name)}Copier")
-            for each in needs.buckets
-            if each.replica_region
+            else arn_of(f"{identifier(bucket.name)}Copier")
+            for bucket in needs.buckets
+            if bucket.replica_region
         }
-        roles = {each.name: arn_of(f"{identifier(each.name)}Role") for each in needs.roles}
+        roles = {role.name: arn_of(f"{identifier(role.name)}Role") for role in needs.roles}
         account = _arn("iam", "", "root") if self.primary_region else None
         return policies.Arns(
             self.region, resources, roles, host.administrators, replication, account, host.administration
@@ -117,7 +117,7 @@ class Stack:
     def _alias(self, key: str) -> str:
         """Return the alias of a key. The own key of a replica is named after the replica."""
         if self.primary_region and not any(each.name == key and each.multi_region for each in self.needs.keys):
-            return bucket_key(self._bucket_name(next(each for each in self.needs.buckets if each.key == key)))
+            return bucket_key(self._bucket_name(next(bucket for bucket in self.needs.buckets if bucket.key == key)))
         return key
 
     def _bucket_name(self, bucket: Bucket) -> str:

@@ -87,7 +87,7 @@ def _matches_key(statement: Mapping[str, Any], key: str, wanted: str, fold: Call
 
 def _matches_any(patterns: Iterable[str], wanted: str, fold: Callable[[str], str]) -> bool:
     # IAM supports * and ?, but no character classes.
-    return any(fnmatchcase(wanted, fold(each).replace("[", "[[]")) for each in patterns)
+    return any(fnmatchcase(wanted, fold(pattern).replace("[", "[[]")) for pattern in patterns)
 
 
 def _are_conditions_met(statement: Mapping[str, Any], request: Request) -> bool:

@@ -51,7 +51,7 @@ class Deployment:
             found.append(f"`{self.commit}` is not a full commit SHA")
         if self.id and not ID.fullmatch(self.id):
             found.append(f"invalid ID `{self.id}`: use 16 to 128 letters, digits and - _ . :")
-        found += [f"invalid tag `{each}`: use KEY:VALUE" for each in self.tags if not re.match(r"[^:]+:.", each)]
+        found += [f"invalid tag `{tag}`: use KEY:VALUE" for tag in self.tags if not re.match(r"[^:]+:.", tag)]
         if len(self.tags) > MOST_TAGS:
             found.append(f"{len(self.tags)} tags, but Datadog supports {MOST_TAGS}")
         return found

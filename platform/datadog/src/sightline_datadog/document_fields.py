@@ -54,8 +54,8 @@ def widgets(document: Document) -> Iterator[tuple[Path, dict[str, Any]]]:
     if document.kind is Kind.POWERPACK and isinstance(group := document.body.get("group_widget"), dict):
         yield from _with_inner(group, ("group_widget",))
     if document.kind is Kind.DASHBOARD:
-        for index, each in enumerate(document.body.get("widgets") or []):
-            yield from _with_inner(each, ("widgets", index))
+        for index, widget in enumerate(document.body.get("widgets") or []):
+            yield from _with_inner(widget, ("widgets", index))
 
 
 def _with_inner(widget: Any, path: Path) -> Iterator[tuple[Path, dict[str, Any]]]:

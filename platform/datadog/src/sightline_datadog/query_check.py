@@ -74,12 +74,12 @@ class CheckedQuery:
         tree = None if self.tree is None else as_data(self.tree)
         errors = [
             {
-                "code": each.code,
-                "message": each.message,
-                "at": [each.start, each.end],
-                "bytes": each.bytes_of(self.text),
+                "code": problem.code,
+                "message": problem.message,
+                "at": [problem.start, problem.end],
+                "bytes": problem.bytes_of(self.text),
             }
-            for each in self.problems
+            for problem in self.problems
         ]
         return {"query": self.text, "type": self.kind, "canonical": self.canonical, "tree": tree, "errors": errors}
 
@@ -106,4 +106,4 @@ def check_query(query: GivenQuery, kind: str | None, file: str) -> CheckedQuery:
         line, column = query.line + before.count("\n"), start - (before.rfind("\n") + 1) + 1
         return Span(file, line, column, line, column + max(len(rest), 1))
 
-    return CheckedQuery(text, chosen or "search", tree, problems, [each.diagnostic(place) for each in problems])
+    return CheckedQuery(text, chosen or "search", tree, problems, [problem.diagnostic(place) for problem in problems])

@@ -55,7 +55,7 @@ class Chain:
             "trace_id": self.trace_id,
             "fault": self.fault,
             "services": list(self.services),
-            "logs": [{"service": each.service, "level": each.level, "message": each.message} for each in self.lines],
+            "logs": [{"service": line.service, "level": line.level, "message": line.message} for line in self.lines],
         }
 
     def render(self) -> list[str]:

@@ -161,7 +161,7 @@ def status(url: str, *, as_json: bool) -> int:
     """
     console = Console.detect()
     counters = _get(url.rstrip("/") + "/api/local/v1/counters")
-    dropped = sum(each["dropped"] for each in counters["protocols"].values())
+    dropped = sum(protocol["dropped"] for protocol in counters["protocols"].values())
     if as_json:
         console.out(dumps(envelope(counters)))
     else:

@@ -71,7 +71,7 @@ def sign(payload_type: str, payload: bytes, signers: Sequence[Signer]) -> Envelo
     if not signers or not payload_type:
         raise ValueError("an envelope needs a type and a signer")
     message = pae(payload_type, payload)
-    return Envelope(payload_type, payload, tuple(Signature(each.keyid, each.sign(message)) for each in signers))
+    return Envelope(payload_type, payload, tuple(Signature(signer.keyid, signer.sign(message)) for signer in signers))
 
 
 def load(content: bytes, where: str) -> Envelope:
@@ -112,7 +112,7 @@ def verify(
         VerificationError: the type is wrong, or too few keys signed the payload.
         ValueError: the threshold is 0, or larger than the number of keys.
     """
-    trusted = {each.keyid: each for each in verifiers}
+    trusted = {verifier.keyid: verifier for verifier in verifiers}
     if not 1 <= threshold <= len(trusted):
         raise ValueError(f"invalid threshold {threshold} for {len(trusted)} keys")
     if envelope.payload_type != payload_type:
@@ -142,7 +142,7 @@ def _untrusted(count: int, threshold: int, broken: Sequence[str], envelope: Enve
         why = f"invalid signature of key {broken[0]}: the payload or the signature was changed"
         hint = "do not use it; download it again"
     else:
-        signers = ", ".join(each.keyid or "unnamed" for each in envelope.signatures)
+        signers = ", ".join(signature.keyid or "unnamed" for signature in envelope.signatures)
         why, hint = f"signed by unknown keys ({signers})", "use the public key of the signer"
     return VerificationError(f"{count} of {threshold} required signatures are valid", where=where, why=why, help=hint)
 

@@ -47,13 +47,13 @@ class Statement:
         """
         if not self.subjects or not self.predicate_type:
             raise ValueError("a statement needs a subject and a predicate type")
-        for each in self.subjects:
-            if not each.digest or not all(_HEX.fullmatch(value) for value in each.digest.values()):
-                raise ValueError(f"the subject {each.name} has no digest in lower-case hexadecimal")
+        for subject in self.subjects:
+            if not subject.digest or not all(_HEX.fullmatch(value) for value in subject.digest.values()):
+                raise ValueError(f"the subject {subject.name} has no digest in lower-case hexadecimal")
         return canonical(
             {
                 "_type": STATEMENT,
-                "subject": [{"name": each.name, "digest": dict(each.digest)} for each in self.subjects],
+                "subject": [{"name": subject.name, "digest": dict(subject.digest)} for subject in self.subjects],
                 "predicateType": self.predicate_type,
                 "predicate": dict(self.predicate),
             }
@@ -101,7 +101,7 @@ def verified(
             where=where,
             help="use the right file",
         )
-    if digest and digest not in {each.digest.get("sha256") for each in statement.subjects}:
+    if digest and digest not in {subject.digest.get("sha256") for subject in statement.subjects}:
         subjects = ", ".join(f"{each.name} {each.digest.get('sha256', '')[:12]}" for each in statement.subjects)
         raise dsse.VerificationError(
             "the statement is about another file", where=where, why=f"it is about {subjects}, not {digest[:12]}"
@@ -119,9 +119,9 @@ def _statement(value: Any, where: str) -> Statement:
     if not isinstance(subjects, list) or not isinstance(kind, str) or not isinstance(predicate, dict):
         raise problem
     read = []
-    for each in subjects:
-        digest = each.get("digest") if isinstance(each, dict) else None
+    for subject in subjects:
+        digest = subject.get("digest") if isinstance(subject, dict) else None
         if not isinstance(digest, dict) or not digest or not all(isinstance(one, str) for one in digest.values()):
             raise problem
-        read.append(Subject(str(each.get("name", "")), digest))
+        read.append(Subject(str(subject.get("name", "")), digest))
     return Statement(tuple(read), kind, predicate)

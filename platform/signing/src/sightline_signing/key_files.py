@@ -48,12 +48,12 @@ class FileVerifier:
         if isinstance(self.key, ec.EllipticCurvePublicKey) and len(signature) == 64:
             halves = (int.from_bytes(signature[:32], "big"), int.from_bytes(signature[32:], "big"))
             forms.append(encode_dss_signature(*halves))
-        for each in forms:
+        for form in forms:
             try:
                 if isinstance(self.key, ec.EllipticCurvePublicKey):
-                    self.key.verify(each, message, ec.ECDSA(hashes.SHA256()))
+                    self.key.verify(form, message, ec.ECDSA(hashes.SHA256()))
                 else:
-                    self.key.verify(each, message)
+                    self.key.verify(form, message)
             except InvalidSignature:
                 continue
             return True

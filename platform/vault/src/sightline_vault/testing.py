@@ -78,7 +78,7 @@ def by_model(spec: VaultClusterSpec) -> Render:
 def at_sites(sites: Sequence[Site], seal: KmsSeal) -> Places:
     """Return the places of the sites. The audit logs are in the folder of the first one."""
     return Places(
-        tuple(_place(each) for each in sites),
+        tuple(_place(site) for site in sites),
         registered=False,
         audit=str(sites[0].folder / "audit"),
         seal_endpoint=seal.endpoint,

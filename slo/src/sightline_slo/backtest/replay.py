@@ -91,7 +91,7 @@ class Replay:
 
     def of(self, severity: Severity) -> list[Episode]:
         """Return the episodes of one severity."""
-        return [each for each in self.episodes if each.severity is severity]
+        return [episode for episode in self.episodes if episode.severity is severity]
 
     @property
     def first_page(self) -> Episode | None:
@@ -158,7 +158,7 @@ def _compare(result: Replay, incidents: Sequence[Incident], grace_s: int) -> Rep
         result,
         detections=detections,
         precision=len(true_pages) / len(pages) if pages else None,
-        recall=sum(each.detected_s is not None for each in detections) / len(inside) if inside else None,
+        recall=sum(detection.detected_s is not None for detection in detections) / len(inside) if inside else None,
     )
 
 

@@ -66,8 +66,8 @@ def table(replays: Sequence[Replay]) -> str:
 
 
 def _row(replay: Replay) -> tuple[str, ...]:
-    detected = [each.detected_s for each in replay.detections if each.detected_s is not None]
-    resets = [each.reset_s for each in replay.detections if each.reset_s is not None]
+    detected = [detection.detected_s for detection in replay.detections if detection.detected_s is not None]
+    resets = [detection.reset_s for detection in replay.detections if detection.reset_s is not None]
     first = replay.first_page
     return (
         f"{visible(replay.slo.key)} ({replay.backend})",
@@ -112,7 +112,7 @@ def difference(before: Sequence[Replay], after: Sequence[Replay]) -> list[dict[s
 
 def _summary(replay: Replay) -> dict[str, Any]:
     data = as_data(replay)
-    detected = [each.detected_s for each in replay.detections if each.detected_s is not None]
+    detected = [detection.detected_s for detection in replay.detections if detection.detected_s is not None]
     firing = sum((episode.end or replay.end) - episode.start for episode in replay.episodes)
     names = ("pages", "tickets", "budget_at_first_page", "precision", "recall")
     return {

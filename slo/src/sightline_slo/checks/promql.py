@@ -144,7 +144,7 @@ def check_promql_denominator(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[F
     """Check the denominators within queries; the division of `events:` is generated and handles 0."""
     sli = slo.sli.get(Backend.PROMETHEUS)
     for query in sli.queries if sli else ():
-        if any(not never_zero(each.rhs) for each in find_ratios(query.text)):
+        if any(not never_zero(ratio.rhs) for ratio in find_ratios(query.text)):
             yield Finding(
                 "the denominator can be 0",
                 query.span,
@@ -166,8 +166,8 @@ def check_promql_fallback(slo: Slo, _firsts: Mapping[str, Slo]) -> Iterator[Find
     """Compare both sides of each ratio within a query, and the two queries of `events:`."""
     sli = slo.sli.get(Backend.PROMETHEUS)
     for query in sli.queries if sli else ():
-        for each in find_ratios(query.text):
-            yield from _sides(each.lhs, each.rhs, query, query)
+        for ratio in find_ratios(query.text):
+            yield from _sides(ratio.lhs, ratio.rhs, query, query)
     if isinstance(sli, Events):
         counted = sli.bad or sli.good or sli.total
         yield from _sides(parse_query(counted.text), parse_query(sli.total.text), counted, sli.total)

@@ -37,7 +37,7 @@ def find_changes(after: Compiled, before: Compiled) -> Plan:
 
 def _without_documents(compiled: Compiled) -> set[str]:
     """Return the keys of the SLOs that Datadog does not measure."""
-    return {slo.key for slo in compiled.slos} - {each.key for each in compiled.documents}
+    return {slo.key for slo in compiled.slos} - {document.key for document in compiled.documents}
 
 
 def _datadog(after: tuple[Document, ...], before: tuple[Document, ...]) -> Plan:

@@ -102,5 +102,5 @@ def _write_files(result: Compiled, output_format: Output, backend: str, out: str
 
 def _as_data(result: Compiled, output_format: Output, backend: str) -> list[dict[str, Any]]:
     if backend == Backend.DATADOG:
-        return [{"kind": each.kind, "key": each.key, "body": each.body} for each in result.documents]
+        return [{"kind": document.kind, "key": document.key, "body": document.body} for document in result.documents]
     return [{"file": name, "text": text} for name, text in output_format.files(result.specs)]

@@ -54,5 +54,5 @@ def command(
 
 def _support(mappings: list[Mapping]) -> dict[str, object]:
     """Return how well each chosen backend supports an SLO."""
-    support = {str(each.backend): str(each.kind) for each in mappings}
+    support = {str(mapping.backend): str(mapping.kind) for mapping in mappings}
     return {"backends": support} if support else {}

@@ -17,8 +17,8 @@ TIMES_S = (10, 60, 600, 3600, 6 * 3600, 24 * 3600, 72 * 3600)
 
 def bounds(explanation: Explanation) -> tuple[float, float, float, float]:
     """Return the logarithms of the lowest and highest error ratio, and of the shortest and longest time."""
-    lowest = min((each.ratio for each in explanation.alerts), default=0.001)
-    longest = max((each.long_s for each in explanation.alerts), default=3600)
+    lowest = min((alert.ratio for alert in explanation.alerts), default=0.001)
+    longest = max((alert.long_s for alert in explanation.alerts), default=3600)
     first = detection.first_to_trigger(explanation.alerts, 1.0)
     shortest = first[1] if first is not None else 60.0
     return math.log10(min(lowest, 0.99)), 0.0, math.log10(shortest), math.log10(longest)

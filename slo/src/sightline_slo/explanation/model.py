@@ -57,7 +57,7 @@ class Explanation:
 def explain(slo: Slo, backend: Backend, per_hour: float | None = None) -> Explanation:
     """Explain an SLO; `per_hour` is the expected number of events per hour."""
     alerts = burn_rate_alerts(slo, backend)
-    ratios = sorted({*detection.ERROR_RATIOS, *(round(2 * each.ratio, 6) for each in alerts if 2 * each.ratio < 1)})
+    ratios = sorted({*detection.ERROR_RATIOS, *(round(2 * alert.ratio, 6) for alert in alerts if 2 * alert.ratio < 1)})
     rows = [
         DetectionRow(ratio, {severity: _first_alert(alerts, severity, ratio, per_hour) for severity in Severity})
         for ratio in reversed(ratios)

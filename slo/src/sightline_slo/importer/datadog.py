@@ -98,7 +98,7 @@ def _convert(
         return Imported(named.service, {}, (note,))
     labels, notes = _labels(slo, named)
     thresholds = list(body.get("thresholds") or ())
-    primary = next((each for each in thresholds if each.get("timeframe") == body.get("timeframe")), None)
+    primary = next((threshold for threshold in thresholds if threshold.get("timeframe") == body.get("timeframe")), None)
     primary = primary or (thresholds[0] if thresholds else {"timeframe": "30d", "target": 99})
     if len(thresholds) > 1:
         notes.append(f"only the objective for {primary['timeframe']} is imported")

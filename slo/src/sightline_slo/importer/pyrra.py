@@ -123,7 +123,7 @@ def _matched(indicator: IndicatorSpec) -> dict[str, str]:
         part.total.metric if part else indicator.bool_gauge.metric if indicator.bool_gauge else ""
     )
     matchers = selector.matchers.matchers if hasattr(selector, "matchers") else ()
-    equal = {each.name: each.value for each in matchers if str(each.op).endswith(".Equal")}
+    equal = {matcher.name: matcher.value for matcher in matchers if str(matcher.op).endswith(".Equal")}
     # `le` is the bucket of all events.
     return {name: value for name, value in equal.items() if name not in {"__name__", "le", *OURS}}
 

@@ -55,7 +55,7 @@ def read(transport: Transport, project: str | None) -> dict[str, SloStatus]:
 
 
 def _parse_search(answer: Any) -> list[Mapping[str, Any]]:
-    return [each["data"] for each in answer["data"]["attributes"]["slos"]]
+    return [slo["data"] for slo in answer["data"]["attributes"]["slos"]]
 
 
 def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, project: str | None) -> SloStatus | None:
@@ -63,7 +63,7 @@ def _make_status(slo: Mapping[str, Any], slo_id: str, triggered: Triggered, proj
     # The search also finds other texts that contain the project's name.
     if project and (mark is None or mark.project != project):
         return None
-    tags = tuple(str(each) for each in slo.get("all_tags") or ())
+    tags = tuple(str(tag) for tag in slo.get("all_tags") or ())
     overall, firing = dict(_primary(slo)), triggered.get(slo_id, ())
     if mark is not None:
         firing += triggered.get((mark.project, f"{mark.key}-traffic"), ())

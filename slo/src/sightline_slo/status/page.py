@@ -130,8 +130,8 @@ def page(statuses: Sequence[SloStatus], source: str, now: int) -> str:
     """Return the HTML document; `source` is the name of the server, `now` the Unix time."""
     at = format_time(now)
     heads = "".join(f'<th scope="col"{_align(column)}>{escape(text)}</th>' for column, text in enumerate(HEAD))
-    rows = "".join(_row(each) for each in statuses)
-    sections = "".join(_section(each, now) for each in statuses)
+    rows = "".join(_row(status) for status in statuses)
+    sections = "".join(_section(status, now) for status in statuses)
     table = (
         f'<div class="scroll" role="region" aria-label="All SLOs" tabindex="0"><table><caption>Worst first. At a burn '
         f"rate of 1, the budget lasts exactly for the period.</caption>"

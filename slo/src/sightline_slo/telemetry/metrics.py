@@ -115,9 +115,9 @@ METRICS = {
 }
 
 DISTRIBUTIONS: dict[str, tuple[str, ...]] = {
-    each.name: tuple(sorted((*each.attributes, *PROCESS_TAGS)))
-    for each in METRICS.values()
-    if each.kind == "distribution"
+    metric.name: tuple(sorted((*metric.attributes, *PROCESS_TAGS)))
+    for metric in METRICS.values()
+    if metric.kind == "distribution"
 }
 """The distributions, with the tags for their metric configuration in Datadog."""
 

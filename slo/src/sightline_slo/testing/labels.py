@@ -89,7 +89,7 @@ def _parse_selector(query: Query) -> Selector:
         raise NoSeriesError(
             f"`{query.text.strip()}` has {len(selectors)} metrics; only queries with one can be exported"
         )
-    matchers = tuple((_operator(each.op), each.name, each.value) for each in selectors[0].matchers.matchers)
+    matchers = tuple((_operator(matcher.op), matcher.name, matcher.value) for matcher in selectors[0].matchers.matchers)
     return Selector(selectors[0].name, matchers)
 
 

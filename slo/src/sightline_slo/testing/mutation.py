@@ -117,7 +117,7 @@ def score(slo: Slo) -> Score:
 
         def fails(changed: Sequence[AnyAlert], runs: Sequence[tuple[TestCase, Scenario, Engine]] = runs) -> bool:
             results = (problems(test, observe(changed, engine.firing, scenario)) for test, scenario, engine in runs)
-            return any(next(iter(each), None) for each in results)
+            return any(next(iter(result), None) for result in results)
 
         failed_before = fails(alerts)
         for mutant in mutants(alerts):

@@ -62,7 +62,7 @@ class Series:
     @property
     def duration_s(self) -> int | None:
         """The length in seconds, without a last step that has no duration; None if that is the only step."""
-        known = [each.duration_s for each in self.steps if each.duration_s is not None]
+        known = [step.duration_s for step in self.steps if step.duration_s is not None]
         return sum(known) if known else None
 
     @property
@@ -73,7 +73,7 @@ class Series:
     def widths(self, total_s: int) -> list[int]:
         """Return the length of each step in minutes, if the series lasts `total_s` seconds."""
         fixed = self.duration_s or 0
-        return [(total_s - fixed if each.duration_s is None else each.duration_s) // STEP_S for each in self.steps]
+        return [(total_s - fixed if step.duration_s is None else step.duration_s) // STEP_S for step in self.steps]
 
 
 def parse(text: str, *, shares: bool) -> Series:

@@ -61,7 +61,7 @@ def write(folder: Path, slo: Slo, tests: Sequence[dict[str, Any]]) -> None:
     """Write the rules of an SLO and promtool tests for them."""
     groups = rules.groups(slo)
     write_text(folder / RULES, dump({"groups": groups}))
-    head = {"rule_files": [RULES], "evaluation_interval": "1m", "group_eval_order": [each["name"] for each in groups]}
+    head = {"rule_files": [RULES], "evaluation_interval": "1m", "group_eval_order": [group["name"] for group in groups]}
     write_text(folder / TESTS, dump({**head, "tests": list(tests)}))
 
 

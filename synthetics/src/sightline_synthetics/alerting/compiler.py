@@ -57,7 +57,7 @@ def compile_alerts(catalog: Catalog, policy: Policy) -> Alerts:
         compiled = compile_specs({SPEC_FILE: sources[SPEC_FILE]}, Options(backends=(Backend.DATADOG,)))
         documents += compiled.documents
         # Infos say how the spec is converted, and its reader has not written it.
-        findings += tuple(each for each in compiled.findings if each.severity is not Severity.INFO)
+        findings += tuple(finding for finding in compiled.findings if finding.severity is not Severity.INFO)
     if has_errors(findings):
         return Alerts(findings=findings, sources=sources)
     return Alerts(checks, tuple(documents), findings, sources)

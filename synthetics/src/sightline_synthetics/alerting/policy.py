@@ -41,7 +41,7 @@ class Policy:
 
     def list_locations(self, check: Check) -> list[str]:
         """Return where a check runs; none if that is unknown."""
-        return sorted({each for each in self.locations or check.locations if check.runs_at(each)})
+        return sorted({location for location in self.locations or check.locations if check.runs_at(location)})
 
     def list_handles(self, check: Check) -> list[str]:
         """Return who is notified about a check."""

@@ -133,9 +133,9 @@ def compile_tests(
 def _choose_exit_code(results: Sequence[Compiled], *, is_incomplete: bool) -> int:
     from sightline_synthetics.results import Verdict
 
-    broken = [each for each in results if each.failed_run and each.failed_run.verdict is Verdict.BROKEN]
-    if sum(bool(each.error) for each in results) > len(broken):
+    broken = [result for result in results if result.failed_run and result.failed_run.verdict is Verdict.BROKEN]
+    if sum(bool(result.error) for result in results) > len(broken):
         return ExitCode.FAILED
     if broken or is_incomplete:
         return ExitCode.ERROR
-    return ExitCode.OK if any(each.body for each in results) else ExitCode.NOTHING
+    return ExitCode.OK if any(result.body for result in results) else ExitCode.NOTHING

@@ -91,7 +91,7 @@ def monitors(out: Path | None, *, as_json: bool, **flags: Any) -> int:
         written, deleted = write(out, "journeys", alerts.list_files())
         console.note(f"wrote {len(written)} files to {out}" + (f", deleted {len(deleted)}" if deleted else ""))
     if as_json or (alerts.documents and out is None):
-        data = [{"kind": each.kind, "key": each.key, "body": each.body} for each in alerts.documents]
+        data = [{"kind": document.kind, "key": document.key, "body": document.body} for document in alerts.documents]
         console.out(dumps(envelope(data, alerts.findings if as_json else ())), end="")
     if has_errors(alerts.findings):
         return ExitCode.ERROR

@@ -62,7 +62,7 @@ def locate(locator: Locator, *, translate: bool = True) -> Element:
         try:
             # In a document that is still arriving, a candidate may be unique only so far.
             locator.page.wait_for_load_state("domcontentloaded")
-            found = locator.evaluate_all(_read_script(), [asdict(each) for each in candidates])
+            found = locator.evaluate_all(_read_script(), [asdict(candidate) for candidate in candidates])
         except Error:  # the page navigated
             continue
         texts = tuple(list_texts(selector)) if translate else ()

@@ -71,7 +71,7 @@ def compile_probe(probe: Probe, target: str, destination: Destination) -> Compil
     if isinstance(probe, HttpProbe | TlsProbe) and probe.client_certificate:
         test.items.append(unsupported("client_certificate", "a private key is never written to a test", needed=True))
     config = {"request": test.request, "assertions": test.assertions}
-    request = Item(what=probe.kind, compiled=tuple(each["type"] for each in test.assertions))
+    request = Item(what=probe.kind, compiled=tuple(assertion["type"] for assertion in test.assertions))
     compiled = Compiled(
         name=probe.name,
         body={"type": "api", "subtype": test.subtype, "config": config, "options": test.options},

@@ -153,7 +153,7 @@ def _list_steps(engine: str, body: str) -> list[str]:  # noqa: PLR0911 - one for
 
 
 def _list_inner_steps(engine: str, body: str) -> list[str]:
-    inner = [each.value for each in list_candidates(json.loads(body)) if each.type == "xpath"]
+    inner = [candidate.value for candidate in list_candidates(json.loads(body)) if candidate.type == "xpath"]
     paths = ["." + _make_relative(path) for path in inner if path.startswith("//")]
     return [f"[{path}]" if engine == "has" else f"[not({path})]" for path in paths]
 

@@ -35,12 +35,12 @@ class Contents:
             | {"run_ids": item.runs.split(), "body": json.loads(item.body, parse_constant=str)}
             for item in self.items
         ]
-        return {"totals": [asdict(each) for each in self.tallies], "items": items, "more_items": self.more}
+        return {"totals": [asdict(tally) for tally in self.tallies], "items": items, "more_items": self.more}
 
     def describe(self) -> Iterator[str]:
         """Yield the lines of the text."""
         for state, heading in _HEADINGS.items():
-            if tallies := [each for each in self.tallies if each.state is state]:
+            if tallies := [tally for tally in self.tallies if tally.state is state]:
                 yield f"{state}: {heading}"
             for journey, group in groupby(tallies, lambda each: each.journey):
                 own = list(group)

@@ -26,13 +26,13 @@ class Intake(Connection):
         if kind is Kind.COUNT:
             return self.send_series(
                 [
-                    json.loads(each.body) | {"points": [{"timestamp": int(each.at), "value": each.total}]}
-                    for each in items
+                    json.loads(item.body) | {"points": [{"timestamp": int(item.at), "value": item.total}]}
+                    for item in items
                 ]
             )
         if kind is Kind.EVIDENCE:
             return self._send_evidence(items[0])
-        bodies = ",".join(each.body for each in items)
+        bodies = ",".join(item.body for item in items)
         path, body = {
             Kind.LOG: ("v2/logs", f"[{bodies}]"),
             Kind.EVENT: ("v1/events", bodies),

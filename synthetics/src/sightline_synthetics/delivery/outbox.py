@@ -164,20 +164,20 @@ class Outbox:
             return
         series: list[dict[str, object]] = []
         shared = self._read_history(standings)
-        for each in standings:
-            health = shared.get((each.journey, each.location), each.health)
-            series += bodies.build_gauges(each.env, each.journey, each.location, health, now)
+        for standing in standings:
+            health = shared.get((standing.journey, standing.location), standing.health)
+            series += bodies.build_gauges(standing.env, standing.journey, standing.location, health, now)
         if self._sender.send_gauges(series):
             self._gauged = state
 
     def _read_history(self, standings: Sequence[Standing]) -> dict[tuple[str, str], Health]:
         found = {}
-        for each in standings:
-            causes = self.history(each.journey, each.location) if self.history else None
+        for standing in standings:
+            causes = self.history(standing.journey, standing.location) if self.history else None
             if causes is None:  # each further call would wait for the same timeout
                 break
             if causes:
-                found[each.journey, each.location] = Health.of(causes)
+                found[standing.journey, standing.location] = Health.of(causes)
         return found
 
     def _count(self) -> list[Tally]:
@@ -191,9 +191,9 @@ class Outbox:
 
     def _report(self) -> FlushReport:
         tallies = self._count()
-        grown = [replace(each, total=each.total - self._reported.get(_identify(each), 0)) for each in tallies]
-        self._reported |= {_identify(each): each.total for each in tallies}
-        waiting = sum(each.total for each in tallies if each.state in _UNSENT)
+        grown = [replace(tally, total=tally.total - self._reported.get(_identify(tally), 0)) for tally in tallies]
+        self._reported |= {_identify(tally): tally.total for tally in tallies}
+        waiting = sum(tally.total for tally in tallies if tally.state in _UNSENT)
         problems = filter(None, (*self._sender.problems, self._storage.problem))
         given_up = tuple(each for each in grown if each.total > 0 and each.state not in _UNSENT)
         return FlushReport(self._sender.sent, waiting, tuple(problems), given_up)

@@ -49,7 +49,7 @@ class FlushReport:
         lines = list(self.problems)
         for state, meaning in MEANINGS.items():
             if tallies := [each for each in self.given_up if each.state is state]:
-                names = sorted({each.journey for each in tallies})
+                names = sorted({tally.journey for tally in tallies})
                 shown = ", ".join(names[:5]) + (f" and {len(names) - 5} more" if len(names) > 5 else "")
                 lines.append(f"{meaning}: {describe_kinds(tallies)} of {shown}; see `sightline journeys spool`")
         return lines
@@ -58,8 +58,8 @@ class FlushReport:
 def describe_kinds(tallies: Iterable[Tally]) -> str:
     """Return the numbers by kind: `3 counts, 1 log`."""
     totals: Counter[Kind] = Counter()
-    for each in tallies:
-        totals[each.kind] += each.total
+    for tally in tallies:
+        totals[tally.kind] += tally.total
     nouns = {kind: "evidence file" if kind is Kind.EVIDENCE else kind.value for kind in Kind}
     return ", ".join(
         f"{totals[kind]:,} {nouns[kind]}{'' if totals[kind] == 1 else 's'}" for kind in Kind if totals[kind]

@@ -118,7 +118,7 @@ class Spool:
         """Set the state of items. Never raises: what the file does not take is remembered, and written later."""
         with self._lock:
             self._unsaved |= {
-                each.key: {"key": each.key, "total": each.total, "state": state, "why": why} for each in items
+                item.key: {"key": item.key, "total": item.total, "state": state, "why": why} for item in items
             }
             with suppress(sqlite3.Error):
                 if self._unsaved:

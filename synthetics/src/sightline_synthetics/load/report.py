@@ -50,12 +50,12 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
         ],
         "thresholds": [
             {
-                "threshold": each.limit.text,
-                "endpoint": each.endpoint,
-                "measured": each.measured,
-                "held": not each.reason,
+                "threshold": check.limit.text,
+                "endpoint": check.endpoint,
+                "measured": check.measured,
+                "held": not check.reason,
             }
-            for each in verdict.checks
+            for check in verdict.checks
         ],
         "errors": [
             dict(zip(("endpoint", "error", "count", "trace_id"), row, strict=True)) for row in tally.failures.rank()
@@ -64,8 +64,8 @@ def as_json(run: Run, verdict: Verdict) -> dict[str, Any]:
             {"place": place, "error": error, "count": count} for place, error, count, _ in tally.exceptions.rank()
         ],
         "workers": [
-            {"name": each.name, "visits": each.visits, "cpu": round(each.cpu, 2), "lost": bool(each.lost)}
-            for each in run.workers
+            {"name": worker.name, "visits": worker.visits, "cpu": round(worker.cpu, 2), "lost": bool(worker.lost)}
+            for worker in run.workers
         ],
         "bought": None if run.bought is None else run.bought.as_json(),
         "held": not verdict.reasons,

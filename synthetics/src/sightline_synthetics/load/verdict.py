@@ -101,7 +101,7 @@ def judge(run: Run) -> Verdict:
         f"the locustfile raised {message} at {place} ({count_of(count, 'time')})"
         for place, message, count, _ in tally.exceptions.rank()[:5]
     ]
-    faults = [*run.faults, *(f"worker {each.name} was lost: {each.lost}" for each in run.workers if each.lost)]
+    faults = [*run.faults, *(f"worker {worker.name} was lost: {worker.lost}" for worker in run.workers if worker.lost)]
     if outcome.requests:
         exceeded += [check.reason for check in checks if check.reason]
     elif visits.unfinished:

@@ -174,7 +174,7 @@ def _make_relative(script: Script, origin: str) -> str:
 
 
 def _write_journey(name: str, options: dict[str, Any], steps: Sequence[Step], script: Script) -> str:
-    used = {node.id for each in script.statements for node in ast.walk(each) if isinstance(node, ast.Name)}
+    used = {node.id for statement in script.statements for node in ast.walk(statement) if isinstance(node, ast.Name)}
     quoting = ", ".join(sorted(used & {"quote", "quote_plus"}))
     standard = ["import re"] if "re" in used else []
     if quoting:
@@ -195,7 +195,7 @@ def _write_journey(name: str, options: dict[str, Any], steps: Sequence[Step], sc
     ]
     for step in steps:
         lines.append(f"    with visit.step({step.name!r}):")
-        lines += [f"        {line}" for each in step.statements for line in ast.unparse(each).split("\n")]
+        lines += [f"        {line}" for statement in step.statements for line in ast.unparse(statement).split("\n")]
     return use_double_quotes("\n".join(lines) + "\n")
 
 

@@ -91,7 +91,7 @@ class _Replacer(ast.NodeTransformer):
         for value, name in names.items():
             # The password `password` must not be taken out of the label of its field.
             if len(value) >= _SHORTEST_SOUGHT and not any(
-                re.fullmatch(f"(?i){each}", value) for each in _KINDS.values()
+                re.fullmatch(f"(?i){kind}", value) for kind in _KINDS.values()
             ):
                 self._forms[quote(value, "", errors="replace")] = (name, "quote({}, '')")
                 self._forms[quote_plus(value, errors="replace")] = (name, "quote_plus({})")

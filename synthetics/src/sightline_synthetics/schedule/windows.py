@@ -91,4 +91,4 @@ class Window:
 
 def find_window(windows: Iterable[Window], check: Check, location: str, time: float) -> Window | None:
     """Return the first window that keeps a check from running at this time."""
-    return next((each for each in windows if each.applies_to(check, location) and each.is_open(time)), None)
+    return next((window for window in windows if window.applies_to(check, location) and window.is_open(time)), None)

@@ -65,7 +65,7 @@ def write_review(root, day, *, eks=False):
     approved = [{"cluster": "billing", "holder": "Group/support", "role": "view", "namespace": "billing"}]
     for env in fleets.sample().select(["hub", "prod"]) if eks else ():
         approved += [
-            {"cluster": env.name, "holder": each.role, "role": each.persona} for each in env.spec.access.grants
+            {"cluster": env.name, "holder": grant.role, "role": grant.persona} for grant in env.spec.access.grants
         ]
     review = {"version": "sightline/access-review/v1", "date": f"{day:%Y-%m-%d}", "reviewer": "Head of security"}
     write(root, "access-review.yaml", yaml_writer.dump({**review, "approved": approved}))

@@ -65,7 +65,7 @@ def assess(
     latest = entries[0] if entries and not entries[0].problem else None
     run = latest.run if latest else None
     scope = run.scope if run else Scope("", (), {}, {}, {})
-    runs = [each.run for each in entries if each.run and not each.problem]
+    runs = [entry.run for entry in entries if entry.run and not entry.problem]
     controls = {name: each for name, each in load_controls().items() if each.framework in spec.frameworks}
     evidence = {
         each.check.id: each
@@ -77,7 +77,7 @@ def assess(
     if len(warnings) > _MOST_WARNINGS:
         warnings[_MOST_WARNINGS:] = ["there are more problems: `sightline compliance verify` lists all"]
     present = configuration.digests if current else {}
-    changed = [(each, name) for each in scope.declarations for name in each.list_changed(present)]
+    changed = [(declaration, name) for declaration in scope.declarations for name in declaration.list_changed(present)]
     told = {name for _, name in changed}
     if run and latest is history[0]:
         warnings += _find_changes(configuration, run, evidence.values(), told)
@@ -127,7 +127,7 @@ def _list_evidence(
 
 def _list_checks(configuration: Configuration, entries: Sequence[Entry]) -> Iterator[Definition]:
     spec = configuration.spec
-    signed = next((each.run.checks for each in entries if each.run), None)
+    signed = next((entry.run.checks for entry in entries if entry.run), None)
     for check in define_checks(find_checks().values(), spec) if signed is None else signed:
         # A shorter max_age applies at once; a longer one must be signed by a run.
         yield replace(check, max_age=min(check.max_age, spec.find_settings(check.id).max_age or check.max_age))
@@ -169,7 +169,7 @@ def _find_changes(
         yield f"{count_of(older, 'check')} last ran with another compliance.yaml than run {run.number}"
     if run.configuration != configuration.digest:
         yield f"compliance.yaml has changed since run {run.number}; changes count when a run has signed them"
-    signed = {name: digest for each in run.scope.declarations for name, digest in each.documents.items()}
+    signed = {name: digest for declaration in run.scope.declarations for name, digest in declaration.documents.items()}
     present = configuration.digests
     for name, digest in signed.items():
         if present.get(name, digest) != digest and name not in told:
@@ -187,10 +187,10 @@ def track_check(runs: Sequence[Run], check: str) -> Track:
 
 def list_removed(runs: Sequence[Run]) -> Iterator[Definition]:
     """Yield the checks that earlier runs had, and the latest does not."""
-    known = {each.id for run in runs[:1] for each in run.checks}
+    known = {check.id for run in runs[:1] for check in run.checks}
     for run in runs[1:]:
-        yield from (each for each in run.checks if each.id not in known)
-        known.update(each.id for each in run.checks)
+        yield from (check for check in run.checks if check.id not in known)
+        known.update(check.id for check in run.checks)
 
 
 def describe_chain(entries: Sequence[Entry], runs: Sequence[Run], problems: Sequence[str], *, thorough: bool) -> Chain:
@@ -206,10 +206,10 @@ def find_altered(runs: Sequence[Run]) -> dict[str, int]:
     for declared in runs[0].scope.declarations if runs else ():
         for name, digest in declared.documents.items():
             signed = [
-                (run, each.documents[name])
+                (run, declaration.documents[name])
                 for run in runs
-                for each in run.scope.declarations
-                if each.date == declared.date and name in each.documents
+                for declaration in run.scope.declarations
+                if declaration.date == declared.date and name in declaration.documents
             ]
             run, original = next((each for each in signed if each[0].time.date() <= declared.date), signed[-1])
             if original != digest:
@@ -222,7 +222,7 @@ def judge(
 ) -> Verdict:
     """Return the verdict on a day, from the evidence of all checks and the `present` digests of documents."""
     own = tuple(each for each in evidence if control.id in each.check.controls)
-    stated = [each for each in scope.declarations if control.id in each.controls]
+    stated = [declaration for declaration in scope.declarations if control.id in declaration.controls]
     in_force = tuple(each for each in stated if each.is_in_force(day, present))
     adverse = _describe(each for each in own if each.state in ADVERSE)
     states = {each.state for each in own}

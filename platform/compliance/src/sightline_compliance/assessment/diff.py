@@ -58,7 +58,7 @@ def _compare_checks(old: Assessment, new: Assessment) -> Iterator[Change]:
 
 def _compare_documents(old: Assessment, new: Assessment) -> Iterator[Change]:
     before, after = (
-        {name: digest for each in side.scope.declarations for name, digest in each.documents.items()}
+        {name: digest for declaration in side.scope.declarations for name, digest in declaration.documents.items()}
         for side in (old, new)
     )
     unrenewed = {*new.altered, *(name for each in new.scope.declarations for name in each.list_changed({}))}

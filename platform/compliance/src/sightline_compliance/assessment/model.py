@@ -199,7 +199,7 @@ class Assessment:
 
     def select(self, framework: str) -> list[Verdict]:
         """Return the verdicts of a framework."""
-        return [each for each in self.verdicts.values() if each.control.framework == framework]
+        return [verdict for verdict in self.verdicts.values() if verdict.control.framework == framework]
 
     def count(self, framework: str) -> dict[Status, int]:
         """Return the number of a framework's controls with each status."""

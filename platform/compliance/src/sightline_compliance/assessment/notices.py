@@ -26,7 +26,7 @@ def _list_by_date(assessment: Assessment) -> Iterator[str]:
     for declared in declarations:
         renewed = {name for each in declarations if each.expires > declared.expires for name in each.controls}
         verdicts = (assessment.verdicts.get(name) for name in declared.controls if name not in renewed)
-        names = [each.control.id for each in verdicts if each and each.status is not Status.NOT_APPLICABLE]
+        names = [verdict.control.id for verdict in verdicts if verdict and verdict.status is not Status.NOT_APPLICABLE]
         if declared.date > today:
             controls = ", ".join(declared.controls)
             yield f"counts only from {declared.date}: the declaration of {declared.owner} for {controls}"

@@ -59,14 +59,14 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
     changes = compare(before, after)
     if as_json:
         sides = {"old": json_report.describe_overview(before), "new": json_report.describe_overview(after)}
-        console.out(dumps(envelope(sides | {"changes": [asdict(each) for each in changes]})), end="")
+        console.out(dumps(envelope(sides | {"changes": [asdict(change) for change in changes]})), end="")
     else:
         names = (
             f"{format_timestamp(each.time)} ({f'run {each.run.number}' if each.run else 'no trusted run'})"
             for each in (before, after)
         )
         console.out_lines("\n".join([" -> ".join(names), *terminal.describe_changes(changes, console)]))
-    return ExitCode.FAILED if any(each.direction is Direction.REGRESSION for each in changes) else ExitCode.OK
+    return ExitCode.FAILED if any(change.direction is Direction.REGRESSION for change in changes) else ExitCode.OK
 
 
 def _assess_point(configuration: Configuration, history: list[Entry], point: str) -> Assessment:

@@ -52,7 +52,7 @@ def command(
         console.out_lines("\n".join(map("\n".join, lines)))
     else:
         console.out_lines("\n".join(terminal.describe_status(assessment, console)))
-    found = {each.status for each in verdicts}
+    found = {verdict.status for verdict in verdicts}
     untrusted = assessment.warnings and not assessment.run
     incomplete = found & {Status.NO_EVIDENCE, Status.PARTLY_PROVEN} or assessment.warnings
     if Status.NOT_SATISFIED in found or untrusted or (strict and incomplete):

@@ -53,7 +53,7 @@ def observe(
     for check in checks:
         project, time = replace(shared, inputs={}), clock()
         outcome, result = _run(check, project, secrets)
-        problems = [_shorten(each, _LONGEST_TEXT) for each in result.problems[:_MOST_PROBLEMS]]
+        problems = [_shorten(problem, _LONGEST_TEXT) for problem in result.problems[:_MOST_PROBLEMS]]
         if len(result.problems) > _MOST_PROBLEMS:
             problems.append(f"and {len(result.problems) - _MOST_PROBLEMS} more")
         yield Observation(
@@ -107,7 +107,7 @@ def _clean_result(result: object, secrets: Sequence[str]) -> Result:
         raise SightlineError("the facts of the check are not JSON", why=str(error)) from error
     if len(content) > _LARGEST_FACTS:
         facts = {"left_out": f"{len(content)} bytes", "sha256": hashlib.sha256(content).hexdigest()}
-    return Result(_clean(str(result.summary), secrets), [_clean(str(each), secrets) for each in problems], facts)
+    return Result(_clean(str(result.summary), secrets), [_clean(str(problem), secrets) for problem in problems], facts)
 
 
 def _clean(value: Any, secrets: Sequence[str]) -> Any:

@@ -64,7 +64,7 @@ def read_history(configuration: Configuration, now: datetime, anchor: str = "") 
 
 def check_anchor(entries: Sequence[Entry], anchor: str) -> str:
     """Return a problem if an anchor is given, and no run has it as its digest."""
-    if not anchor or any(each.file and each.file.digest == anchor for each in entries):
+    if not anchor or any(entry.file and entry.file.digest == anchor for entry in entries):
         return ""
     return f"the run with the digest {anchor[:12]}… is missing: the newest runs were removed or replaced"
 

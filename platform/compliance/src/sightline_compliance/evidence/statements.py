@@ -44,7 +44,7 @@ def read_observation(statement: Statement) -> Observation:
 def state_run(run: Run) -> Statement:
     """Return the statement. Its first subject is the configuration, and the others are the observations."""
     fields = asdict(run) | {"time": format_timestamp(run.time)}
-    fields["scope"]["declarations"] = [describe_declaration(each) for each in run.scope.declarations]
+    fields["scope"]["declarations"] = [describe_declaration(declaration) for declaration in run.scope.declarations]
     return Statement(_list_subjects(fields.pop("configuration"), fields.pop("observations")), RUN, fields)
 
 
@@ -60,7 +60,7 @@ def read_run(statement: Statement) -> Run:
         previous=fields["previous"],
         configuration=configuration,
         tool=fields["tool"],
-        checks=tuple(Definition(**each) for each in fields["checks"]),
+        checks=tuple(Definition(**check) for check in fields["checks"]),
         observations=observations,
         outcomes={name: Outcome(each) for name, each in dict(fields["outcomes"]).items()},
         scope=Scope(scope["description"], declarations, *(dict(scope[each]) for each in _JUSTIFICATIONS)),
@@ -86,4 +86,4 @@ def _list_subjects(configuration: str, digests: Mapping[str, str]) -> tuple[Subj
 
 def _read_subjects(statement: Statement) -> tuple[str, dict[str, str]]:
     first, *others = statement.subjects
-    return first.digest["sha256"], {each.name: each.digest["sha256"] for each in others}
+    return first.digest["sha256"], {other.name: other.digest["sha256"] for other in others}

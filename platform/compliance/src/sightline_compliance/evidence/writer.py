@@ -61,14 +61,14 @@ def define_checks(checks: Iterable[Check], spec: ComplianceSpec) -> tuple[Defini
     """Return the definitions of checks, with the project's `max_age`."""
     return tuple(
         Definition(
-            each.id,
-            each.title,
-            dict(each.controls),
-            each.fix,
-            spec.find_settings(each.id).max_age or parse_age(each.max_age),
-            each.plugin,
+            check.id,
+            check.title,
+            dict(check.controls),
+            check.fix,
+            spec.find_settings(check.id).max_age or parse_age(check.max_age),
+            check.plugin,
         )
-        for each in checks
+        for check in checks
     )
 
 
@@ -87,7 +87,7 @@ def _describe_run(
         previous = folder.hash_statement(envelope)
     except SightlineError:
         previous = ""  # A damaged history must not prevent new evidence; it is reported when it is read.
-    declarations = tuple(_describe_declaration(each, configuration) for each in spec.declarations)
+    declarations = tuple(_describe_declaration(declaration, configuration) for declaration in spec.declarations)
     names = [*configuration.checks, *filter(CHECK_ID.fullmatch, spec.checks)]
     off = {name: why for name in names if (why := spec.find_settings(name).not_applicable)}
     scope = Scope(spec.description.strip(), declarations, _expand(spec.exclusions), _expand(spec.inclusions), off)
@@ -99,10 +99,10 @@ def _describe_run(
 
 def _describe_declaration(given: Declaration, configuration: Configuration) -> Declared:
     documents = [configuration.documents[entry] for entry in given.documents]
-    digests = {each.name: each.digest for each in documents}
+    digests = {document.name: document.digest for document in documents}
     # If a document is listed twice, a digest that does not fit wins.
-    bound = {each.name: each.bound for each in documents if each.bound == each.digest}
-    bound |= {each.name: each.bound for each in documents if each.bound not in {"", each.digest}}
+    bound = {document.name: document.bound for document in documents if document.bound == document.digest}
+    bound |= {document.name: document.bound for document in documents if document.bound not in {"", document.digest}}
     return Declared(given.controls, given.owner, given.statement.strip(), given.date, given.expires, digests, bound)
 
 

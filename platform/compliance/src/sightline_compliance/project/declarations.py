@@ -65,11 +65,11 @@ def read_documents(spec: Spec[ComplianceSpec], root: Path, *, required: bool) ->
 
 def check_dates(spec: Spec[ComplianceSpec], today: date) -> None:
     """Warn of each declaration that is dated after today."""
-    for each in spec.value.declarations:
-        if each.date > today:
-            message = f"the declaration is dated in the future, and does not count before {each.date}"
+    for declaration in spec.value.declarations:
+        if declaration.date > today:
+            message = f"the declaration is dated in the future, and does not count before {declaration.date}"
             fix = f"{codes.FUTURE.help}; today is {today} in UTC"
-            _warn(spec, codes.FUTURE, message, spec.span(each, "date"), fix)
+            _warn(spec, codes.FUTURE, message, spec.span(declaration, "date"), fix)
 
 
 def _split_entry(entry: str, root: Path) -> tuple[str, str | None]:

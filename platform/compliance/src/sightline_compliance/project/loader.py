@@ -72,7 +72,7 @@ class Configuration:
     @property
     def digests(self) -> dict[str, str]:
         """The SHA-256 of those documents, by path."""
-        return {each.name: each.digest for each in self.documents.values()}
+        return {document.name: document.digest for document in self.documents.values()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,14 +96,14 @@ def load_configuration(file: Path, *, for_run: bool = False, today: date | None 
     sources = {str(file): text}
     spec, findings = read_spec_text(ComplianceSpec, text, str(file), Codes(codes.INVALID), version=VERSION, nulls=True)
     if spec is None:
-        return Reading(None, ordered([_explain_comma(each, text) for each in findings]), sources)
+        return Reading(None, ordered([_explain_comma(finding, text) for finding in findings]), sources)
     root = file.parent.resolve()
     _check_statements(spec)
     if today:
         check_dates(spec, today)
     keys, documents = _read_keys(spec, root), read_documents(spec, root, required=for_run)
     checks = add_plugins(spec, root, find_checks(), sources) if for_run else {}
-    if for_run and not any(each.code == codes.PLUGIN for each in findings):
+    if for_run and not any(finding.code == codes.PLUGIN for finding in findings):
         _check_settings(spec, checks, root)
     digest = hashlib.sha256(text.replace("\r\n", "\n").encode(errors="replace")).hexdigest()
     configuration = Configuration(spec.value, root, digest, keys, checks, documents)
@@ -123,7 +123,7 @@ def _check_settings(spec: Spec[ComplianceSpec], checks: Mapping[str, Check], roo
         span = spec.key_span(spec.value, "checks", name)
         # A check that was removed while it failed counts until it is switched off.
         earlier = (root / spec.value.evidence).glob(f"*/checks/{name}.dsse.json") if CHECK_ID.fullmatch(name) else ()
-        if not (any(fnmatchcase(each, name) for each in checks) or any(earlier)):
+        if not (any(fnmatchcase(check, name) for check in checks) or any(earlier)):
             spec.report(
                 codes.UNKNOWN, f"unknown check `{name}`", span, help=suggestion(name, checks, codes.UNKNOWN.help)
             )

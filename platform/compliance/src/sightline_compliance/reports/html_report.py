@@ -90,9 +90,9 @@ def render_page(assessment: Assessment, keys: Sequence[TrustedKey]) -> str:
 def list_practices(assessment: Assessment) -> Iterator[Practice]:
     """Yield the practices of SAMM, if that is in scope. An activity's ID ends with its level and its stream."""
     verdicts = sorted(assessment.select("samm"), key=lambda each: each.control.number)
-    groups = next((each.groups for each in assessment.frameworks if each.id == "samm"), {})
+    groups = next((framework.groups for framework in assessment.frameworks if framework.id == "samm"), {})
     for group, title in groups.items():
-        own = [each for each in verdicts if each.control.group == group]
+        own = [verdict for verdict in verdicts if verdict.control.group == group]
         levels = (tuple(each for each in own if each.control.number.split("-")[-2] == level) for level in "123")
         yield Practice(group, title, tuple(levels))
 

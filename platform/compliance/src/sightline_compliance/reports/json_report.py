@@ -21,7 +21,7 @@ def describe_overview(assessment: Assessment) -> dict[str, Any]:
         "run": {"number": run.number, "time": format_timestamp(run.time), "digest": record.digest}
         if run and record
         else None,
-        "frameworks": {each.id: assessment.count(each.id) for each in assessment.frameworks},
+        "frameworks": {framework.id: assessment.count(framework.id) for framework in assessment.frameworks},
         "warnings": list(assessment.warnings),
         "notices": list(list_notices(assessment)),
         "chain": {
@@ -37,7 +37,7 @@ def describe_overview(assessment: Assessment) -> dict[str, Any]:
 
 def describe_assessment(assessment: Assessment, verdicts: Iterable[Verdict]) -> dict[str, Any]:
     """Return the overview with some controls and their checks."""
-    controls = {each.control.id: _describe_verdict(each) for each in verdicts}
+    controls = {verdict.control.id: _describe_verdict(verdict) for verdict in verdicts}
     checks = {
         name: _describe_evidence(each)
         for name, each in assessment.evidence.items()
@@ -56,7 +56,7 @@ def _describe_verdict(verdict: Verdict) -> dict[str, Any]:
         "checks": {
             each.check.id: {"state": each.state, "shows": each.check.controls[control.id]} for each in verdict.evidence
         },
-        "declarations": [describe_declaration(each) for each in verdict.declarations],
+        "declarations": [describe_declaration(declaration) for declaration in verdict.declarations],
         "remains_for_people": verdict.remains,
         "related": list(control.related),
     }

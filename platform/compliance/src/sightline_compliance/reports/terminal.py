@@ -45,11 +45,11 @@ def describe_unconfigured(observations: Iterable[Observation], console: Console)
     """Yield the missing fields of each section with the number of checks that need them, then the other reasons."""
     fields: dict[str, Counter[str]] = {}
     others: dict[str, list[str]] = {}
-    for each in observations:
-        if each.outcome is Outcome.NOT_CONFIGURED and (found := _FIELD.search(each.summary)):
+    for observation in observations:
+        if observation.outcome is Outcome.NOT_CONFIGURED and (found := _FIELD.search(observation.summary)):
             fields.setdefault(found[1], Counter())[found[2]] += 1
-        elif each.outcome is Outcome.NOT_CONFIGURED:
-            others.setdefault(each.summary, []).append(each.check)
+        elif observation.outcome is Outcome.NOT_CONFIGURED:
+            others.setdefault(observation.summary, []).append(observation.check)
     label = _label(Outcome.NOT_CONFIGURED, console)
     for section, counts in sorted(fields.items()):
         listed = ", ".join(
@@ -69,7 +69,7 @@ def describe_summary(assessment: Assessment) -> Iterator[str]:
         rows.append((framework.id, *(counts[status] for status in Status), sum(counts.values())))
     yield from format_table([header, *rows], right=range(1, len(header)))
     yield "Proven is about the checked parts. `status CONTROL` shows them, and what remains for people."
-    yield from (f"note: {visible(each)}" for each in list_notices(assessment))
+    yield from (f"note: {visible(notice)}" for notice in list_notices(assessment))
 
 
 def describe_status(assessment: Assessment, console: Console) -> Iterator[str]:

@@ -17,7 +17,7 @@ _LEVELS = {Severity.ERROR: "error", Severity.WARNING: "warning", Severity.INFO: 
 
 def render(report: Report) -> str:
     """Return a line for each finding."""
-    return "".join(f"{_line(each, report)}\n" for each in report.findings)
+    return "".join(f"{_line(finding, report)}\n" for finding in report.findings)
 
 
 def _line(finding: Diagnostic, report: Report) -> str:

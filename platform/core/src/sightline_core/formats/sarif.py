@@ -23,8 +23,8 @@ _LEVELS = {Severity.ERROR: "error", Severity.WARNING: "warning", Severity.INFO: 
 def render(report: Report) -> str:
     """Return the SARIF document."""
     rules: dict[str, int] = {}
-    for each in report.findings:
-        rules.setdefault(each.code, len(rules))
+    for finding in report.findings:
+        rules.setdefault(finding.code, len(rules))
     fingerprints = _fingerprints(report)
     run: dict[str, Any] = {
         "tool": {
@@ -41,7 +41,7 @@ def render(report: Report) -> str:
 
 
 def _rule(code: str, report: Report) -> dict[str, Any]:
-    first = next(each for each in report.findings if each.code == code)
+    first = next(finding for finding in report.findings if finding.code == code)
     # Without `helpUri`, because the repository may be at another address: the text has the URL.
     return {
         "id": code,

@@ -40,7 +40,7 @@ def html_code(text: str, longest: int = SHORT) -> str:
 
 def fenced(lines: Iterable[str], language: str) -> str:
     """Return lines as a code block, with a fence that is longer than any in the lines."""
-    shown = [visible(each) for each in lines]
+    shown = [visible(line) for line in lines]
     fence = "`" * max(3, max(map(_most_ticks, shown), default=0) + 1)
     return "\n".join([f"{fence}{language}", *shown, fence])
 

@@ -55,7 +55,7 @@ def _generic(kind: Any, *, camel: bool) -> Shape:
         return Names(shape_of(arguments[1], camel=camel))
     if origin in {Union, UnionType}:
         # `None` is the value of a field that the document does not have.
-        shapes = tuple(shape_of(each, camel=camel) for each in arguments if each is not NoneType)
+        shapes = tuple(shape_of(argument, camel=camel) for argument in arguments if argument is not NoneType)
         return shapes[0] if len(shapes) == 1 else Either(shapes)
     raise TypeError(f"unsupported type {kind}")
 

@@ -129,10 +129,10 @@ def _check_element(element: Mapping[str, Any], path: Path) -> Iterator[Fault]:
             fix = 'add `"userLocator": {"values": [{"type": "css", "value": "#pay"}]}`'
             yield Fault("element without a locator", fix, path)
         return
-    for index, each in enumerate(values):
+    for index, value in enumerate(values):
         place = (*path, "userLocator", "values", index)
-        if not isinstance(each, dict) or not isinstance(each.get("value"), str) or not each["value"].strip():
+        if not isinstance(value, dict) or not isinstance(value.get("value"), str) or not value["value"].strip():
             yield Fault("locator without a value", 'write `{"type": "css", "value": "#pay"}`', place)
-        elif each.get("type") not in ("css", "xpath"):
-            place = (*place, "type") if "type" in each else place
-            yield Fault(f"unknown type of locator `{each.get('type')}`", "use `css` or `xpath`", place)
+        elif value.get("type") not in ("css", "xpath"):
+            place = (*place, "type") if "type" in value else place
+            yield Fault(f"unknown type of locator `{value.get('type')}`", "use `css` or `xpath`", place)

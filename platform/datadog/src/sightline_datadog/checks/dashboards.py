@@ -121,20 +121,20 @@ def check_template_variables(document: Document, _among: Among) -> Iterator[Faul
     if document.kind is not Kind.DASHBOARD:
         return
     declared: dict[str, int] = {}
-    for index, each in enumerate(document.body.get("template_variables") or []):
-        name = str(each.get("name"))
+    for index, variable in enumerate(document.body.get("template_variables") or []):
+        name = str(variable.get("name"))
         if name in declared:
             path: Path = ("template_variables", index, "name")
             yield Fault(f"duplicate template variable `{name}`", "remove one of them", path)
         declared.setdefault(name, index)
-        if each.get("default") is not None and each.get("defaults") is not None:
+        if variable.get("default") is not None and variable.get("defaults") is not None:
             message = f"the template variable `{name}` has both `default` and `defaults`"
             yield Fault(message, "keep `defaults`", ("template_variables", index, "default"))
     known = KnownNames(declared)
     for index, preset in enumerate(document.body.get("template_variable_presets") or []):
-        for inner, each in enumerate(preset.get("template_variables") or []):
+        for inner, variable in enumerate(preset.get("template_variables") or []):
             place: Path = ("template_variable_presets", index, "template_variables", inner, "name")
-            yield from _undeclared(str(each.get("name")), known, place, None)
+            yield from _undeclared(str(variable.get("name")), known, place, None)
     for where, text in document.contents.texts:
         if "$" in text and where[-1] in _SEARCHED and where[0] == "widgets":
             for found in _USED.finditer(text):
@@ -164,7 +164,7 @@ def check_formulas(document: Document, _among: Among) -> Iterator[Fault]:
     if document.kind in {Kind.DASHBOARD, Kind.POWERPACK, Kind.SLO}:
         # Datadog accepts invalid formulas in dashboards, but not in SLOs.
         severity = Severity.ERROR if document.kind is Kind.SLO else Severity.WARNING
-        yield from (replace(each, severity=severity) for each in _find_formulas(document))
+        yield from (replace(formula, severity=severity) for formula in _find_formulas(document))
 
 
 def _check_monitor_formulas(document: Document) -> Iterator[Fault]:
@@ -185,7 +185,7 @@ def _find_formulas(document: Document) -> Iterator[Fault]:
 
 def _check_formulas(holder: Mapping[str, Any], names: KnownNames, path: Path) -> Iterator[Fault]:
     formulas = holder["formulas"] if isinstance(holder.get("formulas"), list) else []
-    found = [((*path, "formulas", index), each) for index, each in enumerate(formulas)]
+    found = [((*path, "formulas", index), formula) for index, formula in enumerate(formulas)]
     found += [((*path, key), holder[key]) for key in _SINGLE if holder.get(key)]
     for where, each in found:
         if isinstance(each, dict) and isinstance(text := each.get("formula"), str):
@@ -218,8 +218,8 @@ def _variables(expression: object) -> Iterator[tree.Variable]:
         yield from _variables(expression.left)
         yield from _variables(expression.right)
     elif isinstance(expression, tree.Function):
-        for each in expression.arguments:
-            yield from _variables(each)
+        for argument in expression.arguments:
+            yield from _variables(argument)
     elif isinstance(expression, tree.Listing):
-        for each in expression.parts:
-            yield from _variables(each)
+        for part in expression.parts:
+            yield from _variables(part)

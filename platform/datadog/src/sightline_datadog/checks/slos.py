@@ -39,10 +39,10 @@ def check_slo_body(document: Document, _among: Among) -> Iterator[Fault]:
         yield Fault("an SLO of the type `metric` requires a query", "add `query` or `sli_specification.count`")
     if not thresholds:
         yield Fault("missing threshold", "add one such as {timeframe: 30d, target: 99.9}", ("thresholds",))
-    for index, each in enumerate(thresholds):
+    for index, threshold in enumerate(thresholds):
         path: Path = ("thresholds", index)
-        target, warning = float(each.get("target") or 0), each.get("warning")
-        if each.get("timeframe") == "custom":
+        target, warning = float(threshold.get("target") or 0), threshold.get("warning")
+        if threshold.get("timeframe") == "custom":
             yield Fault("unsupported timeframe `custom`", "use 7d, 30d or 90d", (*path, "timeframe"))
         if not 0 < target < 100:
             yield Fault(f"invalid target {target:g}%", "use a value above 0 and below 100", (*path, "target"))
@@ -116,8 +116,8 @@ def check_slo_agrees(document: Document, among: Among) -> Iterator[Fault]:
         return
     body = document.body
     targets: dict[str, float] = {}
-    for index, each in enumerate(body.get("thresholds") or []):
-        timeframe, target = str(each.get("timeframe")), float(each.get("target") or 0)
+    for index, threshold in enumerate(body.get("thresholds") or []):
+        timeframe, target = str(threshold.get("timeframe")), float(threshold.get("target") or 0)
         if timeframe in targets:
             path = ("thresholds", index, "timeframe")
             yield Fault(f"duplicate timeframe {timeframe}", "remove one of the two", path)

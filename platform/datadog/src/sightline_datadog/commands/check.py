@@ -36,7 +36,7 @@ def command(paths: tuple[Path, ...], form: str, *, as_json: bool) -> int:
     sources: dict[str, str] = {}
     with answering(name, console, silent=as_json):
         documents, findings = check_paths(paths, sources)
-    cases = [Case(each.name, each.span or Span("<arguments>", 1, 1, 1, 1)) for each in documents]
+    cases = [Case(document.name, document.span or Span("<arguments>", 1, 1, 1, 1)) for document in documents]
     data = [{"kind": each.kind, "key": each.key, "file": each.span.file if each.span else None} for each in documents]
     summary = f"{count_of(len(documents), 'document')} checked"
     report = Report(findings, sources, cases, data, summary, "sightline datadog check")

@@ -47,7 +47,7 @@ def command(what: tuple[str, ...], title: str | None, kinds: tuple[str, ...], ou
     console = Console.detect()
     if not what and not title and not flags["everything"]:
         raise click.UsageError("missing argument: files, URLs, IDs, --title GLOB or --all")
-    chosen = tuple(Kind(each) for each in kinds or _KINDS)
+    chosen = tuple(Kind(kind) for kind in kinds or _KINDS)
     found = [each for each in _read_files(what, console) if each.kind in chosen]
     words = [each for each in what if not Path(each).exists()]
     if words or title or flags["everything"]:

@@ -37,13 +37,13 @@ def check_queries(queries: tuple[str, ...], path: Path | None, **flags: Any) -> 
     if queries and path:
         raise click.UsageError("give queries or --file, not both")
     kinds = [flags["monitor"], METRIC if flags["metric"] else None, FORMULA if flags["formula"] else None]
-    if len(chosen := [each for each in kinds if each]) > 1:
+    if len(chosen := [kind for kind in kinds if kind]) > 1:
         raise click.UsageError("give one of --monitor, --metric and --formula")
     file = "<arguments>" if queries else str(path or "<stdin>")
     source = "\n".join(queries) if queries else _read(path)
     given = list(read_arguments(queries)) if queries else read_lines(source)
     results = [check_query(each, chosen[0] if chosen else None, file) for each in given]
-    findings = [each for result in results for each in result.findings]
+    findings = [finding for result in results for finding in result.findings]
     if flags["as_json"]:
         console.out(dumps(envelope([result.data() for result in results], findings)), end="")
     else:

@@ -43,7 +43,7 @@ def command(paths: tuple[Path, ...], project: str, out: Path, *, no_cache: bool,
     needed = {each.kind for each in documents} | {kind for each in documents for kind, _ in references(each.body)}
     kinds = tuple(kind for kind in Kind if not (paths and documents) or kind in needed)
     remote = session.read(documents, kinds, project)
-    titles = {(each.kind, title(each)) for each in documents}
+    titles = {(document.kind, title(document)) for document in documents}
     taken = snapshot.take(
         snapshot.drop_unrelated(remote, titles),
         target=session.target.host,

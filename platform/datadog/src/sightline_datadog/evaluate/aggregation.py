@@ -49,7 +49,7 @@ _JOINS: dict[str, Callable[[Sequence[float]], float]] = {
     "min": min,
     "max": max,
     "count": lambda values: float(len(values)),
-    "count_nonzero": lambda values: float(sum(1 for each in values if each)),
+    "count_nonzero": lambda values: float(sum(1 for value in values if value)),
 }
 
 

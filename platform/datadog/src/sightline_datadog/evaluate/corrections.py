@@ -37,7 +37,7 @@ def corrected_intervals(corrections: Sequence[Mapping[str, Any]], window: Interv
     Raises:
         NotEvaluatedError: an `rrule` is invalid.
     """
-    return merge(piece for each in corrections for piece in clip(_stretches(each, window), window))
+    return merge(piece for correction in corrections for piece in clip(_stretches(correction, window), window))
 
 
 def _stretches(correction: Mapping[str, Any], window: Interval) -> list[Interval]:

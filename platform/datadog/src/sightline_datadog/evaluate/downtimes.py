@@ -63,7 +63,7 @@ def muting(downtimes: Sequence[Downtime], group: Group, now: float) -> Muting | 
 
     Several are combined: the last end counts, and the first recovery is notified only if all of them allow it.
     """
-    on = [each.muting for each in downtimes if each.mutes(group, now)]
+    on = [downtime.muting for downtime in downtimes if downtime.mutes(group, now)]
     if not on:
         return None
     last = max(on, key=lambda each: each.until)
@@ -73,4 +73,4 @@ def muting(downtimes: Sequence[Downtime], group: Group, now: float) -> Muting | 
 def end_states(names: Iterable[str]) -> frozenset[State]:
     """Return the states for the names in a downtime's `notify_end_states`."""
     known = {"alert": State.ALERT, "warn": State.WARN, "no data": State.NO_DATA}
-    return frozenset(known[each] for each in names if each in known)
+    return frozenset(known[name] for name in names if name in known)

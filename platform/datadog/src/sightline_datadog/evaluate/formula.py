@@ -54,8 +54,8 @@ def refuse_functions(expression: tree.Expression, context: str = "as_count") -> 
         case tree.Function(name=name, arguments=arguments):
             if name not in POINTWISE and name not in FILLING:
                 raise NotEvaluatedError(f"unsupported function `{name}` with `{context}`")
-            for each in arguments:
-                refuse_functions(each, context)
+            for argument in arguments:
+                refuse_functions(argument, context)
         case _:
             pass
 

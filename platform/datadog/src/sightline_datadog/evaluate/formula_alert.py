@@ -81,7 +81,7 @@ class FormulaWatch:
         compute = variable.get("compute") or {}
         search = str((variable.get("search") or {}).get("query") or "")
         where = parse_search(Scanner(search))
-        calls = tuple(tree.Call("index", (str(each),)) for each in variable.get("indexes") or ())
+        calls = tuple(tree.Call("index", (str(index),)) for index in variable.get("indexes") or ())
         query = alerts.SearchAlert(kind.replace("_", "-"), where, calls, ">", 0.0)
         method = str(compute.get("aggregation") or "count")
         return sources.events.measure(query, _by(variable), window, method, str(compute.get("metric") or ""))
@@ -117,7 +117,7 @@ def read_formula_alert(query: alerts.FormulaAlert, options: Mapping[str, Any]) -
     search_alert.refuse(query.calls)
     if any(call.name == "rollup" for call in query.calls):
         raise NotEvaluatedError("unsupported `.rollup(…)` after a formula")
-    variables = {str(each.get("name")): each for each in options.get("variables") or ()}
+    variables = {str(variable.get("name")): variable for variable in options.get("variables") or ()}
     for name in _names(query.expression):
         if name not in variables:
             raise NotEvaluatedError(f"unknown query `{name}` in the formula")
@@ -133,7 +133,7 @@ def _names(expression: tree.Expression) -> tuple[str, ...]:
         case tree.Arithmetic(left=left, right=right):
             return _names(left) + _names(right)
         case tree.Function(arguments=arguments):
-            return tuple(name for each in arguments for name in _names(each))
+            return tuple(name for argument in arguments for name in _names(argument))
         case _:
             return ()
 
@@ -147,7 +147,7 @@ def _value(node: tree.Expression, values: Mapping[str, Lines]) -> Value:
         case tree.Arithmetic(operator=operator, left=left, right=right):
             return combine(operator, _value(left, values), _value(right, values))
         case tree.Function(name=name, arguments=arguments) if name in {*functions.POINTWISE, *functions.FILLING}:
-            return functions.apply(name, [_value(each, values) for each in arguments], (), (_NOW,))
+            return functions.apply(name, [_value(argument, values) for argument in arguments], (), (_NOW,))
         case _:
             raise NotEvaluatedError("unsupported part of the formula")
 

@@ -56,8 +56,8 @@ def refuse_unknown(expression: tree.Expression) -> None:
                 raise NotEvaluatedError(f"unsupported function `{name}`")
             if calls:
                 raise NotEvaluatedError(f"unsupported `.{calls[0].name}()` after a function")
-            for each in arguments:
-                refuse_unknown(each)
+            for argument in arguments:
+                refuse_unknown(argument)
         case tree.Listing():
             raise NotEvaluatedError("unsupported list of queries")
         case tree.Keyword(name=name):
@@ -93,7 +93,7 @@ def apply(name: str, arguments: Sequence[Value], texts: Sequence[str], grid: Seq
         grid: the seconds at which points are expected, for functions that fill gaps.
     """
     first = arguments[0] if arguments else math.nan
-    number = next((each for each in arguments[1:] if not isinstance(each, dict)), 0.0)
+    number = next((argument for argument in arguments[1:] if not isinstance(argument, dict)), 0.0)
     if not isinstance(first, dict):
         changed = POINTWISE[name](first, number) if name in POINTWISE else None
         if changed is None:

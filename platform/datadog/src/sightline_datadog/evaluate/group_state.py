@@ -208,12 +208,12 @@ def next_timer(group_state: GroupState, rules: Rules, now: int) -> float:
     if group_state.missing is not None:
         waits = [rules.no_data_after_s, rules.retention_s]
         waits += [rules.resolve_after_s] if rules.resolve_after_s is not None else []
-        times += [group_state.missing + each for each in waits]
+        times += [group_state.missing + wait for wait in waits]
     if group_state.reported is not None:
         times.append(group_state.reported + rules.new_group_delay_s)
     if rules.renotify_s is not None and group_state.told is group_state.state:
         times.append(_last_told(group_state) + rules.renotify_s)
-    return min((each for each in times if each > now), default=FOREVER)
+    return min((time for time in times if time > now), default=FOREVER)
 
 
 def _last_told(group_state: GroupState) -> int:

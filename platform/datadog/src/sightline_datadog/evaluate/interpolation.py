@@ -41,9 +41,9 @@ def fill_of(query: tree.MetricQuery) -> Fill | None:
     for call in query.calls:
         if call.name != "fill":
             continue
-        words = [each.strip("\"' ") for each in call.arguments]
-        method = next((each for each in words if not each.isdigit()), "linear")
-        limit = next((int(each) for each in words if each.isdigit()), DEFAULT_LIMIT_S)
+        words = [argument.strip("\"' ") for argument in call.arguments]
+        method = next((word for word in words if not word.isdigit()), "linear")
+        limit = next((int(word) for word in words if word.isdigit()), DEFAULT_LIMIT_S)
         if method not in _METHODS:
             raise NotEvaluatedError(f"unsupported `.fill({method})`")
         return Fill(method, limit)
@@ -106,4 +106,4 @@ def crop(line: Line, start: int, end: int) -> Line:
     moments = sorted(line)
     if moments[0] >= start and moments[-1] < end:
         return line
-    return {each: line[each] for each in moments[bisect_left(moments, start) : bisect_right(moments, end - 1)]}
+    return {moment: line[moment] for moment in moments[bisect_left(moments, start) : bisect_right(moments, end - 1)]}

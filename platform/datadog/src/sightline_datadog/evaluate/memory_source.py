@@ -69,8 +69,8 @@ class _Sums:
     def __post_init__(self) -> None:
         values = self.column.values
         self.scale = self.column.step if self.column.kind == "rate" else 1
-        self.total = list(accumulate((0.0 if each is None else each * self.scale for each in values), initial=0.0))
-        self.known = list(accumulate((each is not None for each in values), initial=0))
+        self.total = list(accumulate((0.0 if value is None else value * self.scale for value in values), initial=0.0))
+        self.known = list(accumulate((value is not None for value in values), initial=0))
 
     def between(self, start: int, end: int) -> float | None:
         column, last = self.column, len(self.column.values)
@@ -79,7 +79,7 @@ class _Sums:
             return None
         if other - one <= _FEW:
             # The difference of two large sums is less exact, which could matter at a threshold.
-            return math.fsum(each for each in column.values[one:other] if each is not None) * self.scale
+            return math.fsum(value for value in column.values[one:other] if value is not None) * self.scale
         return self.total[other] - self.total[one]
 
 
@@ -97,18 +97,18 @@ class MemorySource:
 
     def sums(self, requests: Sequence[SumRequest]) -> list[float | None]:
         """Return the sum of each request over all groups; None without points."""
-        return [self._sum(each) for each in requests]
+        return [self._sum(request) for request in requests]
 
     def _sum(self, request: SumRequest) -> float | None:
         query = request.query
         columns = self._selected(query)
         added = query.aggregator == "sum" and query.condition is None and not query.has("as_rate")
-        if not added or any(each.kind == "gauge" and len(columns) > 1 for each in columns):
+        if not added or any(column.kind == "gauge" and len(columns) > 1 for column in columns):
             found = self.series(query, request.start, request.end, 10)
             values = [value for each in found for _, value in each.points]
             return math.fsum(values) if values else None
         if query not in self._sums:
-            self._sums[query] = [_Sums(each) for each in columns]
+            self._sums[query] = [_Sums(column) for column in columns]
         found_sums = [each.between(request.start, request.end) for each in self._sums[query]]
         known = [each for each in found_sums if each is not None]
         return math.fsum(known) if known else None
@@ -131,7 +131,7 @@ class MemorySource:
         kind = columns[0].kind
         scale = scale_of(query, columns[0], width)
         if kind == "distribution":
-            pooled = [_buckets(each, start, end, width) for each in columns]
+            pooled = [_buckets(column, start, end, width) for column in columns]
             return {
                 moment: value * scale
                 for moment in sorted({moment for each in pooled for moment in each})
@@ -139,7 +139,7 @@ class MemorySource:
             }
         if len(columns) == 1 and plain(query, columns[0], width):
             return {moment: value * scale for moment, value in columns[0].points(start, end)}
-        lines = [self._in_time(query, each, method, span) for each in columns]
+        lines = [self._in_time(query, column, method, span) for column in columns]
         if len(lines) == 1:
             (line,) = lines
             return {moment: aggregate(query.aggregator, (value,)) * scale for moment, value in line.items()}
@@ -162,7 +162,7 @@ class MemorySource:
         return {moment: aggregate(how, values) * scale for moment, values in found.items()}
 
     def _selected(self, query: MetricQuery) -> list[Column]:
-        return list(dict.fromkeys(each for columns in self.columns(query).values() for each in columns))
+        return list(dict.fromkeys(column for columns in self.columns(query).values() for column in columns))
 
     def columns(self, query: MetricQuery) -> dict[Tags, list[Column]]:
         """Return the series of each group of a query."""

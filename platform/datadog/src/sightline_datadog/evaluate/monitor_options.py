@@ -77,7 +77,7 @@ def rules_of(body: Mapping[str, Any]) -> Rules:
         retention_s=_retention(options.get("group_retention_duration")),
         renotify_s=every or None,
         renotify_times=times if isinstance(times, int) else None,
-        renotify_states=frozenset(_STATUSES[each] for each in statuses if each in _STATUSES)
+        renotify_states=frozenset(_STATUSES[status] for status in statuses if status in _STATUSES)
         if isinstance(statuses, list)
         else frozenset({State.ALERT, State.NO_DATA}),
         notify_by=tuple(map(str, by)) if isinstance(by, list) and by else None,
@@ -91,7 +91,7 @@ def longest_window(query: object) -> int:
             return window_s
         case alerts.SearchAlert(calls=calls) | alerts.FormulaAlert(calls=calls):
             texts = [argument.strip("\"' ") for call in calls if call.name == "last" for argument in call.arguments]
-            return max((window_seconds(each) or 0 for each in texts), default=0)
+            return max((window_seconds(text) or 0 for text in texts), default=0)
         case _:
             return 0
 

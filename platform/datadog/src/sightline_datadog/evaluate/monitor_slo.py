@@ -40,7 +40,7 @@ def read_monitor_slo(body: Mapping[str, Any]) -> MonitorSli:
     if not ids:
         raise NotEvaluatedError("the SLO has no `monitor_ids`")
     groups = tuple(
-        tuple(sorted(tag.strip() for tag in str(each).split(","))) for each in body.get("groups") or () if each
+        tuple(sorted(tag.strip() for tag in str(group).split(","))) for group in body.get("groups") or () if group
     )
     return MonitorSli(ids, groups)
 

@@ -141,7 +141,7 @@ def fills(expression: tree.Expression) -> bool:
         case tree.Arithmetic(left=left, right=right):
             return fills(left) or fills(right)
         case tree.Function(name=name, arguments=arguments):
-            return name in functions.FILLING or any(fills(each) for each in arguments)
+            return name in functions.FILLING or any(fills(argument) for argument in arguments)
         case _:
             return False
 
@@ -159,7 +159,7 @@ def compute(
             return combine(operator, compute(left, values, moments, start), compute(right, values, moments, start))
         case tree.Function(name=name, arguments=arguments):
             inner = [compute(each, values, moments, start) for each in arguments if not isinstance(each, tree.Text)]
-            texts = [each.value for each in arguments if isinstance(each, tree.Text)]
+            texts = [argument.value for argument in arguments if isinstance(argument, tree.Text)]
             if name in functions.FILLING and inner and inner[0] == {} and not grouped(arguments[0]):
                 empty: Group = ()
                 inner[0] = {empty: {}}
@@ -178,6 +178,6 @@ def grouped(expression: tree.Expression) -> bool:
         case tree.Arithmetic(left=left, right=right):
             return grouped(left) or grouped(right)
         case tree.Function(name=name, arguments=arguments):
-            return name not in functions.COUNTS and any(grouped(each) for each in arguments)
+            return name not in functions.COUNTS and any(grouped(argument) for argument in arguments)
         case _:
             return False

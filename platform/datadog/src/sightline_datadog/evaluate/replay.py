@@ -87,7 +87,7 @@ def _same(one: Evaluation | None, other: Evaluation | None) -> bool:
 
 def groups_of(stretches: Sequence[Stretch]) -> set[Group]:
     """Return all groups that had a value at any time."""
-    return {group for each in stretches for group in each.result.groups}
+    return {group for stretch in stretches for group in stretch.result.groups}
 
 
 def replay_monitor(
@@ -128,5 +128,5 @@ def walk(
                 yield at, moved
             position += 1
             if muted is None:
-                next_at = min((next_timer(each, rules, at) for each in group_states.values()), default=FOREVER)
+                next_at = min((next_timer(state, rules, at) for state in group_states.values()), default=FOREVER)
                 position = max(position, bisect_left(moments, next_at))

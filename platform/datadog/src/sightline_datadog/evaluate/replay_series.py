@@ -149,8 +149,8 @@ def _refuse(expression: tree.Expression) -> None:
         case tree.Function(name=name, arguments=arguments):
             if name not in _AT_ONCE:
                 raise NotAtOnceError
-            for each in arguments:
-                _refuse(each)
+            for argument in arguments:
+                _refuse(argument)
         case tree.Number():
             pass
         case _:
@@ -167,7 +167,7 @@ def arrays(leaf: tree.MetricQuery, source: MetricSource, span: tuple[int, int], 
         raise NotAtOnceError
     query, shift = split_shift(leaf)
     groups = source.columns(query)
-    if any(len(each) > 1 and _bridged(each) for each in groups.values()):
+    if any(len(group) > 1 and _bridged(group) for group in groups.values()):
         raise NotAtOnceError
     stacked = [_stacked(tags, columns, query, interval, shift) for tags, columns in groups.items()]
     ready = [each for each in stacked if each is not None]
@@ -179,8 +179,8 @@ def arrays(leaf: tree.MetricQuery, source: MetricSource, span: tuple[int, int], 
 
 def _bridged(columns: Sequence[Column]) -> bool:
     """Whether gaps are interpolated. Inside a gap, an evaluation does not know its end yet and has another value."""
-    alike = len({(each.start, each.step, len(each.values)) for each in columns}) == 1
-    return columns[0].kind == "gauge" and (not alike or any(None in each.values for each in columns))
+    alike = len({(column.start, column.step, len(column.values)) for column in columns}) == 1
+    return columns[0].kind == "gauge" and (not alike or any(None in column.values for column in columns))
 
 
 def _stacked(
@@ -192,7 +192,7 @@ def _stacked(
     )
     if not alike or not plain(query, first, interval):
         return None
-    values = [np.array(each.values, dtype=np.float64) for each in columns]
+    values = [np.array(column.values, dtype=np.float64) for column in columns]
     joined = values[0]
     if len(values) > 1:
         with np.errstate(all="ignore"):
@@ -255,7 +255,7 @@ def _pointwise(node: tree.Expression, lines: dict[tree.MetricQuery, Floats]) -> 
         case tree.Arithmetic(operator=operator, left=left, right=right):
             return _operate(operator, _pointwise(left, lines), _pointwise(right, lines))
         case tree.Function(name=name, arguments=arguments):
-            return _function(name, [_pointwise(each, lines) for each in arguments])
+            return _function(name, [_pointwise(argument, lines) for argument in arguments])
         case _:
             raise NotAtOnceError
 

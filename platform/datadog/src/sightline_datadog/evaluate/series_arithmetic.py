@@ -108,10 +108,10 @@ def resolve_shifts(expression: tree.Expression, shift_s: int = 0) -> tree.Expres
             return tree.Arithmetic(operator, resolve_shifts(left, shift_s), resolve_shifts(right, shift_s))
         case tree.Function(name=name, arguments=(inner, *others)) if name == "timeshift" or name in BEFORE:
             # `timeshift(query, -3600)` looks back by an hour.
-            own = BEFORE[name] if name in BEFORE else -round(sum(_constant(each) for each in others))
+            own = BEFORE[name] if name in BEFORE else -round(sum(_constant(other) for other in others))
             return resolve_shifts(inner, shift_s + own)
         case tree.Function(name=name, arguments=arguments, calls=calls):
-            return tree.Function(name, tuple(resolve_shifts(each, shift_s) for each in arguments), calls)
+            return tree.Function(name, tuple(resolve_shifts(argument, shift_s) for argument in arguments), calls)
         case _:
             return expression
 

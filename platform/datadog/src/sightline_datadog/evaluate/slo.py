@@ -121,9 +121,9 @@ def read_targets(body: Mapping[str, Any]) -> tuple[Target, ...]:
         NotEvaluatedError: a target is not a number.
     """
     return tuple(
-        Target(str(each["timeframe"]), number_of(each["target"], "the target"), each.get("warning"))
-        for each in body.get("thresholds") or []
-        if each.get("timeframe") in TIMEFRAMES
+        Target(str(threshold["timeframe"]), number_of(threshold["target"], "the target"), threshold.get("warning"))
+        for threshold in body.get("thresholds") or []
+        if threshold.get("timeframe") in TIMEFRAMES
     )
 
 

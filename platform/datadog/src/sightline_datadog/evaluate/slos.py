@@ -68,7 +68,7 @@ class Down:
     @property
     def overall(self) -> list[Interval]:
         """The time in which any group was down."""
-        return merge(each for intervals in self.groups.values() for each in intervals)
+        return merge(interval for intervals in self.groups.values() for interval in intervals)
 
 
 def measure(wanted: Sequence[tuple[Slo, Interval]], sources: Sources, now: int) -> list[Count]:
@@ -158,7 +158,7 @@ def _event_groups(
             value = parts.get(group, 0.0)
             bad = value if sli.bad is not None else max(total - value, 0.0)
             counts.setdefault(group, []).append(Count(start, end, bad, total))
-    return {group: _added(window, each) for group, each in counts.items()}
+    return {group: _added(window, count) for group, count in counts.items()}
 
 
 def corrected_time(slo: Slo, window: Interval, sources: Sources) -> list[Interval]:
@@ -170,7 +170,7 @@ def corrected_time(slo: Slo, window: Interval, sources: Sources) -> list[Interva
 
 def _added(window: Interval, counts: Sequence[Count]) -> Count:
     start, end = window
-    known = [each for each in counts if each.total is not None]
+    known = [count for count in counts if count.total is not None]
     if not known:
         return Count(start, end, None, None)
     return Count(start, end, sum(each.bad or 0.0 for each in known), sum(each.total or 0.0 for each in known))

@@ -96,7 +96,7 @@ def advance(
 
 def worst_state(group_states: GroupStates) -> State:
     """Return the state of a monitor, which is that of its worst group."""
-    return worst(each.state for each in group_states.values())
+    return worst(state.state for state in group_states.values())
 
 
 def worst_group(group_states: GroupStates) -> GroupState | None:
@@ -110,7 +110,7 @@ def worst_group(group_states: GroupStates) -> GroupState | None:
 def _notifications(
     before: GroupStates, after: Mapping[Group, GroupState | None], steps: Mapping[Group, Step], rules: Rules
 ) -> tuple[Notification, ...]:
-    found = tuple(each.notification for each in steps.values() if each.notification is not None)
+    found = tuple(step.notification for step in steps.values() if step.notification is not None)
     if rules.notify_by is None or not found:
         return found
     by = rules.notify_by

@@ -47,7 +47,7 @@ def read_time_slice(body: Mapping[str, Any]) -> TimeSliceSli:
     found = (body.get("sli_specification") or {}).get("time_slice") or {}
     try:
         asked = found["query"]
-        texts = {each["name"]: str(each["query"]) for each in asked["queries"]}
+        texts = {query["name"]: str(query["query"]) for query in asked["queries"]}
         expression = inlined_formula(str(asked["formulas"][0]["formula"]), texts)
         comparator, threshold = found["comparator"], float(found["threshold"])
     except (KeyError, IndexError, TypeError) as error:

@@ -63,8 +63,8 @@ def comment(forge: Forge, number: int, text: str, where: str, author: str = AUTH
     if not ours:
         return Done("created", forge.request("POST", place, {"body": text})["html_url"])
     first, *others = ours
-    for each in others:
-        forge.request("DELETE", f"/issues/comments/{each['id']}")
+    for other in others:
+        forge.request("DELETE", f"/issues/comments/{other['id']}")
     if _is_unchanged(first, text):
         return Done("unchanged", first["html_url"])
     return Done("updated", forge.request("PATCH", f"/issues/comments/{first['id']}", {"body": text})["html_url"])

@@ -109,7 +109,7 @@ def _clean(kind: Kind, body: Any) -> dict[str, Any]:
         if str(kept.get(name)).endswith(_LOCK):
             kept[name] = kept[name].removesuffix(_LOCK).rstrip()
     if isinstance(kept.get("tags"), list):
-        kept["tags"] = [each for each in kept["tags"] if not str(each).startswith(_OURS)]
+        kept["tags"] = [tag for tag in kept["tags"] if not str(tag).startswith(_OURS)]
         if not kept["tags"]:
             del kept["tags"]
     if isinstance(tabs := kept.get("tabs"), list):

@@ -35,9 +35,9 @@ def normalise(body: Mapping[str, Any]) -> dict[str, Any]:
         if each in kept:
             kept[each] = sort_texts(kept[each])
     if isinstance(kept.get("template_variables"), list):
-        kept["template_variables"] = [_variable(each) for each in kept["template_variables"]]
+        kept["template_variables"] = [_variable(variable) for variable in kept["template_variables"]]
     if isinstance(kept.get("tabs"), list):
-        kept["tabs"] = [_tab(each, _numbers(body)) for each in kept["tabs"]]
+        kept["tabs"] = [_tab(tab, _numbers(body)) for tab in kept["tabs"]]
     kept["widgets"] = [widget(each) for each in body.get("widgets") or []]
     return kept
 

@@ -81,7 +81,7 @@ def _threshold(value: Mapping[str, Any]) -> dict[str, Any]:
 
 def derive_query(count: Mapping[str, Any]) -> dict[str, str]:
     """Return the numerator and the denominator: the formulas with the queries in place of their names."""
-    texts = {each["name"]: each["query"] for each in count["queries"]}
+    texts = {query["name"]: query["query"] for query in count["queries"]}
 
     def insert(key: str) -> str:
         formula = (count.get(f"{key}_events_formula") or {}).get("formula", "")

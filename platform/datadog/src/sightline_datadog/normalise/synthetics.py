@@ -58,9 +58,9 @@ def normalise(body: Mapping[str, Any]) -> dict[str, Any]:
     if isinstance(config := kept.get("config"), dict):
         kept["config"] = without_empty(config, ("steps", "configVariables"))
         if isinstance(steps := config.get("steps"), list) and steps:
-            kept["config"]["steps"] = [without(each, ("id",)) if isinstance(each, dict) else each for each in steps]
+            kept["config"]["steps"] = [without(step, ("id",)) if isinstance(step, dict) else step for step in steps]
     if isinstance(steps := kept.get("steps"), list):
-        kept["steps"] = [without(each, ("public_id",)) if isinstance(each, dict) else each for each in steps]
+        kept["steps"] = [without(step, ("public_id",)) if isinstance(step, dict) else step for step in steps]
     options: Any = kept.get("options")
     if isinstance(options, dict) and isinstance(inner := options.get("monitor_options"), dict):
         own = {"monitor_options": without(inner, MONITOR_SERVER_FIELDS)}

@@ -178,7 +178,7 @@ def _add_groups(node: tree.Expression, groups: tuple[str, ...]) -> tree.Expressi
         case tree.Arithmetic():
             return replace(node, left=_add_groups(node.left, groups), right=_add_groups(node.right, groups))
         case tree.Function():
-            return replace(node, arguments=tuple(_add_groups(each, groups) for each in node.arguments))
+            return replace(node, arguments=tuple(_add_groups(argument, groups) for argument in node.arguments))
         case _:
             return node
 

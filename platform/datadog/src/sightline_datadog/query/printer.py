@@ -91,13 +91,13 @@ def _expression(node: tree.Expression, strength: int) -> str:
         case tree.Text(value=value, quote=quote):
             return f"{quote}{value}{quote}"
         case tree.Listing(parts=parts):
-            return ", ".join(_expression(each, 0) for each in parts)
+            return ", ".join(_expression(part, 0) for part in parts)
         case tree.Variable(name=name):
             text = name
         case tree.MetricQuery():
             text = _metric_query(node)
         case tree.Function(name=name, arguments=arguments, calls=calls):
-            text = f"{name}({', '.join(_expression(each, 0) for each in arguments)})" + _calls(calls)
+            text = f"{name}({', '.join(_expression(argument, 0) for argument in arguments)})" + _calls(calls)
         case tree.Arithmetic():
             text, own = _arithmetic(node)
             if own < strength and not node.brackets:
@@ -124,7 +124,7 @@ def _metric_query(node: tree.MetricQuery) -> str:
 
 
 def _calls(calls: tuple[tree.Call, ...]) -> str:
-    return "".join(f".{each.name}({', '.join(each.arguments)})" for each in calls)
+    return "".join(f".{call.name}({', '.join(call.arguments)})" for call in calls)
 
 
 def filter_text(where: tree.All) -> str:

@@ -60,11 +60,11 @@ def comment(
         limit: the longest size. If the report is longer, the least important parts are left out.
         effects: what the changes mean for those who are alerted.
     """
-    errors = [each for each in findings if each.is_error]
-    others = [each for each in findings if not each.is_error]
+    errors = [finding for finding in findings if finding.is_error]
+    others = [finding for finding in findings if not finding.is_error]
     changes = () if plan is None else plan.pending
     groups = [
-        _group("Problems", [_finding(each) for each in errors[:MOST_ERRORS]]),
+        _group("Problems", [_finding(error) for error in errors[:MOST_ERRORS]]),
         _group("Effect", effects[:MAX_EFFECTS]),
         *_by_risk(changes, about),
         _group("Further effects", effects[MAX_EFFECTS:]),
@@ -73,7 +73,7 @@ def comment(
         _group("Findings", [_finding(each) for each in [*errors[MOST_ERRORS:], *others]]),
     ]
     head = "\n\n".join([about.marker, f"## {about.title}", *_headlines(plan, about, len(errors), changes)]) + "\n"
-    return fitted(head, [each for each in groups if each.blocks], lambda *left: _foot(about, *left), limit)
+    return fitted(head, [group for group in groups if group.blocks], lambda *left: _foot(about, *left), limit)
 
 
 def _headlines(plan: Plan | None, about: About, errors: int, changes: Sequence[Change]) -> list[str]:
@@ -83,10 +83,10 @@ def _headlines(plan: Plan | None, about: About, errors: int, changes: Sequence[C
     if plan is None:
         return [f"{error_count}: fix them to get the {about.wording.noun}."]
     against = f" against {about.against}" if about.against else ""
-    counts = [f"{len(plan.of(each))} {about.wording.counts[each]}" for each in about.wording.verbs if plan.of(each)]
+    counts = [f"{len(plan.of(verb))} {about.wording.counts[verb]}" for verb in about.wording.verbs if plan.of(verb)]
     kept = f"{len(plan.of(Action.KEEP))} {about.wording.counts[Action.KEEP]}"
     lines = [f"**{', '.join(counts)}**{against}; {kept}." if changes else f"{about.wording.nothing}{against}; {kept}."]
-    paging = sum(risk(each) is Risk.PAGING for each in changes)
+    paging = sum(risk(change) is Risk.PAGING for change in changes)
     if paging:
         lines.append(f"{paging} of them {'is' if paging == 1 else 'are'} about paging and notifications.")
     if errors:

@@ -74,7 +74,7 @@ class PlanReport:
 
 
 def _print_changes(plan: Plan, console: Console, about: About, findings: Sequence[Diagnostic]) -> None:
-    if plan.empty and any(each.severity is Severity.ERROR for each in findings):
+    if plan.empty and any(finding.severity is Severity.ERROR for finding in findings):
         # Counts of 0 would look as if there was nothing to do.
         kept = len(plan.of(Action.KEEP))
         console.out(

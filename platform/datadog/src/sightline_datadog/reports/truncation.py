@@ -98,4 +98,4 @@ def _count_fitting(groups: Sequence[Group], room: Size) -> list[int]:
 
 
 def _brief(group: Group, count: int) -> Size:
-    return Size.of("".join([group.heading, *(each.brief for each in group.blocks[:count])])) if count else Size(0, 0)
+    return Size.of("".join([group.heading, *(block.brief for block in group.blocks[:count])])) if count else Size(0, 0)

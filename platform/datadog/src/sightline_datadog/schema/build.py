@@ -33,8 +33,8 @@ class Builder:
     def __init__(self, specifications: dict[str, dict[str, Any]]) -> None:
         self._schemas = {
             f"{version}.{name}": schema
-            for version, each in specifications.items()
-            for name, schema in each["components"]["schemas"].items()
+            for version, specification in specifications.items()
+            for name, schema in specification["components"]["schemas"].items()
         }
         self.types: dict[str, Any] = {}
 
@@ -96,7 +96,7 @@ class Builder:
             self._tell(inner)
         if node.get("is") != "either":
             return
-        words = [self._words(each) for each in node["members"]]
+        words = [self._words(member) for member in node["members"]]
         best = 1
         for field in dict.fromkeys(field for each in words for field in each):
             told: dict[str, list[int]] = {}

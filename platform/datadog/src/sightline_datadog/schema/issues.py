@@ -55,7 +55,7 @@ _FEW = 12
 
 def below(step: str | int, issues: Issues) -> Issues:
     """Return the issues of an inner value with the key or index of that value before their paths."""
-    return [replace(each, path=(step, *each.path)) for each in issues]
+    return [replace(issue, path=(step, *issue.path)) for issue in issues]
 
 
 def word_issue(word: str, among: Collection[str], *, soft: bool) -> Issue:

@@ -65,7 +65,7 @@ class Schema:
         content = json.loads(text)
         self.release: str = content["release"]
         self._types: dict[str, Any] = content["types"]
-        self._widgets = {each for each in self._types[WIDGET]["members"] if isinstance(each, str)}
+        self._widgets = {member for member in self._types[WIDGET]["members"] if isinstance(member, str)}
         self.walker = Walker(self._types)
         self._made: dict[str, validator.Node] = {}
 

@@ -217,7 +217,7 @@ class Either:
             word = value.get(self._by)
             told = self._told.get(word) if isinstance(word, str) else None
             if told is None and not self._others:
-                known = word in self._open or any(not each.check(value, zone) for each in self._members)
+                known = word in self._open or any(not member.check(value, zone) for member in self._members)
                 return _RIGHT if known else self._not_told(word, soft=bool(zone) and not self._firm)
             # With an unknown word, it is the member with the fewest mistakes.
             candidates = candidates if told is None else [*told, *self._others]
@@ -253,7 +253,7 @@ def make(given: Any, find: Callable[[str], Node], *, lenient: bool = False, firm
     if kind == "list":
         return Each(given, make(given["of"], find))
     if kind == "either":
-        return Either(given, [make(each, find) for each in given["members"]])
+        return Either(given, [make(member, find) for member in given["members"]])
     if kind in {"number", "integer"}:
         return Number(given)
     plain: dict[str, Node] = {"flag": Flag(), "mapping": Mapping()}
@@ -265,4 +265,4 @@ def _weight(issues: Issues) -> tuple[int, int]:
 
     A wrong word counts twice, because a word such as the operator tells the members apart.
     """
-    return sum(2 if each.wrong is Wrong.WORD else 1 for each in issues if not each.soft), len(issues)
+    return sum(2 if issue.wrong is Wrong.WORD else 1 for issue in issues if not issue.soft), len(issues)

@@ -56,13 +56,13 @@ class Adoption:
         self._by_origin: dict[tuple[Kind, str], list[Document]] = defaultdict(list)
         self._by_title: dict[tuple[Kind, str], list[Document]] = defaultdict(list)
         self._pairs: dict[tuple[str | None, ...], dict[str, list[Document]]] = {}
-        for each in documents:
-            if each.kind in NATURAL:
+        for document in documents:
+            if document.kind in NATURAL:
                 continue
-            if self._origin(each) is not None:
-                self._by_origin[each.kind, each.id].append(each)
+            if self._origin(document) is not None:
+                self._by_origin[document.kind, document.id].append(document)
             else:
-                self._by_title[each.kind, title(each)].append(each)
+                self._by_title[document.kind, title(document)].append(document)
 
     def find(self, document: Document, ids: Mapping[Address, str]) -> Found:
         """Return the object that a document takes over, and a finding; None for nothing.
@@ -130,7 +130,7 @@ class Adoption:
                 found.id: [rival for rival in rivals if _asks_same(rival, found, ids)] for found in candidates
             }
         pairs = self._pairs[key]
-        mine = [each for each in candidates if document in pairs[each.id]]
+        mine = [candidate for candidate in candidates if document in pairs[candidate.id]]
         if len(mine) == 1 and len(pairs[mine[0].id]) == 1:
             return mine[0], None
         if not mine and all(len(found) == 1 for found in pairs.values()):
@@ -153,7 +153,7 @@ def check_gate(document: Document, gate: RemoteObject, inventory: Inventory) -> 
 def _asks_same(document: Document, found: RemoteObject, ids: Mapping[Address, str]) -> bool:
     """Whether a document and an object measure the same."""
     fields = compare(document.kind, found.body, resolve(document.body, ids)).fields
-    return _ASKED.isdisjoint(each.path.partition(".")[0].partition("[")[0] for each in fields)
+    return _ASKED.isdisjoint(field.path.partition(".")[0].partition("[")[0] for field in fields)
 
 
 def _foreign(document: Document, found: Sequence[RemoteObject]) -> Diagnostic:

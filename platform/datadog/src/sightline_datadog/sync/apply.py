@@ -146,7 +146,7 @@ def find_undeletable(transport: Transport, changes: Sequence[Change]) -> dict[st
     """
     found: dict[str, str] = {}
     for kind, (path, name) in _ENDPOINTS.items():
-        ids = [str(each.id) for each in changes if each.action is Action.DELETE and each.kind is kind]
+        ids = [str(change.id) for change in changes if change.action is Action.DELETE and change.kind is kind]
         for start in range(0, len(ids), _MOST):
             batch = ids[start : start + _MOST]
             answer = require_object_answer(
@@ -163,5 +163,5 @@ def _reasons(body: Any) -> Mapping[str, str]:
     if not isinstance(errors, dict):
         return {}
     return {
-        str(key): "; ".join(map(str, each)) if isinstance(each, list) else str(each) for key, each in errors.items()
+        str(key): "; ".join(map(str, error)) if isinstance(error, list) else str(error) for key, error in errors.items()
     }

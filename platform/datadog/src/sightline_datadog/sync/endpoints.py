@@ -146,7 +146,7 @@ class Endpoint:
 
     def _at(self, body: Mapping[str, Any], *steps: str) -> str:
         path = self.path.replace("{gate_id}", quote(str(body.get("gate_id") or ""), safe=""))
-        return "/".join([path, *(quote(each, safe="") for each in steps if each)])
+        return "/".join([path, *(quote(step, safe="") for step in steps if step)])
 
     def _wrapped(self, body: Mapping[str, Any], identity: str = "") -> dict[str, Any]:
         own = {key: value for key, value in body.items() if f"{{{key}}}" not in self.path}

@@ -64,9 +64,9 @@ def check_deletions(plan: Plan, allowed: int | None) -> list[Diagnostic]:
 
     Duplicates of objects that are kept do not count.
     """
-    kept = {(each.kind, each.key) for each in plan.changes if each.action is not Action.DELETE}
+    kept = {(change.kind, change.key) for change in plan.changes if change.action is not Action.DELETE}
     lost = [each for each in plan.of(Action.DELETE) if (each.kind, each.key) not in kept]
-    total = len(lost) + sum(each.id is not None for each in plan.changes if each.action is not Action.DELETE)
+    total = len(lost) + sum(change.id is not None for change in plan.changes if change.action is not Action.DELETE)
     most = max(FEW, int(SHARE * total)) if allowed is None else allowed
     if len(lost) <= most:
         return []

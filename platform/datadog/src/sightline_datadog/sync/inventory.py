@@ -38,7 +38,7 @@ class Inventory:
         that can be updated to `body`, which is the document's with references replaced by IDs.
         """
         candidates = self.managed.get(document.address, ())
-        return next((each for each in candidates if changeable(document.kind, body, each)), None)
+        return next((candidate for candidate in candidates if changeable(document.kind, body, candidate)), None)
 
 
 def take_inventory(remote: Iterable[RemoteObject], project: str) -> Inventory:

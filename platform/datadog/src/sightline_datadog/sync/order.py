@@ -28,7 +28,7 @@ def creation_levels(documents: Iterable[Document]) -> dict[Address, int]:
 
     Kinds in `NATURAL` come first, because queries for percentiles require the configuration of the metric.
     """
-    referenced = {(each.kind, each.key): references(each.body) for each in documents}
+    referenced = {(document.kind, document.key): references(document.body) for document in documents}
     return _levels(referenced, lambda address: 0 if address[0] in NATURAL else 1)
 
 

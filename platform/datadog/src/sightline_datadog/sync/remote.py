@@ -173,7 +173,7 @@ def list_entries(transport: Transport, kind: Kind) -> Iterator[dict[str, Any]]:
     endpoint = ENDPOINTS[kind]
     parents = [""]
     if kind is Kind.GATE_RULE:
-        parents = [each["id"] for each in list_entries(transport, Kind.GATE)]
+        parents = [entry["id"] for entry in list_entries(transport, Kind.GATE)]
     for parent in parents:
         number, cursor, more = 0, "", True
         while more:

@@ -34,7 +34,7 @@ STALE = Code(
 
 def documents_of(plan: Plan) -> list[Document]:
     """Return the documents of the objects that a plan creates or updates, to read their current state."""
-    return [Document(each.kind, each.key, each.body or {}) for each in plan.changes if each.body is not None]
+    return [Document(change.kind, change.key, change.body or {}) for change in plan.changes if change.body is not None]
 
 
 def refresh(plan: Plan, remote: Iterable[RemoteObject]) -> Plan:
@@ -74,7 +74,7 @@ class _Current:
     def __init__(self, inventory: Inventory, objects: dict[tuple[Kind, str], RemoteObject], plan: Plan) -> None:
         self.inventory = inventory
         self._objects = objects
-        self._planned = {(each.kind, each.id) for each in plan.changes}
+        self._planned = {(change.kind, change.id) for change in plan.changes}
 
     def shared_ids(self, plan: Plan) -> dict[Address, str]:
         """Return the IDs of the plan's objects that have no mark (`NATURAL`)."""

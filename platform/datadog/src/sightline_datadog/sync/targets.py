@@ -26,7 +26,7 @@ def select_targets(documents: Sequence[Document], patterns: Sequence[str]) -> li
     """Return the documents that match a pattern, and those that they reference. Without patterns, return all."""
     if not patterns:
         return list(documents)
-    known = {(each.kind, each.key): each for each in documents}
+    known = {(document.kind, document.key): document for document in documents}
     chosen: set[Address] = set()
     pending = [address for address in known if _matches(address, patterns)]
     while pending:
@@ -34,7 +34,7 @@ def select_targets(documents: Sequence[Document], patterns: Sequence[str]) -> li
         if address in known and address not in chosen:
             chosen.add(address)
             pending += references(known[address].body)
-    return [each for each in documents if (each.kind, each.key) in chosen]
+    return [document for document in documents if (document.kind, document.key) in chosen]
 
 
 def drop_other_deletions(plan: Plan, patterns: Sequence[str]) -> Plan:

@@ -32,14 +32,14 @@ class Problem:
 def problems(outcome: Outcome) -> list[Problem]:
     """Return the expectations that were not met, in the order of the file."""
     found: list[Problem] = []
-    for each in outcome.case.expectations:
-        found += _check(each, outcome.runs[each.monitor], outcome.case.begins)
+    for expectation in outcome.case.expectations:
+        found += _check(expectation, outcome.runs[expectation.monitor], outcome.case.begins)
     return found
 
 
 def _check(expectation: Expectation, run: MonitorRun, begins: int) -> Iterator[Problem]:
     if expectation.group is not None and expectation.group not in run.changes:
-        groups = ", ".join(sorted(",".join(each) for each in run.changes if each)) or "none"
+        groups = ", ".join(sorted(",".join(change) for change in run.changes if change)) or "none"
         what = f"the group {','.join(expectation.group)}"
         yield Problem(expectation.monitor, 0, what, f"no such group; groups: {groups}", expectation.span)
         return
@@ -74,11 +74,11 @@ def _check_states(expectation: Expectation, state: ExpectedState, run: MonitorRu
 def _check_never(expectation: Expectation, run: MonitorRun, begins: int) -> Iterator[Problem]:
     chosen = run.changes.items() if expectation.group is None else [(expectation.group, run.changes[expectation.group])]
     for group, changes in chosen:
-        for each in changes:
-            if each.state in expectation.never:
+        for change in changes:
+            if change.state in expectation.never:
                 whose = f" ({','.join(group)})" if group and expectation.group is None else ""
-                came = f"was {each.state} at {spell(each.at - begins)}{whose}"
-                yield Problem(expectation.monitor, each.at - begins, f"never {each.state}", came, expectation.span)
+                came = f"was {change.state} at {spell(change.at - begins)}{whose}"
+                yield Problem(expectation.monitor, change.at - begins, f"never {change.state}", came, expectation.span)
                 break
 
 

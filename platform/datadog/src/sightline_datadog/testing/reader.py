@@ -89,7 +89,7 @@ def read(path: Path, variables: Mapping[str, str] | None = None) -> tuple[TestFi
     findings += _misshapen(documents)
     reader.monitors.update((name, document) for document in documents for name in _list_names(document))
     known = KnownNames(reader.monitors)
-    cases = tuple(reader.case(each, known) for each in spec.value.tests)
+    cases = tuple(reader.case(test, known) for test in spec.value.tests)
     findings += _find_duplicates(documents)
     # An empty body is NOT EVALUATED, and so is what depends on it.
     usable = (replace(one, body={}) if isinstance(one, ExternalDocument) and one.lacks else one for one in documents)
@@ -128,7 +128,7 @@ def _misshapen(documents: Sequence[Document]) -> Iterator[Diagnostic]:
             message = f"{document.name} has too many nested levels"
             yield Diagnostic(codes.BAD_FORM, Severity.ERROR, message, document.span, url=page(codes.BAD_FORM))
             continue
-        yield from (to_finding(document, each) for each in issues if each.wrong is Wrong.TYPE and not each.soft)
+        yield from (to_finding(document, issue) for issue in issues if issue.wrong is Wrong.TYPE and not issue.soft)
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,13 +165,13 @@ class _Reader:
         """Convert one test."""
         downtimes = [
             PlannedDowntime(
-                each.monitor and self.monitors[each.monitor].key,
-                each.scope,
-                *each.during,
-                first_recovery=each.first_recovery,
+                downtime.monitor and self.monitors[downtime.monitor].key,
+                downtime.scope,
+                *downtime.during,
+                first_recovery=downtime.first_recovery,
             )
-            for each in case.downtimes
-            if each.monitor is None or self._knows(each, each.monitor, known)
+            for downtime in case.downtimes
+            if downtime.monitor is None or self._knows(downtime, downtime.monitor, known)
         ]
         expectations = [self._expectation(each) for each in case.expect if self._knows(each, each.monitor, known)]
         return Case(

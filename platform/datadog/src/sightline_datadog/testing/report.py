@@ -47,33 +47,33 @@ class Report:
     @property
     def summary(self) -> str:
         """The counts, such as `4 tests, 1 failed`."""
-        failed = sum(bool(each.problems) for each in self.results)
+        failed = sum(bool(result.problems) for result in self.results)
         return f"{count_of(len(self.results), 'test')}, {failed} failed"
 
     def lines(self, *, timeline: bool) -> Iterator[str]:
         """Return a line for each test, and the timelines of monitors that failed; with `timeline`, of all monitors."""
-        for each in self.results:
-            yield f"{'FAIL' if each.problems else 'ok  '} {each.outcome.case.name}"
-            by_monitor = group_by(each.problems, lambda problem: problem.monitor)
-            for key, run in each.outcome.runs.items() if timeline or by_monitor else ():
+        for result in self.results:
+            yield f"{'FAIL' if result.problems else 'ok  '} {result.outcome.case.name}"
+            by_monitor = group_by(result.problems, lambda problem: problem.monitor)
+            for key, run in result.outcome.runs.items() if timeline or by_monitor else ():
                 unmet = by_monitor.get(key, [])
                 if timeline or unmet:
-                    yield from _indented(run, each, unmet)
+                    yield from _indented(run, result, unmet)
         if self.never_fired:
             yield f"not triggered by any test: {', '.join((key for _, key in self.never_fired))}"
 
     def data(self) -> dict[str, Any]:
         """Return the report as JSON data."""
         return {
-            "tests": [timeline.data(each.outcome, each.problems) for each in self.results],
+            "tests": [timeline.data(result.outcome, result.problems) for result in self.results],
             "never_fired": [{"file": file, "monitor": key} for file, key in self.never_fired],
         }
 
     def formatted(self) -> Formatted:
         """Return the report for `sightline_core.formats`, with a case for each test."""
-        cases = [Judged(each.outcome.case.name, each.outcome.case.span) for each in self.results]
+        cases = [Judged(result.outcome.case.name, result.outcome.case.span) for result in self.results]
         # Documents without findings are left out: formats show each file as a test suite.
-        files = {each.span.file for each in cases} | {each.span.file for each in self.findings if each.span}
+        files = {case.span.file for case in cases} | {finding.span.file for finding in self.findings if finding.span}
         sources = {file: text for file, text in self.sources.items() if file in files}
         return Formatted(self.findings, sources, cases, None, self.summary, "sightline datadog test")
 
@@ -109,18 +109,18 @@ def run_files(paths: Sequence[Path], pattern: str = "*", variables: Mapping[str,
 
 def _never_fired(file: TestFile, outcomes: Sequence[Outcome]) -> list[str]:
     fired = {run.key for outcome in outcomes for run in outcome.new_runs if run.fired}
-    return [each.key for each in file.documents if each.kind is Kind.MONITOR and each.key not in fired]
+    return [document.key for document in file.documents if document.kind is Kind.MONITOR and document.key not in fired]
 
 
 def _findings(file: TestFile, results: Sequence[Result]) -> Iterator[Diagnostic]:
-    bodies = {each.key: each for each in file.documents if each.kind is Kind.MONITOR}
+    bodies = {document.key: document for document in file.documents if document.kind is Kind.MONITOR}
     for result in results:
-        for each in result.problems:
+        for problem in result.problems:
             yield Diagnostic(
                 codes.NOT_AS_EXPECTED,
                 Severity.ERROR,
-                f"{result.outcome.case.name}: {each}",
-                each.span,
+                f"{result.outcome.case.name}: {problem}",
+                problem.span,
                 "expected here",
                 url=page(codes.NOT_AS_EXPECTED),
             )

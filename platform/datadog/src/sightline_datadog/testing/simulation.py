@@ -67,18 +67,18 @@ class MonitorRun:
     def state(self, group: Group | None, at: int) -> State:
         """Return the state of a group at a second; without a group, that of the worst one."""
         wanted = self.changes.values() if group is None else [self.changes.get(group, [])]
-        found = [next((each.state for each in reversed(changes) if each.at <= at), None) for changes in wanted]
+        found = [next((change.state for change in reversed(changes) if change.at <= at), None) for changes in wanted]
         return worst(each for each in found if each is not None)
 
     def moments(self, group: Group | None) -> list[int]:
         """Return when a group changed its state; without a group, when any did."""
         wanted = self.changes.values() if group is None else [self.changes.get(group, [])]
-        return sorted({each.at for changes in wanted for each in changes})
+        return sorted({change.at for changes in wanted for change in changes})
 
     @property
     def fired(self) -> bool:
         """Whether any group was in ALERT."""
-        return any(each.state is State.ALERT for changes in self.changes.values() for each in changes)
+        return any(change.state is State.ALERT for changes in self.changes.values() for change in changes)
 
 
 @dataclass(frozen=True, slots=True)
@@ -248,7 +248,7 @@ class _Simulation:
 
     def downtimes(self, body: Mapping[str, Any], key: str) -> tuple[Downtime, ...]:
         begins = self.case.begins
-        planned = [each for each in self.case.downtimes if each.monitor in {None, key}]
+        planned = [downtime for downtime in self.case.downtimes if downtime.monitor in {None, key}]
         return silenced(body.get("options") or {}, begins) + tuple(
             Downtime(
                 each.scope,
@@ -261,10 +261,10 @@ class _Simulation:
 
 
 def _record(run: MonitorRun, at: int, moved: Moved) -> None:
-    for each in moved.transitions:
-        run.changes.setdefault(each.group, []).append(Change(at, each.after, each.reason))
-        if each.after is State.NOT_EVALUATED and not run.unevaluated:
-            run.unevaluated = each.reason
+    for transition in moved.transitions:
+        run.changes.setdefault(transition.group, []).append(Change(at, transition.after, transition.reason))
+        if transition.after is State.NOT_EVALUATED and not run.unevaluated:
+            run.unevaluated = transition.reason
     for group, group_state in moved.group_states.items():
         if group not in run.changes:
             run.changes[group] = [Change(at, group_state.state, group_state.reason)]

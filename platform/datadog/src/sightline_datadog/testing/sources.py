@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 def metrics(case: Case) -> MemorySource:
     """Return the metrics of a test."""
-    found = [each for each in case.fixtures if isinstance(each, MetricSeries)]
+    found = [fixture for fixture in case.fixtures if isinstance(fixture, MetricSeries)]
     return MemorySource(
         Column(each.metric, each.tags, each.kind, case.begins, each.interval_s, each.values) for each in found
     )
@@ -49,8 +49,8 @@ class Checks:
             keyed = by_key(series.tags)
             if by != ("*",) and any(key not in keyed for key in by):
                 continue
-            chosen = series.tags if by == ("*",) else [each for each in series.tags if each.partition(":")[0] in by]
-            moments = ((self.case.begins + at * series.interval_s, each) for at, each in enumerate(series.values))
+            chosen = series.tags if by == ("*",) else [tag for tag in series.tags if tag.partition(":")[0] in by]
+            moments = ((self.case.begins + at * series.interval_s, value) for at, value in enumerate(series.values))
             found[tuple(sorted(chosen))] += [(at, each) for at, each in moments if each is not None and at < now]
         return {group: sorted(each)[-max(count, 1) :] for group, each in found.items() if each}
 
@@ -102,7 +102,7 @@ class Events:
 
 def _count(begins: int, series: EventSeries, window: tuple[int, int]) -> float:
     first, last = (min(max(-(-(edge - begins) // series.interval_s), 0), len(series.values)) for edge in window)
-    return sum(each for each in series.values[first:last] if each)
+    return sum(value for value in series.values[first:last] if value)
 
 
 def _measured(method: str, values: Sequence[tuple[Any, float]]) -> float:

@@ -25,9 +25,9 @@ def lines(run: MonitorRun, begins: int, problems: Iterable[Problem] = ()) -> lis
         head = f"{run.key} {{{','.join(group)}}}" if group else run.key
         rows = [(each.at - begins, 0, " ", f"{each.state or 'removed':<13} {each.reason}".rstrip()) for each in changes]
         rows += [
-            (each.notification.at - begins, 1, " ", _describe(each))
-            for each in run.notifications
-            if _about(each, group)
+            (notification.notification.at - begins, 1, " ", _describe(notification))
+            for notification in run.notifications
+            if _about(notification, group)
         ]
         drawn += [head, *_table(rows)]
     if unmet:
@@ -48,7 +48,7 @@ def _table(rows: list[tuple[int, int, str, str]]) -> list[str]:
 
 
 def _describe(sent: SentNotification) -> str:
-    names = " ".join(each.text for each in sent.message.handles) or "nobody"
+    names = " ".join(handle.text for handle in sent.message.handles) or "nobody"
     verb = "muted, would notify" if sent.notification.muted else "notifies"
     text = " ".join(sent.message.text.split())
     shown = text if len(text) <= _SHOWN_TEXT else text[: _SHOWN_TEXT - 1] + "…"
@@ -66,7 +66,7 @@ def data(outcome: Outcome, problems: Sequence[Problem]) -> dict[str, Any]:
         "problems": [
             {"monitor": each.monitor, "at": each.at, "expected": each.wanted, "came": each.came} for each in problems
         ],
-        "monitors": [_monitor(each, case.begins) for each in outcome.runs.values()],
+        "monitors": [_monitor(run, case.begins) for run in outcome.runs.values()],
     }
 
 
@@ -81,7 +81,7 @@ def _monitor(run: MonitorRun, begins: int) -> dict[str, Any]:
             }
             for group, changes in run.changes.items()
         ],
-        "notifications": [_notification(each, begins) for each in run.notifications],
+        "notifications": [_notification(notification, begins) for notification in run.notifications],
     }
 
 
@@ -96,5 +96,5 @@ def _notification(sent: SentNotification, begins: int) -> dict[str, Any]:
         "muted": one.muted,
         "title": sent.message.title,
         "text": sent.message.text,
-        "handles": [each.text for each in sent.message.handles],
+        "handles": [handle.text for handle in sent.message.handles],
     }

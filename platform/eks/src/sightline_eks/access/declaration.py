@@ -37,7 +37,7 @@ class Declaration:
 def declare(env: Environment, parts: Iterable[Component]) -> Declaration:
     """Return the declaration of an environment with these components."""
     namespaces = {part.namespace.name for part in parts if part.namespace and part.namespace.application}
-    namespaces |= {each.name for each in env.spec.applications}
+    namespaces |= {application.name for application in env.spec.applications}
     access, signing = env.spec.access, env.spec.signing is not None
     return Declaration(access.grants, tuple(sorted(namespaces)), access.personas, access.waivers, signing)
 

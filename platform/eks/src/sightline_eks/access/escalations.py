@@ -105,7 +105,7 @@ ESCALATIONS = {
     "custom-resources": Escalation("the controller of an unknown resource may act with any rights"),
 }
 """By the names that waivers use."""
-_BY_RIGHT = {right: name for name, each in ESCALATIONS.items() for right in each.rights}
+_BY_RIGHT = {right: name for name, escalation in ESCALATIONS.items() for right in escalation.rights}
 
 
 def find_escalations(rights: Iterable[Right]) -> dict[str, list[Right]]:

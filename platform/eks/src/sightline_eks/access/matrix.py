@@ -63,17 +63,17 @@ def compute_matrix(
 
 def _compute_column(group: str, entries: Sequence[Entry], evaluator: Evaluator, waivers: Sequence[Waiver]) -> Column:
     persona, roles = find_persona(group), tuple(entry.principal for entry in entries)
-    bindings = [each for each in evaluator.bindings if (each.kind, each.name) == ("Group", group)]
+    bindings = [binding for binding in evaluator.bindings if (binding.kind, binding.name) == ("Group", group)]
     if all(CLUSTER_ADMIN in entry.policies for entry in entries) or any(
-        each.role == ADMIN_ROLE and not each.namespace for each in bindings
+        binding.role == ADMIN_ROLE and not binding.namespace for binding in bindings
     ):
         return Column(group, persona, roles, dict.fromkeys(ESCALATIONS, ()), administrator=True)
     rights = evaluator.list_rights(group)
     everywhere = rights.get("", set())
     further = {name: _list_verbs(own - everywhere) for name, own in sorted(rights.items()) if own - everywhere}
-    found = find_escalations({right for each in bindings for rule in each.rules or () for right in rule.rights})
+    found = find_escalations({right for binding in bindings for rule in binding.rules or () for right in rule.rights})
     escalations = {
-        name: tuple(each.name for each in waivers if each.persona == persona and name in each.escalations)
+        name: tuple(waiver.name for waiver in waivers if waiver.persona == persona and name in waiver.escalations)
         for name in found
     }
     return Column(group, persona, roles, escalations, _list_verbs(everywhere), further)

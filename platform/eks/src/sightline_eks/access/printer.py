@@ -43,7 +43,7 @@ def format_text(name: str, matrix: Sequence[Column], width: int) -> str:
         lines += [f"{name}: {column.group}", *(f"  role: {role}" for role in column.roles)]
         lines.append(f"  escalations: {_describe_escalations(column)}")
         if not column.administrator:
-            lines += [f"    {each}: {ESCALATIONS[each].why}" for each in column.escalations]
+            lines += [f"    {escalation}: {ESCALATIONS[escalation].why}" for escalation in column.escalations]
         for scope, verbs in {"all namespaces and the cluster": column.cluster, **column.namespaces}.items():
             lines += [f"  in {scope}:", *_list_by_verbs(verbs, width)] if verbs else []
         lines.append("")

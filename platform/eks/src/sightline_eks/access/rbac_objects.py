@@ -73,10 +73,10 @@ def _make_rules(rights: set[Right]) -> list[Json]:
 
 def note_waivers(role: Json, declared: Declaration) -> Json:
     """Return one of the objects, with a suppression if `sightline kube check` warns of a right that has a waiver."""
-    waivers = [each for each in declared.waivers if PREFIX + each.persona == role["metadata"]["name"]]
+    waivers = [waiver for waiver in declared.waivers if PREFIX + waiver.persona == role["metadata"]["name"]]
     if not waivers or not any(check_wide_rights.check(read_bundle({"role": yaml_writer.dump(role)})[0])):
         return role
-    reason = f"waived by {', '.join(each.name for each in waivers)} (until {max(each.until for each in waivers)})"
+    reason = f"waived by {', '.join(waiver.name for waiver in waivers)} (until {max(each.until for each in waivers)})"
     return role | {
         "metadata": role["metadata"] | {"annotations": {suppressions.PREFIX + check_wide_rights.code: reason}}
     }

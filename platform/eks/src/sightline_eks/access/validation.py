@@ -113,7 +113,7 @@ def _check_grants(env: Environment) -> Iterator[Problem]:
 
 def _check_namespaces(env: Environment) -> Iterator[Problem]:
     grants = env.spec.access.grants
-    known = {"kube-system", *(each.name for each in env.spec.applications)}
+    known = {"kube-system", *(application.name for application in env.spec.applications)}
     if all(known.issuperset(grant.namespaces) for grant in grants):
         return
     # The stages after Vault's add no namespaces, and need specs that are not validated yet.

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 def list_waived(waivers: Iterable[Waiver], persona: str) -> set[str]:
     """Return the escalations that a persona has waivers for, expired or not."""
-    return {name for each in waivers if each.persona == persona for name in each.escalations}
+    return {name for waiver in waivers if waiver.persona == persona for name in waiver.escalations}
 
 
 def list_escalations(persona: str, personas: Personas) -> dict[str, list[Right]]:

@@ -52,11 +52,11 @@ def render_chart(env: Environment, part: Component, release: Release, charts: Pa
 def _find_chart(folder: Path, name: str, chart: Chart) -> Path:
     fix = f"helm pull {chart.chart} --repo {chart.repository} --version {chart.version}"
     places = (folder / f"{chart.chart}-{chart.version}.tgz", folder / name, folder / chart.chart)
-    found = next((each.absolute() for each in places if each.exists()), None)
+    found = next((place.absolute() for place in places if place.exists()), None)
     if found is None:
         raise SightlineError(f"the chart `{chart.chart}` is missing", where=str(folder), help=f"run there: {fix}")
     documents, _ = load_all(check_output("helm", "show", "chart", str(found)), str(found))
-    has = " ".join(str(each.value.get(key)) for each in documents for key in ("name", "version"))
+    has = " ".join(str(document.value.get(key)) for document in documents for key in ("name", "version"))
     if has != f"{chart.chart} {chart.version}":
         raise SightlineError(f"the chart is {has}, not {chart.chart} {chart.version}", where=str(found), help=fix)
     return found

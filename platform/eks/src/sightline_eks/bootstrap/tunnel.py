@@ -62,8 +62,8 @@ def write_context(env: Environment, tunnel: Tunnel) -> None:
         SightlineError: A context of this name is for another cluster, or kubectl failed.
     """
     contexts = json.loads(check_output("kubectl", "config", "view", "--output=json")).get("contexts") or []
-    for each in contexts:
-        if each["name"] == tunnel.context and (cluster := each["context"].get("cluster")) != env.prefix:
+    for context in contexts:
+        if context["name"] == tunnel.context and (cluster := context["context"].get("cluster")) != env.prefix:
             fix = "choose another name with --context, or rename it with `kubectl config rename-context`"
             raise SightlineError(f"the context `{tunnel.context}` is in use", why=f"it is for `{cluster}`", help=fix)
     for command in tunnel.configuration:

@@ -39,8 +39,8 @@ def _show(value: Any) -> str:
 
 def one_of(*values: Any) -> Want:
     """Want one of some values; None allows that it is missing. "false" is not false: Helm takes it for true."""
-    text = " or ".join("unset" if each is None else _show(each) for each in values)
-    return Want(text, lambda node: any(_equals(node, each) for each in values))
+    text = " or ".join("unset" if value is None else _show(value) for value in values)
+    return Want(text, lambda node: any(_equals(node, value) for value in values))
 
 
 def between(least: int, most: int | None = None) -> Want:

@@ -142,7 +142,7 @@ def check_budget(env: Rendered, options: Options) -> Iterator[Diagnostic]:
     # A template that cannot be read has a finding already.
     with suppress(SightlineError):
         found = estimate(files, prices, read_builtin_versions(), options.today, env.declared["budget_usd"].span)
-        yield from (each for each in found.findings if each.is_error)
+        yield from (finding for finding in found.findings if finding.is_error)
 
 
 @cache

@@ -79,7 +79,7 @@ def command(
     data = _describe(answer)
     summary = _summarise(data, clean=not findings)
     report = Report(findings, {**chosen.sources, **answer.sources}, cases, data, summary, "sightline eks check")
-    broken = has_errors(findings) or (strict and any(each.severity is Severity.WARNING for each in findings))
+    broken = has_errors(findings) or (strict and any(finding.severity is Severity.WARNING for finding in findings))
     return emit(report, name, console, ExitCode.FAILED if broken else ExitCode.OK)
 
 
@@ -94,18 +94,18 @@ def _describe(answer: Judgement) -> dict[str, Any]:
         }
         for env in answer.environments
     ]
-    tools = [{"name": each.tool, "state": each.state, "note": each.note} for each in answer.tools]
+    tools = [{"name": tool.tool, "state": tool.state, "note": tool.note} for tool in answer.tools]
     return {"environments": environments, "tools": tools}
 
 
 def _summarise(data: dict[str, Any], *, clean: bool) -> str:
     unresolved = sorted({name for env in data["environments"] for name in env["unresolved"]})
     lines = [f"unresolved: {name}" for name in unresolved]
-    lines += [f"{each['name']}: {each['state']}: {each['note']}" for each in data["tools"] if each["note"]]
+    lines += [f"{tool['name']}: {tool['state']}: {tool['note']}" for tool in data["tools"] if tool["note"]]
     counts = [
         count_of(sum(env[f"{word}s"] for env in data["environments"]), word)
         for word in ("resource", "object", "release")
     ]
     names = ", ".join(env["name"] for env in data["environments"]) or "no environment"
-    ran = ", ".join(each["name"] for each in data["tools"] if each["state"] == "ran")
+    ran = ", ".join(tool["name"] for tool in data["tools"] if tool["state"] == "ran")
     return "\n".join([*lines, f"{', '.join(counts)} of {names} checked by {ran}{', no findings' if clean else ''}"])

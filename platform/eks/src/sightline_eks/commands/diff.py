@@ -57,7 +57,7 @@ def command(
         plans = {f"{first} → {second}": compare_environments(chosen[0], chosen[1], files)}
         labels = {Action.DELETE: f"only in {first}", Action.CREATE: f"only in {second}", Action.UPDATE: "different"}
     else:
-        everything = {path: text for each in files.values() for path, text in each.items()}
+        everything = {path: text for file in files.values() for path, text in file.items()}
         plans, labels = _compare_folder(rendered or folder / RENDERED, everything, names), CHANGES
     if as_json:
         console.out(dumps(envelope({"parts": [{"name": name, **summarise(plans[name])} for name in plans]})), end="")

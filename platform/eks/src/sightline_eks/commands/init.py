@@ -69,6 +69,6 @@ def command(folder: Path, company: str, region: str, *, as_json: bool) -> int:
 def _find_path(folder: Path) -> str:
     """Return the rendered folder from the root of the Git repository; outside of one, from the current folder."""
     whole = folder.resolve() / RENDERED
-    root = next((each for each in whole.parents if (each / ".git").exists()), Path.cwd())
+    root = next((parent for parent in whole.parents if (parent / ".git").exists()), Path.cwd())
     path = whole.relative_to(root).as_posix() if whole.is_relative_to(root) else RENDERED
     return path if re.fullmatch(spec.FOLDER.pattern, path) else RENDERED

@@ -46,22 +46,22 @@ def command(folder: Path, names: tuple[str, ...], *, update: bool, offline: bool
         console.out(dumps(envelope(data)), end="")
     else:
         _print(console, entries, removed)
-        locked = sum(bool(each.digest) for each in entries)
+        locked = sum(bool(entry.digest) for entry in entries)
         console.note(f"{locked} of {len(entries)} images have a digest in {file}{'' if changed else ', unchanged'}")
-        if removed or any(each.digest != each.before for each in entries):
+        if removed or any(entry.digest != entry.before for entry in entries):
             console.note("next: sightline eks render")
-    return ExitCode.FAILED if any(each.failure for each in entries) else ExitCode.OK
+    return ExitCode.FAILED if any(entry.failure for entry in entries) else ExitCode.OK
 
 
 def _print(console: Console, entries: list[Entry], removed: list[str]) -> None:
-    for each in entries:
-        if each.failure:
-            console.out(f"{each.state:<10} {each.name}: {_describe(each.failure)}")
-        elif each.state != "kept":
-            console.out(f"{each.state:<10} {each.name} {each.digest}".rstrip())
+    for entry in entries:
+        if entry.failure:
+            console.out(f"{entry.state:<10} {entry.name}: {_describe(entry.failure)}")
+        elif entry.state != "kept":
+            console.out(f"{entry.state:<10} {entry.name} {entry.digest}".rstrip())
     for name in removed:
         console.out(f"{'removed':<10} {name}")
-    for fix in dict.fromkeys(each.failure.help for each in entries if each.failure and each.failure.help):
+    for fix in dict.fromkeys(entry.failure.help for entry in entries if entry.failure and entry.failure.help):
         console.note(f"help: {fix}")
 
 

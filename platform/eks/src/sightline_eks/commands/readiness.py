@@ -60,7 +60,7 @@ def command(
 
 def _summarise(verdict: Verdict) -> dict[str, Any]:
     step = verdict.step
-    reasons = [{key: getattr(each, key) for key in ("topic", "status", "text", "help")} for each in verdict.reasons]
+    reasons = [{key: getattr(reason, key) for key in ("topic", "status", "text", "help")} for reason in verdict.reasons]
     return {"name": step.env.name, "from": step.current, "to": step.target, "ready": verdict.ready, "reasons": reasons}
 
 

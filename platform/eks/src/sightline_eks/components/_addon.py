@@ -40,7 +40,7 @@ def spread(pods: Pods) -> list[Json]:
 
 def list_arns(env: Environment, service: str, *resources: str) -> list[str]:
     """Return the ARNs of resources in the environment's region and account."""
-    return [f"arn:aws:{service}:{env.spec.region}:{env.spec.account}:{each}" for each in resources]
+    return [f"arn:aws:{service}:{env.spec.region}:{env.spec.account}:{resource}" for resource in resources]
 
 
 def allow(sid: str, service: str, actions: str, on: str | list[str] | Json, **condition: Json) -> Json:

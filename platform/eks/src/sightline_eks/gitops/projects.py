@@ -52,7 +52,7 @@ def build_projects(env: Environment, parts: Sequence[Component]) -> Iterator[Jso
         spec = _permit_platform(members) if project == PLATFORM else _permit({project}, (), APPLICATION_KINDS)
         described = [describe(env, part) for part in members]
         spec["sourceRepos"] = sorted({source["repoURL"] for each in described for source in each["sources"]})
-        spec["destinations"] = [{"name": name_destination(env), **each} for each in spec["destinations"]]
+        spec["destinations"] = [{"name": name_destination(env), **destination} for destination in spec["destinations"]]
         if env.spec.sync_windows:
             spec["syncWindows"] = list(_build_windows(env, members))
         yield build_object("argoproj.io/v1alpha1", "AppProject", f"{env.name}-{project}", label_for(env), spec=spec)

@@ -88,7 +88,7 @@ def validate_repository(hub: Environment) -> Iterator[Diagnostic]:
 
 
 def _check_applications(env: Environment, components: Mapping[str, Sequence[Component]]) -> Iterator[Diagnostic]:
-    ours = [part for each in env.fleet.environments for part in components[each.name] if not part.source]
+    ours = [part for environment in env.fleet.environments for part in components[environment.name] if not part.source]
     here = [part for part in components[env.name] if not part.source]
     # The hub's names are taken everywhere, and the shop's only where it runs.
     parts = here + [part for part in ours if not (part.namespace and part.namespace.application)]

@@ -80,7 +80,7 @@ def write_lock(file: Path, entries: Iterable[Entry]) -> bool:
     Raises:
         SightlineError: It cannot be written.
     """
-    images = {each.name: each.digest or UNRESOLVED for each in entries}
+    images = {entry.name: entry.digest or UNRESOLVED for entry in entries}
     try:
         return atomic_files.write_text(file, _HEADER + yaml_writer.dump({"version": LOCK_VERSION, "images": images}))
     except OSError as error:

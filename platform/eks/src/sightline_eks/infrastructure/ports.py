@@ -140,13 +140,13 @@ def list_rules(env: Environment) -> tuple[Rule, ...]:
     Equal rules are merged, and have the reason of the first.
     """
     reasons: dict[tuple[Group, Direction, Peer, Port], str] = {}
-    for each in list_connections(env):
-        if each.source == each.target and each.port != ALL:
+    for connection in list_connections(env):
+        if connection.source == connection.target and connection.port != ALL:
             continue
-        if isinstance(each.source, str):
-            reasons.setdefault((each.source, "egress", each.target, each.port), each.why)
-        if isinstance(each.target, str):
-            reasons.setdefault((each.target, "ingress", each.source, each.port), each.why)
+        if isinstance(connection.source, str):
+            reasons.setdefault((connection.source, "egress", connection.target, connection.port), connection.why)
+        if isinstance(connection.target, str):
+            reasons.setdefault((connection.target, "ingress", connection.source, connection.port), connection.why)
     return tuple(Rule(*key, _describe(why)) for key, why in reasons.items())
 
 

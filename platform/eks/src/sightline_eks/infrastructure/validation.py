@@ -121,7 +121,7 @@ def check_offers(env: Environment) -> Iterator[Problem]:
     region, offers = env.spec.region, read_offers()
     for index, group in enumerate(env.spec.node_groups):
         for number, name in enumerate(group.instance_types):
-            if region in offers and name not in offers[region] and any(name in each for each in offers.values()):
+            if region in offers and name not in offers[region] and any(name in offer for offer in offers.values()):
                 fix = "choose another type, or confirm it: aws ec2 describe-instance-type-offerings"
                 yield ("node_groups", index, "instance_types", number), f"{region} does not offer {name}", fix
     if region in WITHOUT_BUDGETS:

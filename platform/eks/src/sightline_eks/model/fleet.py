@@ -160,7 +160,7 @@ class Fleet:
         Raises:
             SightlineError: A name is unknown.
         """
-        known = {each.name: each for each in self.environments}
+        known = {environment.name: environment for environment in self.environments}
         for name in names:
             if name not in known:
                 fix = suggestion(name, known, f"use one of {', '.join(known)}")

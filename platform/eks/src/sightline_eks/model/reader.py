@@ -83,11 +83,11 @@ class _Reader:
         if has_errors(self.findings):
             return None
         validate(specs, table)
-        hub = next((each for each in specs if each.value.is_hub), None)
+        hub = next((spec for spec in specs if spec.value.is_hub), None)
         if hub is None:
             fix = "add the section `hub` to the environment that runs Argo CD and Vault"
             specs[0].report(CONFLICT, "no environment is the hub", specs[0].document.span_of(("name",)), help=fix)
-        self.findings.extend(finding for each in specs for finding in each.findings)
+        self.findings.extend(finding for spec in specs for finding in spec.findings)
         if hub is None or hub.value.hub is None:
             return None
         specs.sort(key=lambda each: (each is not hub, each.value.name))
@@ -136,7 +136,7 @@ class _Reader:
         fix = "check `signing.policy`; `sightline signing init` writes a policy"
         reading = read_policy(self._read_text(file, fix), file)
         # Environments share the file.
-        self.findings.extend([each for each in reading.findings if each not in self.findings])
+        self.findings.extend([finding for finding in reading.findings if finding not in self.findings])
         return reading.policy
 
     def _read_vault(self, file: Path) -> Located | None:
@@ -171,7 +171,7 @@ def _read_outputs(file: Path) -> dict[str, str]:
     try:
         document = json.loads(read_text(file))
         outputs = document["Stacks"][0]["Outputs"] if isinstance(document, dict) else document
-        return {str(each["OutputKey"]): str(each["OutputValue"]) for each in outputs}
+        return {str(output["OutputKey"]): str(output["OutputValue"]) for output in outputs}
     except (ValueError, TypeError, LookupError, RecursionError) as error:
         fix = "write it again: aws cloudformation describe-stacks --stack-name STACK --output json"
         raise SightlineError(

@@ -57,7 +57,7 @@ def _check_network(spec: EnvironmentSpec) -> Iterator[Problem]:
     for taken in filter(cidr.overlaps, _RESERVED):
         yield at, f"{cidr} overlaps {taken}, which Kubernetes' Services or Docker use", "choose another network"
     zones = spec.zones
-    if len(zones) != 3 or len(set(zones)) != 3 or not all(re.fullmatch(f"{spec.region}[a-z]", each) for each in zones):
+    if len(zones) != 3 or len(set(zones)) != 3 or not all(re.fullmatch(f"{spec.region}[a-z]", zone) for zone in zones):
         yield ("network", "zones"), f"three different zones of {spec.region} are required", f"write [{spec.region}a, …]"
     for index, service in enumerate(spec.network.endpoints):
         if not re.fullmatch("[a-z][a-z0-9.-]*", service) or service.startswith("com.amazonaws"):

@@ -52,7 +52,7 @@ def _list_vault_flows(env: Environment, parts: Sequence[Component], declared: Se
     port = HUB_PORTS["vault"]
     # The hub's pods use Vault's Service. Its servers are the pods that the load balancer reaches.
     servers = [flow.target for flow in declared if flow.source == Peers(env).hub_service("vault")]
-    vault = next((each for each in servers if isinstance(each, Pods) and each.namespace in own), None)
+    vault = next((server for server in servers if isinstance(server, Pods) and server.namespace in own), None)
     clients = [pods for part in parts for role in part.vault_roles for pods in role.pods]
     clients += [
         Pods(part.name, part.namespace.name)
@@ -64,7 +64,7 @@ def _list_vault_flows(env: Environment, parts: Sequence[Component], declared: Se
 
 def _list_namespaces_with_roles(env: Environment, parts: Sequence[Component]) -> set[str]:
     needs = (*env.needs, *(part.needs for part in parts if part.needs))
-    return {role.namespace for each in needs for role in each.roles} | {
+    return {role.namespace for need in needs for role in need.roles} | {
         role.namespace for part in parts for role in part.pod_roles
     }
 
@@ -96,13 +96,13 @@ def declare(flows: Sequence[Flow], subjects: Collection[str]) -> Json:
     ends = {end.name: end for flow in checked for end in (flow.source, flow.target)}
     pods = [end for end in ends.values() if isinstance(end, Pods)]
     networks = _separate([end for end in ends.values() if isinstance(end, Addresses)])
-    peers: Json = {each.name: {"namespace": each.namespace, "labels": dict(each.labels)} for each in pods}
-    peers |= {"+".join(names): {"cidrs": [str(each) for each in cidrs]} for names, cidrs in networks.items()}
+    peers: Json = {pod.name: {"namespace": pod.namespace, "labels": dict(pod.labels)} for pod in pods}
+    peers |= {"+".join(names): {"cidrs": [str(cidr) for cidr in cidrs]} for names, cidrs in networks.items()}
 
     def name(end: Pods | Addresses) -> str | list[str]:
         if isinstance(end, Pods):
             # A selector also matches the pods that have further labels.
-            found = [each.name for each in pods if _covers(end, each)]
+            found = [pod.name for pod in pods if _covers(end, pod)]
         else:
             found = ["+".join(names) for names in networks if end.name in names]
         return found[0] if len(found) == 1 else sorted(found)
@@ -128,4 +128,4 @@ def _separate(peers: Sequence[Addresses]) -> dict[tuple[str, ...], list[IPv4Netw
     def list_owners(network: IPv4Network) -> tuple[str, ...]:
         return tuple(sorted(peer.name for peer in peers if any(map(network.subnet_of, peer.cidrs))))
 
-    return dict(group_by(sorted({each for peer in peers for each in peer.cidrs}), list_owners))
+    return dict(group_by(sorted({cidr for peer in peers for cidr in peer.cidrs}), list_owners))

@@ -41,10 +41,10 @@ def summarise(env: Environment) -> Json:
         "administrators": list(spec.access.key_administrators),
         "datadog_site": fleet.shared.datadog_site,
         "hosts": {service: fleet.host(service) for service in HUB_PORTS},
-        "accounts": {each.name: each.spec.account for each in fleet.environments},
-        "regions": {each.name: each.spec.region for each in fleet.environments},
-        "networks": {each.name: str(each.spec.network.cidr) for each in fleet.environments},
-        "revisions": {each.name: each.spec.revision for each in fleet.environments},
+        "accounts": {environment.name: environment.spec.account for environment in fleet.environments},
+        "regions": {environment.name: environment.spec.region for environment in fleet.environments},
+        "networks": {environment.name: str(environment.spec.network.cidr) for environment in fleet.environments},
+        "revisions": {environment.name: environment.spec.revision for environment in fleet.environments},
         **_summarise_infrastructure(env),
         "sync_windows": len(spec.sync_windows),
         "public_hosts": [spec.shop.host] if spec.shop and spec.shop.host and spec.shop.public else [],
@@ -70,21 +70,21 @@ def _summarise_signing(env: Environment) -> Json:
     signing = {
         "namespaces": dict(admission.namespaces),
         "tuf_mirror": admission.tuf.mirror if admission.tuf else "",
-        "policies": {f"{one['kind']}//{one['metadata']['name']}": hash_policy(one) for each in files for one in each},
+        "policies": {f"{one['kind']}//{one['metadata']['name']}": hash_policy(one) for file in files for one in file},
     }
     return {"signing": signing}
 
 
 def _summarise_infrastructure(env: Environment) -> Json:
     spec, needs = env.spec, list_needs(env)
-    accounts = {f"{role.namespace}/{role.service_account}" for each in needs for role in each.roles}
+    accounts = {f"{role.namespace}/{role.service_account}" for need in needs for role in need.roles}
     accounts |= {f"{role.namespace}/{role.service_account}" for part in components_of(env) for role in part.pod_roles}
     return {
         "dns_zone": spec.network.dns_zone or "",
         "node_groups": {group.name: group.min_size for group in spec.node_groups},
         "cpu_limit": spec.karpenter.cpu_limit,
         "endpoints": list(list_endpoints(env)),
-        "buckets": sorted(bucket.name for each in needs for bucket in each.buckets),
+        "buckets": sorted(bucket.name for need in needs for bucket in need.buckets),
         "pod_identities": sorted(accounts),
         "security_group_rules": sorted(
             f"{rule.group} {rule.direction} {rule.peer} {rule.port.protocol} {rule.port.number or 'all'}"

@@ -91,7 +91,7 @@ def _name_policy(env: Environment, role: VaultRole) -> str:
 
 
 def _derive_policy(env: Environment, role: VaultRole) -> Json:
-    return {"name": _name_policy(env, role), "paths": {secret_path(env, each): ["read"] for each in role.secrets}}
+    return {"name": _name_policy(env, role), "paths": {secret_path(env, secret): ["read"] for secret in role.secrets}}
 
 
 def _derive_role(env: Environment, role: VaultRole) -> Json:
@@ -131,7 +131,7 @@ def _derive_load_balancer(fleet: Fleet) -> Json:
     addresses = hub.addresses.addresses_of("vault")
     settings = {
         "subnets": ",".join(hub.subnet_name("hub_services", zone) for zone in hub.spec.zones),
-        "private-ipv4-addresses": ",".join(str(each.network_address) for each in addresses),
+        "private-ipv4-addresses": ",".join(str(address.network_address) for address in addresses),
         "target-group-attributes": "preserve_client_ip.enabled=false",
         # The stack's group. For one of its own, the controller would edit the nodes' group, which its role denies.
         "security-groups": f"{hub.prefix}-{VAULT}",

@@ -38,7 +38,7 @@ def complete(
         return None, findings
     spec, problems = complete_spec(read.value)
     # An unresolved image is reported once for the whole platform, by `sightline eks check`.
-    findings += (_place(fleet, each) for each in problems if each.path[-1] != "digest")
+    findings += (_place(fleet, problem) for problem in problems if problem.path[-1] != "digest")
     findings += find_crossings(fleet, spec)
     if has_errors(findings):
         return None, findings

@@ -37,8 +37,8 @@ def drop_undeployed(fleet: Fleet, spec: VaultClusterSpec) -> VaultClusterSpec:
     absent = {env.name for env in fleet.spokes if not is_deployed(env)}
     return replace(
         spec,
-        clusters=tuple(each for each in spec.clusters if each.name not in absent),
-        roles=tuple(each for each in spec.roles if each.cluster not in absent),
+        clusters=tuple(cluster for cluster in spec.clusters if cluster.name not in absent),
+        roles=tuple(role for role in spec.roles if role.cluster not in absent),
     )
 
 

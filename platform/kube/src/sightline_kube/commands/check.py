@@ -44,14 +44,14 @@ def command(paths: tuple[str, ...], profile: str, form: str, *, strict: bool, as
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):
         answer = judge(read_texts(paths), dt.datetime.now(dt.UTC).date(), profile=Profile(profile))
-    cases = [Case(str(each), each.at()) for each in answer.bundle.manifests]
+    cases = [Case(str(manifest), manifest.at()) for manifest in answer.bundle.manifests]
     data = [
         {"kind": each.kind, "namespace": each.effective_namespace, "name": each.name, "source": each.source}
         for each in answer.bundle.manifests
     ]
     report = Report(answer.findings, answer.sources, cases, data, _summary(answer), "sightline kube check")
     broken = has_errors(answer.findings) or (
-        strict and any(each.severity is Severity.WARNING for each in answer.findings)
+        strict and any(finding.severity is Severity.WARNING for finding in answer.findings)
     )
     nothing = not answer.bundle.manifests and not broken
     return emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)

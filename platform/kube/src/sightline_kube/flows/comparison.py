@@ -91,9 +91,9 @@ def _missing(reach: Reach, flow: DeclaredFlow, lost: Ports) -> Diagnostic:
     reasons, related = [], []
     for word, end, side in _sides(reach):
         if lost - side.ports:
-            names = ", ".join(each.name for each in side.policies)
+            names = ", ".join(policy.name for policy in side.policies)
             reasons.append(f"no {word} rule of {names} ({end.title}) allows it")
-            related += [Related(each.span, f"restricts the {word} of {end.title}") for each in side.policies]
+            related += [Related(policy.span, f"restricts the {word} of {end.title}") for policy in side.policies]
     return Diagnostic(
         MISSING,
         Severity.ERROR,

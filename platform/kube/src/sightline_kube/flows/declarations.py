@@ -179,7 +179,7 @@ class _Reader:
                 )
                 return None
             labels = words(service.get("spec", "selector"))
-        ports = tuple((key, protocol, first) for key, each in peer.ports.items() for protocol, first, _ in each.ranges)
+        ports = tuple((key, protocol, first) for key, port in peer.ports.items() for protocol, first, _ in port.ranges)
         return DeclaredPeer(name, peer.namespace, labels, peer.namespace_labels, ports, peer.cidrs, service)
 
     def flows(self, flow: FlowSpec, peers: Mapping[str, DeclaredPeer | None]) -> Iterator[DeclaredFlow]:

@@ -76,7 +76,7 @@ def read_world(bundle: Bundle, declared: Declared) -> tuple[World, list[Diagnost
         findings += found
     subjects = set(declared.subjects) or {each.namespace for each in policies}
     pods = [_pod(template, names, subjects) for template, names in _match_peers(bundle, declared.peers)]
-    known = {name for each in pods for name in each.names}
+    known = {name for pod in pods for name in pod.names}
     for peer in declared.peers:
         if not peer.networks and peer.name not in known:
             held = peer.namespace in subjects
@@ -138,13 +138,13 @@ def _strangers(pods: Sequence[Pod], peers: Sequence[DeclaredPeer], subjects: set
 
 
 def _namespaces(bundle: Bundle, declared: Declared, pods: Iterable[Pod]) -> Mapping[str, Mapping[str, str]]:
-    labels: dict[str, dict[str, str]] = {each.namespace: {} for each in pods}
+    labels: dict[str, dict[str, str]] = {pod.namespace: {} for pod in pods}
     for manifest in bundle.of("Namespace"):
         labels.setdefault(manifest.name, {}).update(manifest.labels)
     for peer in declared.peers:
         labels.setdefault(peer.namespace, {}).update(peer.namespace_labels)
     # The API server always sets this label.
-    return {name: {**each, NAME_LABEL: name} for name, each in labels.items() if name}
+    return {name: {**label, NAME_LABEL: name} for name, label in labels.items() if name}
 
 
 def _addresses(peers: Sequence[DeclaredPeer], policies: Sequence[Policy]) -> list[Addresses]:

@@ -77,7 +77,7 @@ def directions(manifest: Manifest) -> tuple[str, ...]:
     """Return the directions that a policy restricts: by default ingress, and egress if it has egress rules."""
     said = manifest.get("spec", "policyTypes")
     if said:
-        return tuple(each for each in DIRECTIONS if each in items(said))
+        return tuple(direction for direction in DIRECTIONS if direction in items(said))
     return DIRECTIONS if manifest.items("spec", "egress") else DIRECTIONS[:1]
 
 

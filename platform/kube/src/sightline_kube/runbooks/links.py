@@ -52,12 +52,12 @@ class Folder:
             text = read_bytes(path).decode("utf-8", "replace")
         except OSError:  # an invalid name, or no permission
             return None
-        return frozenset(each.anchor for each in read_page(text, str(path)).headings)
+        return frozenset(heading.anchor for heading in read_page(text, str(path)).headings)
 
 
 def check(read: Page, shelf: Shelf) -> Iterator[Diagnostic]:
     """Yield a finding for each broken link. Links to web sites are not checked."""
-    own = frozenset(each.anchor for each in read.headings)
+    own = frozenset(heading.anchor for heading in read.headings)
     for link in read.links:
         if link.target.startswith(_ELSEWHERE):
             continue

@@ -88,12 +88,12 @@ def _wrong_arguments(command: click.Command, context: click.Context, words: list
 
 def _missing(command: click.Command, context: click.Context, given: set[str | None], positional: int) -> Wrong | None:
     params = command.get_params(context)
-    for each in params:
-        if isinstance(each, click.Option) and each.required and each.name not in given:
-            return Wrong(f"`{context.command_path}` requires the option {each.opts[0]}", "add it")
-    arguments = [each for each in params if isinstance(each, click.Argument)]
-    least = sum(1 for each in arguments if each.required)
-    many = any(each.nargs == -1 for each in arguments)
+    for param in params:
+        if isinstance(param, click.Option) and param.required and param.name not in given:
+            return Wrong(f"`{context.command_path}` requires the option {param.opts[0]}", "add it")
+    arguments = [param for param in params if isinstance(param, click.Argument)]
+    least = sum(1 for argument in arguments if argument.required)
+    many = any(argument.nargs == -1 for argument in arguments)
     if positional < least:
         return Wrong(f"`{context.command_path}` requires {least} arguments, not {positional}", context.get_usage())
     if positional > len(arguments) and not many:

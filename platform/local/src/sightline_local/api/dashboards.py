@@ -171,11 +171,11 @@ class Dashboards:
             if not isinstance(given.get(key, []), list):
                 raise Refusal(400, f"'{key}' is invalid")
         _check_variables(given)
-        kept = [self._widget(each) for each in widgets]
+        kept = [self._widget(widget) for widget in widgets]
         if "notify_list" in given:
             given["notify_list"] = sorted(given["notify_list"], key=str)
         if "tabs" in given:
-            given["tabs"] = [_tab(each, kept) for each in given["tabs"]]
+            given["tabs"] = [_tab(tab, kept) for tab in given["tabs"]]
         refuse_invalid(Kind.DASHBOARD, body)
         return {
             "title": _title(body),
@@ -206,7 +206,7 @@ def _tab(tab: Any, widgets: Sequence[Mapping[str, Any]]) -> Any:
     """Put ids in the place of `@1`, `@2`, …: the widgets of the body that had none yet, by where they stand in it."""
     if not isinstance(tab, dict) or not isinstance(tab.get("widget_ids"), list):
         raise Refusal(400, "'tabs' is invalid")
-    at = {f"@{number}": each["id"] for number, each in enumerate(widgets, 1)}
+    at = {f"@{number}": widget["id"] for number, widget in enumerate(widgets, 1)}
     return {**tab, "widget_ids": [at.get(str(each), each) for each in tab["widget_ids"]]}
 
 
@@ -222,7 +222,7 @@ def _check_variables(given: Mapping[str, Any]) -> None:
         defaults = variable.get("defaults")
         if defaults is not None and (not isinstance(defaults, list) or variable.get("default") is not None):
             raise Refusal(400, "'template_variables' is invalid")
-        if any(each == "" for each in defaults or []):
+        if any(default == "" for default in defaults or []):
             raise Refusal(400, "Minimum length of parameter 'defaults' should be 1")
     for preset in given.get("template_variable_presets", []):
         variables = preset.get("template_variables") if isinstance(preset, dict) else None

@@ -63,11 +63,11 @@ def silenced(backend: Backend, monitor: Mapping[str, Any]) -> dict[str, int | No
     """
     now = backend.now_s()
     found: dict[str, int | None] = {}
-    for each in _find_downtimes(backend, monitor):
-        when = stretch(each, now)
-        soon = now + (0 if each["monitor_id"] is None else _SOON_S)
+    for downtime in _find_downtimes(backend, monitor):
+        when = stretch(downtime, now)
+        soon = now + (0 if downtime["monitor_id"] is None else _SOON_S)
         if when is not None and (when[1] is None or now < when[1]) and when[0] <= soon:
-            found |= dict.fromkeys(each["scope"], when[1])
+            found |= dict.fromkeys(downtime["scope"], when[1])
     return found
 
 

@@ -71,7 +71,7 @@ def _written(recurrence: Mapping[str, Any]) -> str:
     """Write an older recurrence as a rule."""
     parts = [f"FREQ={_FREQUENCY[recurrence['type']]}", f"INTERVAL={recurrence.get('period') or 1}"]
     if recurrence.get("week_days"):
-        parts.append("BYDAY=" + ",".join(str(each)[:2].upper() for each in recurrence["week_days"]))
+        parts.append("BYDAY=" + ",".join(str(day)[:2].upper() for day in recurrence["week_days"]))
     if recurrence.get("until_occurrences"):
         parts.append(f"COUNT={recurrence['until_occurrences']}")
     elif recurrence.get("until_date"):

@@ -196,7 +196,7 @@ def _recurrence(body: Mapping[str, Any]) -> dict[str, Any] | None:
     if given.get("type") not in ("days", "weeks", "months", "years", "rrule"):
         raise Refusal(400, "Invalid recurrence type")
     days = given.get("week_days")
-    if days is not None and not (isinstance(days, list) and all(str(each) in _WEEK_DAYS for each in days)):
+    if days is not None and not (isinstance(days, list) and all(str(day) in _WEEK_DAYS for day in days)):
         raise Refusal(400, "Invalid set of days in week_days. Be sure that the first letter is capitalized.")
     if given.get("until_occurrences") is not None and given.get("until_date") is not None:
         raise Refusal(400, "You must provide only provide one of (until_occurrences, until_date)")

@@ -242,7 +242,7 @@ def _recurring(schedule: Mapping[str, Any], now: int) -> dict[str, Any]:
     recurrences = fields.items(schedule, "recurrences", dict)
     if not 1 <= len(recurrences) <= MOST_RECURRENCES:
         raise Refusal(400, f"A schedule has 1 to {MOST_RECURRENCES} recurrences")
-    return {"timezone": timezone, "recurrences": [_recurrence(each, timezone, now) for each in recurrences]}
+    return {"timezone": timezone, "recurrences": [_recurrence(recurrence, timezone, now) for recurrence in recurrences]}
 
 
 def _recurrence(given: Mapping[str, Any], timezone: str, now: int) -> dict[str, Any]:
@@ -261,7 +261,7 @@ def _recurrence(given: Mapping[str, Any], timezone: str, now: int) -> dict[str, 
 
 
 def _begin(schedule: Mapping[str, Any]) -> int:
-    return min(begin(each, schedule["timezone"]) for each in schedule["recurrences"])
+    return min(begin(recurrence, schedule["timezone"]) for recurrence in schedule["recurrences"])
 
 
 def _written(time: dt.datetime, given: str) -> str:

@@ -116,13 +116,13 @@ class Faults:
         return answer(self._shown())
 
     def _shown(self) -> dict[str, Any]:
-        return {"faults": [each.shown() for each in self.rules], "latency": self.latency}
+        return {"faults": [rule.shown() for rule in self.rules], "latency": self.latency}
 
     def hit(self, method: str, path: str) -> Rule | None:
         """Return the fault that this request meets."""
         if not re.match(r"/api/v[12]/", path):
             return None
-        return next((each for each in self.rules if each.takes(method, path)), None)
+        return next((rule for rule in self.rules if rule.takes(method, path)), None)
 
     def late_s(self, method: str, path: str) -> float:
         """Return how late the profile makes the answer, in seconds."""

@@ -83,7 +83,7 @@ class Evaluations:
     def _judged(self, evaluation: dict[str, Any]) -> dict[str, Any]:
         gate = self._objects.get(gates.KIND, evaluation["gate_id"]) or {"attributes": {"dry_run": False}}
         rules = self._objects.find(gates.RULES_BY_GATE, evaluation["gate_id"])
-        shown = [self._rule(each, evaluation) for each in rules]
+        shown = [self._rule(rule, evaluation) for rule in rules]
         deciding = [each["status"] for each in shown if not each["dry_run"]]
         dry = gate["attributes"]["dry_run"]
         status = "fail" if "fail" in deciding else "in_progress" if "in_progress" in deciding else "pass"

@@ -22,8 +22,8 @@ def patched(body: Mapping[str, Any], operations: Sequence[Mapping[str, Any]]) ->
     if len(operations) > _MOST:
         raise Refusal(400, f"more than {_MOST} operations")
     made = copy.deepcopy(dict(body))
-    for each in operations:
-        _apply(made, each)
+    for operation in operations:
+        _apply(made, operation)
     return made
 
 

@@ -148,7 +148,7 @@ def check_slo_alert(query: tree.BurnRate | tree.ErrorBudget, slo: Mapping[str, A
     """
     if slo is None:
         raise Refusal(400, f"The value provided for parameter 'query' is invalid: SLO {query.slo_id} not found")
-    targets = {each["timeframe"]: each["target"] for each in slo["thresholds"]}
+    targets = {threshold["timeframe"]: threshold["target"] for threshold in slo["thresholds"]}
     if query.over not in targets:
         raise Refusal(
             400, f"The value provided for parameter 'query' is invalid: the SLO has no timeframe {query.over}"

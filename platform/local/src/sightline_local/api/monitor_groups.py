@@ -24,7 +24,7 @@ def shown_groups(group_states: Mapping[Group, GroupState]) -> dict[str, Any]:
 
     A group that is NOT EVALUATED here is `Unknown` there.
     """
-    seen = {group: each for group, each in group_states.items() if each.reported is not None or not group}
+    seen = {group: state for group, state in group_states.items() if state.reported is not None or not group}
     return {"groups": {",".join(group) or "*": _shown(",".join(group) or "*", each) for group, each in seen.items()}}
 
 

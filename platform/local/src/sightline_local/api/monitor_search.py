@@ -146,7 +146,7 @@ def _list_groups(monitor: Mapping[str, Any], state: Mapping[str, Mapping[str, An
 
 def _count_groups(monitors: Sequence[Mapping[str, Any]], found: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return how many groups there are of each status, tag and class, the most frequent first."""
-    kinds = {each["id"]: _classification(each) for each in monitors}
+    kinds = {monitor["id"]: _classification(monitor) for monitor in monitors}
     return {
         "status": _counted(each["status"] for each in found),
         "muted": _counted(each["muted"] for each in found),
@@ -158,10 +158,10 @@ def _count_groups(monitors: Sequence[Mapping[str, Any]], found: Sequence[Mapping
 def _count_monitors(monitors: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return how many there are of each status, tag and class, the most frequent first."""
     return {
-        "status": _counted(each["overall_state"] for each in monitors),
-        "muted": _counted(bool(each["options"].get("silenced")) for each in monitors),
-        "tag": _counted(tag for each in monitors for tag in each["tags"]),
-        "type": _counted(_classification(each) for each in monitors),
+        "status": _counted(monitor["overall_state"] for monitor in monitors),
+        "muted": _counted(bool(monitor["options"].get("silenced")) for monitor in monitors),
+        "tag": _counted(tag for monitor in monitors for tag in monitor["tags"]),
+        "type": _counted(_classification(monitor) for monitor in monitors),
     }
 
 

@@ -104,7 +104,7 @@ class Monitors:
                 "silenced": {**(found["options"].get("silenced") or {}), **silenced},
             }
         found["assets"] = [
-            {key: value for key, value in each.items() if key != "monitor_id"} for each in found["assets"]
+            {key: value for key, value in asset.items() if key != "monitor_id"} for asset in found["assets"]
         ]
         if request.query_params.get("with_downtimes") == "true":
             found["matching_downtimes"] = await run_in_threadpool(downtime_match.matching, self._backend, found)
@@ -206,7 +206,7 @@ def _filter(monitors: Sequence[Body], tags: frozenset[str], name: str) -> Sequen
 
 
 def _own(assets: Sequence[dict[str, Any]], number: int) -> Sequence[dict[str, Any]]:
-    return [{**each, "monitor_id": number} for each in assets]
+    return [{**asset, "monitor_id": number} for asset in assets]
 
 
 def _state(groups: Mapping[Group, GroupState], states: AbstractSet[str]) -> dict[str, Any]:

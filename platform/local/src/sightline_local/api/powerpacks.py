@@ -118,10 +118,10 @@ def _checked(given: Mapping[str, Any]) -> dict[str, Any]:
             "Failed validating 'enum' in schema['properties']['type']:\n    {'enum': ['group']}\n\n"
             f"On instance['type']:\n    {kind!r}.",
         )
-    if not isinstance(widgets, list) or not all(isinstance(each, dict) for each in widgets):
+    if not isinstance(widgets, list) or not all(isinstance(widget, dict) for widget in widgets):
         raise Refusal(400, "Invalid group widget for powerpack. Error: 'widgets' is a required property")
     refuse_invalid(Kind.POWERPACK, given)
-    numbered = [{"id": secrets.randbelow(2**53), **each} for each in widgets]
+    numbered = [{"id": secrets.randbelow(2**53), **widget} for widget in widgets]
     variables = given.get("template_variables")
     return {
         "name": given["name"] if given["name"] == "" else fields.text(given, "name", longest=fields.MAX_NAME),

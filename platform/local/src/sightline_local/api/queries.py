@@ -106,7 +106,7 @@ class Queries:
         times = sorted({moment for _, _, line, _ in found for moment in line})
         series = [{"group_tags": list(group), "query_index": index, "unit": unit} for index, group, _, unit in found]
         values = [[line.get(moment) for moment in times] for _, _, line, _ in found]
-        attributes = {"series": series, "times": [each * 1000 for each in times], "values": values}
+        attributes = {"series": series, "times": [time * 1000 for time in times], "values": values}
         return answer({"data": {"id": "0", "type": "timeseries_response", "attributes": attributes}})
 
     def _timeseries(
@@ -231,7 +231,7 @@ def _queries(given: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
     queries = fields.items(given, "queries", dict)
     if not 0 < len(queries) <= MOST_QUERIES:
         raise Refusal(400, f"The value provided for parameter 'queries' is invalid: expected 1 to {MOST_QUERIES}")
-    return {str(each.get("name") or f"query{number}"): each for number, each in enumerate(queries, 1)}
+    return {str(query.get("name") or f"query{number}"): query for number, query in enumerate(queries, 1)}
 
 
 def _formulas(given: Mapping[str, Any], queries: Mapping[str, Any]) -> list[tuple[str, Mapping[str, Any]]]:
@@ -241,7 +241,7 @@ def _formulas(given: Mapping[str, Any], queries: Mapping[str, Any]) -> list[tupl
     formulas = fields.items(given, "formulas", dict)
     if len(formulas) > MOST_QUERIES:
         raise Refusal(400, f"more than {MOST_QUERIES} formulas")
-    return [(str(fields.text(each, "formula")), fields.mapping(each, "limit")) for each in formulas]
+    return [(str(fields.text(formula, "formula")), fields.mapping(formula, "limit")) for formula in formulas]
 
 
 def _limited(values: Mapping[Group, float], limit: Mapping[str, Any]) -> list[Group]:

@@ -66,7 +66,7 @@ class QueryWindow:
 
 def default_interval(window_s: int) -> int:
     """Return how far apart the points of a window are that says nothing of it, in seconds."""
-    return next((each for each in _STEPS if window_s / each <= MOST_POINTS), _STEPS[-1])
+    return next((step for step in _STEPS if window_s / step <= MOST_POINTS), _STEPS[-1])
 
 
 def metric_lines(text: str, window: QueryWindow, sources: Sources) -> list[tuple[tree.Expression, Lines]]:
@@ -179,8 +179,8 @@ def _value(node: tree.Expression, values: Mapping[str, Lines], grid: Sequence[in
         case tree.Function(name=name) if grid is SCALAR_GRID and name in {"monotonic_diff", *functions.EWMA_SPANS}:
             raise NotEvaluatedError(f"unsupported function `{name}` in the formula of a single value")
         case tree.Function(name=name, arguments=arguments, calls=()) if name in _FORMULA_FUNCTIONS:
-            inner = [_value(each, values, grid) for each in arguments if not isinstance(each, tree.Text)]
-            texts = [each.value for each in arguments if isinstance(each, tree.Text)]
+            inner = [_value(argument, values, grid) for argument in arguments if not isinstance(argument, tree.Text)]
+            texts = [argument.value for argument in arguments if isinstance(argument, tree.Text)]
             return functions.apply(name, inner, texts, grid)
         case tree.Function(name=name, calls=()):
             raise NotEvaluatedError(f"unsupported function `{name}` in a formula")

@@ -30,7 +30,7 @@ def history(
     parsed = read_slo(slo)
     start, end = window
     common = {
-        "thresholds": {each["timeframe"]: each for each in slo["thresholds"]},
+        "thresholds": {threshold["timeframe"]: threshold for threshold in slo["thresholds"]},
         "from_ts": start,
         "to_ts": end,
         "type": slo["type"],
@@ -40,7 +40,7 @@ def history(
     }
     if not isinstance(parsed.sli, MetricSlo):
         return common | _of_time(slo, parsed, window, corrections, sources)
-    interval = next((each for each in _STEPS if (end - start) / each <= _BUCKETS), _STEPS[-1])
+    interval = next((step for step in _STEPS if (end - start) / step <= _BUCKETS), _STEPS[-1])
     edges = [start // 600 * 600, *range((start // interval + 1) * interval, end, interval), end]
     spans = [each for each in pairwise(edges) if each[0] < each[1]]
     *buckets, whole = measure([(parsed, each) for each in [*spans, window]], sources, end)
@@ -57,9 +57,9 @@ def history(
             "to_date": end * 1000,
             "message": "",
             "interval": interval,
-            "times": [each[0] * 1000.0 for each in spans],
-            "numerator": _series(good, slo["query"]["numerator"], 0, [each.good or 0.0 for each in buckets]),
-            "denominator": _series(total, slo["query"]["denominator"], 1, [each.total or 0.0 for each in buckets]),
+            "times": [span[0] * 1000.0 for span in spans],
+            "numerator": _series(good, slo["query"]["numerator"], 0, [bucket.good or 0.0 for bucket in buckets]),
+            "denominator": _series(total, slo["query"]["denominator"], 1, [bucket.total or 0.0 for bucket in buckets]),
             "numerator_query": good,
             "denominator_query": total,
             "bad_series_query": bad,
@@ -110,7 +110,7 @@ def _overall(slo: Mapping[str, Any], whole: Count, corrections: Sequence[Any]) -
         **({"errors": errors} if value is None else {}),
         "sli_value": value,
         "span_precision": 2,
-        "precision": {each["timeframe"]: 0 for each in slo["thresholds"]},
+        "precision": {threshold["timeframe"]: 0 for threshold in slo["thresholds"]},
         "uptime": value,
         "corrections": [
             {"start": each["attributes"]["start"], "end": each["attributes"]["end"]} for each in corrections

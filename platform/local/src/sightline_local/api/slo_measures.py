@@ -66,10 +66,10 @@ def lines(
 
 def _counts(slo: Slo, windows: Sequence[Window], now: int, sources: Sources, *, grouped: bool) -> _Counts:
     if grouped:
-        groups = [measure_groups(slo, each, sources, now) for each in windows]
+        groups = [measure_groups(slo, window, sources, now) for window in windows]
         if any(groups):
             return groups
-    return [{(): each} for each in measure([(slo, each) for each in windows], sources, now)]
+    return [{(): each} for each in measure([(slo, window) for window in windows], sources, now)]
 
 
 def _along(counts: _Counts) -> _Counts:

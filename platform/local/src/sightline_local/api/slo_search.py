@@ -22,8 +22,8 @@ def result_attributes(slo: Mapping[str, Any], stands: Sequence[Mapping[str, Any]
     return {
         "monitor_ids": slo.get("monitor_ids"),
         "all_tags": tags,
-        "thresholds": [_threshold(each) for each in slo["thresholds"]],
-        "env_tags": [each for each in tags if each.startswith("env:")],
+        "thresholds": [_threshold(threshold) for threshold in slo["thresholds"]],
+        "env_tags": [tag for tag in tags if tag.startswith("env:")],
         "groups": slo.get("groups"),
         "timeframe": slo["timeframe"],
         "overall_status": list(stands),
@@ -31,7 +31,7 @@ def result_attributes(slo: Mapping[str, Any], stands: Sequence[Mapping[str, Any]
         "warning_threshold": slo.get("warning_threshold"),
         "slo_type": slo["type"],
         "name": slo["name"],
-        "service_tags": [each for each in tags if each.startswith("service:")],
+        "service_tags": [tag for tag in tags if tag.startswith("service:")],
         "status": {
             **{key: (primary or {}).get(key) for key in shared},
             "sli": (primary or {}).get("status"),
@@ -41,7 +41,7 @@ def result_attributes(slo: Mapping[str, Any], stands: Sequence[Mapping[str, Any]
         "created_at": slo["created_at"],
         "modified_at": slo["modified_at"],
         "description": slo["description"] or None,
-        "team_tags": [each for each in tags if each.startswith("team:")],
+        "team_tags": [tag for tag in tags if tag.startswith("team:")],
         "target_threshold": slo["target_threshold"],
     }
 

@@ -181,7 +181,7 @@ class Slos:
             if slo is None:
                 errors.append({"id": slo_id, "message": f"SLO not found: {slo_id} not found", "timeframe": "all"})
                 continue
-            left = [each for each in slo["thresholds"] if each["timeframe"] not in timeframes]
+            left = [threshold for threshold in slo["thresholds"] if threshold["timeframe"] not in timeframes]
             if left:
                 updated.append(slo_id)
                 self._objects.put(KIND, slo_id, {**slo, "thresholds": left, **_primary(left, slo)})
@@ -307,7 +307,7 @@ def _check_counts(made: dict[str, Any]) -> None:
     try:
         if specification:
             count = specification["count"]
-            texts = [each["query"] for each in count["queries"]]
+            texts = [query["query"] for query in count["queries"]]
             made.setdefault("query", derive_query(count))
         else:
             texts = [made["query"]["numerator"], made["query"]["denominator"]]

@@ -181,7 +181,7 @@ class Synthetics:
         """Answer with the ids under which results would be found; nothing is run."""
         ids = [str(each.get("public_id")) for each in fields.items(await json_body(request), "tests", dict)]
         tests = [await run_in_threadpool(self._objects.get, KIND, each) for each in ids]
-        known = [each for each in tests if each is not None]
+        known = [test for test in tests if test is not None]
         if not known or len(known) < len(ids):
             raise Refusal(404, "Synthetics test not found")
         places = list(dict.fromkeys(where for each in known for where in each["locations"]))

@@ -72,10 +72,10 @@ def _missing(config: Mapping[str, Any], options: Mapping[str, Any], kind: str, s
 def _steps(body: Mapping[str, Any]) -> dict[str, Any]:
     """Return the steps with their ids, none where there are none, and how many there are of each sort."""
     steps = fields.items(body, "steps", dict) if body.get("steps") else []
-    subtests = sum(each.get("type") == "playSubTest" for each in steps)
-    asserted = sum(str(each.get("type", "")).startswith("assert") for each in steps)
+    subtests = sum(step.get("type") == "playSubTest" for step in steps)
+    asserted = sum(str(step.get("type", "")).startswith("assert") for step in steps)
     count = {"assertions": asserted, "subtests": subtests, "total": len(steps), "nested_steps": 0}
-    numbered = [_without({"public_id": short_id(), **each, **_files(each)}, "hasNewStepElement") for each in steps]
+    numbered = [_without({"public_id": short_id(), **step, **_files(step)}, "hasNewStepElement") for step in steps]
     return {**({"steps": numbered} if steps else {}), "stepCount": count}
 
 
@@ -91,7 +91,7 @@ def _config(config: Mapping[str, Any], kind: str) -> dict[str, Any]:
     if isinstance(made.get("request"), dict):
         made["request"] = _request(made["request"])
     if isinstance(made.get("steps"), list):
-        made["steps"] = [_step(each) if isinstance(each, dict) else each for each in made["steps"]]
+        made["steps"] = [_step(step) if isinstance(step, dict) else step for step in made["steps"]]
     for key in ("configVariables", "variables"):
         if isinstance(made.get(key), list):
             made[key] = [_variable(each) for each in made[key]]
@@ -108,7 +108,7 @@ def _request(request: Mapping[str, Any]) -> dict[str, Any]:
     if isinstance(made.get("certificate"), dict):
         made["certificate"] = {key: _without(each, "content") for key, each in made["certificate"].items()}
     if isinstance(made.get("files"), list):
-        made["files"] = [_without(each, "content", "encoding") for each in made["files"]]
+        made["files"] = [_without(file, "content", "encoding") for file in made["files"]]
     return made
 
 
@@ -127,14 +127,14 @@ def uploaded(body: Mapping[str, Any], place: str) -> dict[str, Any]:
     config["request"] = _placed(config.get("request"), place)
     if isinstance(config.get("steps"), list):
         config["steps"] = [
-            {**each, "request": _placed(each["request"], place)}
-            if isinstance(each, dict) and "request" in each
-            else each
-            for each in config["steps"]
+            {**step, "request": _placed(step["request"], place)}
+            if isinstance(step, dict) and "request" in step
+            else step
+            for step in config["steps"]
         ]
     steps = {}
     if isinstance(body.get("steps"), list):
-        steps["steps"] = [{**each, **_uploads(each, place)} for each in body["steps"]]
+        steps["steps"] = [{**step, **_uploads(step, place)} for step in body["steps"]]
     return {**body, **steps, "config": {key: value for key, value in config.items() if value is not None}}
 
 
@@ -146,7 +146,7 @@ def _placed(request: Any, place: str) -> Any:
     if not isinstance(request, dict) or not isinstance(request.get("files"), list):
         return request
     files = [
-        {"bucketKey": f"{place}_{uuid.uuid4()}.json", **each} for each in request["files"] if isinstance(each, dict)
+        {"bucketKey": f"{place}_{uuid.uuid4()}.json", **file} for file in request["files"] if isinstance(file, dict)
     ]
     return {**request, "files": files}
 
@@ -157,7 +157,7 @@ def monitor_of(test: Mapping[str, Any], now: int) -> dict[str, Any]:
     rule = options["ci"].get("executionRule") if isinstance(options.get("ci"), dict) else None
     tags = [
         *test["tags"],
-        *(f"probe_dc:{each}" for each in test["locations"]),
+        *(f"probe_dc:{location}" for location in test["locations"]),
         f"check_type:{test['type']}" + (f"-{test['subtype']}" if test.get("subtype", "http") != "http" else ""),
         f"check_status:{test['status']}",
         f"ci_execution_rule:{rule or 'blocking'}",

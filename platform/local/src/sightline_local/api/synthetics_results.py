@@ -57,7 +57,7 @@ class Results:
             raise Refusal(400, "Minimum number of elements in parameter 'public_ids' should be 1")
         start, end = (fields.epoch(body.get(key), key) for key in ("from_ts", "to_ts"))
         tests = [await self._load(each) for each in ids]
-        return answer([_uptime(each, start, end) for each in tests])
+        return answer([_uptime(test, start, end) for test in tests])
 
     async def _load(self, public_id: str) -> dict[str, Any]:
         return await load_object(self._objects, KIND, public_id, Refusal(404, "Synthetics test not found"))

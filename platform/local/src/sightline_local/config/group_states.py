@@ -179,20 +179,20 @@ def _group_state(row: sqlite3.Row) -> GroupState:
 
 def _save(db: sqlite3.Connection, monitor_id: str, group_states: Mapping[Group, GroupState]) -> None:
     db.execute("DELETE FROM standing WHERE monitor_id = ?", (monitor_id,))
-    for group, each in group_states.items():
-        memory = {name: getattr(each, name) for name in _MEMORY}
+    for group, state in group_states.items():
+        memory = {name: getattr(state, name) for name in _MEMORY}
         # JSON has no infinity, the value of a mute without end.
-        memory["muted"] = None if each.muted is None else str(each.muted)
+        memory["muted"] = None if state.muted is None else str(state.muted)
         db.execute(
             "INSERT INTO standing VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
             (
                 monitor_id,
                 json.dumps(group),
-                each.state,
-                each.since,
-                each.at,
-                each.reason,
-                _json(each.values),
+                state.state,
+                state.since,
+                state.at,
+                state.reason,
+                _json(state.values),
                 json.dumps(memory),
             ),
         )

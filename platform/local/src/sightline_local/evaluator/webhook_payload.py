@@ -60,6 +60,6 @@ def render_notification(monitor: Mapping[str, Any], told: Told, parts: Mapping[s
         told.group_state.reason,
         tuple(monitor.get("tags") or ()),
         told.group,
-        tuple(each.text for each in made.handles),
+        tuple(handle.text for handle in made.handles),
         again=told.occasion is Occasion.RENOTIFY,
     )

@@ -54,7 +54,7 @@ def load(folder: Path, half: Half) -> Labelled:
         SightlineError: the folder has no CloudTrail records, or none of the attack tool.
     """
     logs = folder / "CloudTrail" if (folder / "CloudTrail").is_dir() else folder
-    found = [each.value for each in read_records([str(logs)])]
+    found = [record.value for record in read_records([str(logs)])]
     records = sorted((each for each in found if _is_cloudtrail(each)), key=lambda each: each["eventTime"])
     labels = label_records(records)
     if not any(labels["corrected"]):
@@ -76,7 +76,7 @@ def load(folder: Path, half: Half) -> Labelled:
 
 def label_records(records: Sequence[Record]) -> dict[str, list[str]]:
     """Return the attack run of each record by the given and by the corrected labels."""
-    matches = [_RUN.match(str(each.get("userAgent", ""))) for each in records]
+    matches = [_RUN.match(str(record.get("userAgent", ""))) for record in records]
     runs = [match[2] if match else "" for match in matches]
     sizes = Counter(runs)
     return {
@@ -92,7 +92,7 @@ def read_events(records: Sequence[Record]) -> list[Event]:
     """Return the events of raw records, read from a file as `sightline secops replay` would."""
     with tempfile.TemporaryDirectory() as name:
         file = Path(name) / "records.jsonl"
-        file.write_bytes(b"".join(orjson.dumps(each) + b"\n" for each in records))
+        file.write_bytes(b"".join(orjson.dumps(record) + b"\n" for record in records))
         return [event for batch in EventStream([str(file)]).read() for event in batch]
 
 

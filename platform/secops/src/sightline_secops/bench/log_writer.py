@@ -50,6 +50,6 @@ def _write_file(stem: Path, source: str, records: list[dict[str, Any]]) -> None:
     if source == "cloudtrail":
         suffix, content = ".json.gz", orjson.dumps({"Records": records})
     else:
-        suffix, content = ".jsonl.gz", b"".join(orjson.dumps(each) + b"\n" for each in records)
+        suffix, content = ".jsonl.gz", b"".join(orjson.dumps(record) + b"\n" for record in records)
     stem.parent.mkdir(parents=True, exist_ok=True)
     stem.with_suffix(suffix).write_bytes(gzip.compress(content, compresslevel=4, mtime=0))

@@ -66,7 +66,7 @@ def measure(scorings: Sequence[Floats], runs: Sequence[str], clusters: Sequence[
     )
     levels = [np.unique(-scores, return_inverse=True)[1] for scores in scorings]
     once = np.ones(attacks + len(numbers))
-    values = np.mean([_measure_once(each, unit_of, once, attacks) for each in levels], axis=0)
+    values = np.mean([_measure_once(level, unit_of, once, attacks) for level in levels], axis=0)
     random = np.random.default_rng(seed)
     samples = []
     for number in range(_RESAMPLES):

@@ -105,7 +105,7 @@ def run_trial(
         finding, incidents = find_episode(episode, own, revisions)
         findings.append(finding)
         true |= incidents
-    firsts = list({each.id: each for each in reversed(revisions)}.values())
+    firsts = list({revision.id: revision for revision in reversed(revisions)}.values())
     false = [each for each in firsts if each.id not in true]
     return Trial(
         events,
@@ -127,7 +127,7 @@ def find_episode(episode: Episode, events: Sequence[Event], revisions: Sequence[
 
     A step shows it if the step begins with one of its events, or has the actor, action, outcome and time of one.
     """
-    ids, actors, start = set(episode.events), {each.actor for each in events}, min(each.time for each in events)
+    ids, actors, start = set(episode.events), {event.actor for event in events}, min(event.time for event in events)
 
     def shows(incident: Incident, step: Step) -> bool:
         if step.event_id in ids:
@@ -137,14 +137,14 @@ def find_episode(episode: Episode, events: Sequence[Event], revisions: Sequence[
             (each.actor, each.action, each.outcome) == alike and step.start <= each.time <= step.end for each in events
         )
 
-    showing = [each for each in revisions if any(shows(each, step) for step in each.timeline)]
+    showing = [revision for revision in revisions if any(shows(revision, step) for step in revision.timeline)]
     leads = any(shows(each, max(each.timeline, key=lambda step: step.score)) for each in showing)
     delay_s = min((each.end - start for each in showing), default=None)
     return Finding(episode.name, episode.kind, delay_s, leads), {each.id for each in showing}
 
 
 def _is_explained(incident: Incident) -> bool:
-    return len({each.text for each in incident.reasons if each.text and each.normal}) >= _REASONS
+    return len({reason.text for reason in incident.reasons if reason.text and reason.normal}) >= _REASONS
 
 
 def _falls_by_half(incident: Incident, evidence: Sequence[Evidence]) -> bool:

@@ -95,18 +95,18 @@ def run_job(job: TrialJob) -> Trial:
 
 def summarise(trials: Sequence[Trial], budget: int) -> Summary:
     """Add up trials of one scenario."""
-    by_run = [[each for each in trial.findings if each.kind != POISONING] for trial in trials]
+    by_run = [[finding for finding in trial.findings if finding.kind != POISONING] for trial in trials]
     findings = [each for run in by_run for each in run]
-    poisonings = [each for trial in trials for each in trial.findings if each.kind == POISONING]
+    poisonings = [finding for trial in trials for finding in trial.findings if finding.kind == POISONING]
     shares = [trial.roll_out / budget for trial in trials if trial.roll_out is not None]
-    raised, kinds = sum(trial.raised for trial in trials), sorted({each.kind for each in findings})
+    raised, kinds = sum(trial.raised for trial in trials), sorted({finding.kind for finding in findings})
     return Summary(
         runs=len(trials),
         events=sum(trial.events for trial in trials),
         budget=budget,
         total=_tally(findings),
         found=_estimate_found([_tally(run) for run in by_run]),
-        kinds={kind: _tally([each for each in findings if each.kind == kind]) for kind in kinds},
+        kinds={kind: _tally([finding for finding in findings if finding.kind == kind]) for kind in kinds},
         raised=raised,
         false=sum(trial.false for trial in trials),
         per_100k=100_000 * raised / max(sum(trial.watched for trial in trials), 1),
@@ -119,7 +119,7 @@ def summarise(trials: Sequence[Trial], budget: int) -> Summary:
 
 
 def _tally(findings: Sequence[Finding]) -> Tally:
-    delays = [each.delay_s for each in findings if each.delay_s is not None]
+    delays = [finding.delay_s for finding in findings if finding.delay_s is not None]
     return Tally(
         len(findings), len(delays), sum(each.leads for each in findings), statistics.median(delays) if delays else None
     )

@@ -37,7 +37,7 @@ def command(*, what: str | None, folder: Path, as_json: bool) -> int:
         console.out(dumps(envelope(data)), end="")
     else:
         console.out_lines("\n".join(lines))
-        if any(each["status"] != "raised" for each in data.get("incidents", ())):
+        if any(incident["status"] != "raised" for incident in data.get("incidents", ())):
             console.note("only `raised` incidents notify; for each of the others, `explain ID` says why it did not")
     return ExitCode.OK
 
@@ -54,10 +54,10 @@ def _list(state: State, actor: str | None) -> tuple[dict[str, Any], list[str]]:
         list(list_findings(state, Incident, actor=actor)),
         list(list_findings(state, Match, actor=actor)),
     )
-    lines = [*map(summarise_finding, incidents), count_statuses(each.status for each in incidents)]
+    lines = [*map(summarise_finding, incidents), count_statuses(incident.status for incident in incidents)]
     if matches:
         lines += ["", "Sigma rules", *map(summarise_finding, matches)]
-    return {"incidents": [asdict(each) for each in incidents], "matches": [asdict(each) for each in matches]}, lines
+    return {"incidents": [asdict(each) for each in incidents], "matches": [asdict(match) for match in matches]}, lines
 
 
 def _describe(state: State, what: str) -> tuple[dict[str, Any], list[str]]:

@@ -113,7 +113,7 @@ def add(
 def list_feedback(*, show_all: bool, folder: Path, as_json: bool) -> int:
     """List the feedback that is active."""
     entries, now = _open_journal(folder).read().values(), time.time()
-    shown = [each for each in entries if show_all or (each.did == "add" and now < each.feedback.expires)]
+    shown = [entry for entry in entries if show_all or (entry.did == "add" and now < entry.feedback.expires)]
     return _print(shown, as_json=as_json)
 
 
@@ -183,9 +183,9 @@ def _print(entries: Sequence[Entry], *, as_json: bool) -> int:
 
     console = Console.detect()
     if as_json:
-        data = [asdict(each.feedback) | {"revoked": each.did == "revoke"} for each in entries]
+        data = [asdict(entry.feedback) | {"revoked": entry.did == "revoke"} for entry in entries]
         console.out(dumps(envelope({"feedback": data})), end="")
     else:
-        lines = [line for each in entries for line in describe_feedback(each, time.time())]
+        lines = [line for entry in entries for line in describe_feedback(entry, time.time())]
         console.out_lines("\n".join(lines) or "no feedback")
     return ExitCode.OK

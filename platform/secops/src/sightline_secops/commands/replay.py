@@ -78,8 +78,8 @@ def command(
         )
         if as_json:
             data = {
-                "incidents": [asdict(each) for each in incidents],
-                "matches": [asdict(each) for each in matches],
+                "incidents": [asdict(incident) for incident in incidents],
+                "matches": [asdict(match) for match in matches],
                 "counts": asdict(pipeline.counts),
                 "total_counts": asdict(pipeline.stream.counts),
                 "rejected": list(pipeline.rejected),
@@ -101,7 +101,7 @@ def command(
             kept = "the next run sends them" if folder else "with --state, they would be kept for the next run"
             console.error(f"{count_of(waiting, 'message')} could not be delivered; {kept}")
             return ExitCode.ERROR
-    if matches or any(each.status != "suppressed" for each in incidents):
+    if matches or any(incident.status != "suppressed" for incident in incidents):
         return ExitCode.FAILED
     return ExitCode.OK if pipeline.counts.events else ExitCode.NOTHING
 
@@ -131,7 +131,7 @@ def _print_findings(console: Console, incidents: Sequence[Incident], matches: Se
             console.out_lines("\n".join([*outline_incident(incident), ""]))
     if matches:
         console.out_lines("\n".join(["Sigma rules", *map(summarise_finding, matches), ""]))
-    known = "" if matches is None else f"; {count_of(len({each.rule for each in matches}), 'Sigma rule')} matched"
+    known = "" if matches is None else f"; {count_of(len({match.rule for match in matches}), 'Sigma rule')} matched"
     console.out(count_statuses(each.status for each in incidents) + known)
 
 
@@ -150,7 +150,7 @@ def _print_counts(console: Console, pipeline: Pipeline, folder: Path | None) -> 
 def _print_advice(console: Console, incidents: Sequence[Incident], folder: Path | None) -> None:
     from sightline_core.outputs import shell
 
-    if any(each.status == "shadow" for each in incidents):
+    if any(incident.status == "shadow" for incident in incidents):
         console.note("`shadow` incidents are from the time in which little was known of what is normal (--shadow)")
     if incidents and folder:
         console.note(f"all incidents: {shell.command('sightline', 'secops', 'explain', '--state', folder)} [ID]")

@@ -69,7 +69,7 @@ def run(*, rules: Path, inputs: tuple[str, ...], since_s: float | None, as_json:
     if as_json:
         data = {
             "matches": [asdict(each) for each in matches],
-            "rules": [each.id for each in matcher.rules],
+            "rules": [rule.id for rule in matcher.rules],
             "skipped_rules": [asdict(each) for each in matcher.skipped],
             "counts": asdict(stream.counts),
         }

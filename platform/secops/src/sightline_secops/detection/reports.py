@@ -96,7 +96,7 @@ def _name_crowd(ranked: Sequence[Entry]) -> str:
 def _write_title(strongest: Entry, steps: int, reasons: Sequence[Reason]) -> str:
     event = strongest.worst
     outcome = "" if event.outcome == "ok" else f" ({event.outcome})"
-    signals = [each.signal for each in reasons if each.share >= 0.3]
+    signals = [reason.signal for reason in reasons if reason.share >= 0.3]
     if strongest.finding.excess.kind in {"", "sweep"} and "volume" in signals:
         signals.remove("volume")
     told = next((_CIRCUMSTANCES[signal] for signal in signals if signal in _CIRCUMSTANCES), "")

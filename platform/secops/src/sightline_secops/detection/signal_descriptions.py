@@ -77,7 +77,7 @@ class Scene:
 
     def list_others(self, factor: str) -> list[Entry]:
         """Return the entries in which a factor says something, the strongest first."""
-        found = (each for each in self.entries if getattr(each.finding.evidence, factor) > 1)
+        found = (entry for entry in self.entries if getattr(entry.finding.evidence, factor) > 1)
         return sorted(found, key=lambda each: -each.score)
 
 
@@ -104,7 +104,7 @@ def _tell_knowledge(scene: Scene) -> tuple[str, str]:
 
 
 def _tell_first_seen(scene: Scene) -> tuple[str, str]:
-    names = list(dict.fromkeys(name_habit(each.worst) for each in scene.list_others("first_seen")))
+    names = list(dict.fromkeys(name_habit(other.worst) for other in scene.list_others("first_seen")))
     return f"It does not normally use {join_names(names)}.", scene.usual
 
 
@@ -123,7 +123,7 @@ def _tell_peers(scene: Scene) -> tuple[str, str]:
 
 
 def _tell_network(scene: Scene) -> tuple[str, str]:
-    count, address = sum(each.count for each in scene.list_others("network")), scene.event.address
+    count, address = sum(other.count for other in scene.list_others("network")), scene.event.address
     network = "" if find_network(address) == address else f" in {find_network(address)}"
     new = "is new for it" if scene.actor and scene.actor.windows else "is unusual among its peers"
     text = f"{count_things(count, 'event')} came from a network that {new}: {address}{network}."
@@ -134,14 +134,14 @@ def _tell_network(scene: Scene) -> tuple[str, str]:
 
 def _tell_place(scene: Scene) -> tuple[str, str]:
     others = scene.list_others("place")
-    places = join_names(list(dict.fromkeys(each.worst.place for each in others)))
+    places = join_names(list(dict.fromkeys(other.worst.place for other in others)))
     text = f"It used {count_things(len(others), 'action')} where it does not normally work: {places}."
     moves = describe_moves(scene.memory.groups.get(name_groups(scene.event)[0]), scene.event, scene.actor)
     return text, f"{describe_facet(scene.actor, PLACE)} {moves}".strip()
 
 
 def _tell_role(scene: Scene) -> tuple[str, str]:
-    count, chain = sum(each.count for each in scene.list_others("role")), " > ".join(scene.event.via)
+    count, chain = sum(other.count for other in scene.list_others("role")), " > ".join(scene.event.via)
     text = f"{count_things(count, 'event')} went through a role that is new for it: {chain}."
     return text, describe_facet(scene.actor, ROLE)
 
@@ -151,7 +151,7 @@ def _tell_target(scene: Scene) -> tuple[str, str]:
     known = [name for name, turn in habit.targets.items() if turn > 0] if habit else []
     among = f", one of {len(entry.targets) + entry.more_targets:,} targets" if len(entry.targets) > 1 else ""
     text = f"It used {scene.event.action} on a target that is new for it: {scene.event.target}{among}."
-    folders = [name[1:] for name in map(name_folder, (each.worst for each in scene.list_others("target"))) if name]
+    folders = [name[1:] for name in map(name_folder, (other.worst for other in scene.list_others("target"))) if name]
     usual = list_usual(scene.actor, FOLDER) if scene.actor else []
     if usual and (new := [name for name in dict.fromkeys(folders) if name not in usual]):
         return f"{text} It does not normally use {join_names(new)}.", describe_facet(scene.actor, FOLDER)
@@ -190,7 +190,7 @@ def _tell_crowd(scene: Scene) -> tuple[str, str]:
         return text, describe_facet(scene.actor, NETWORK)
     count = max(excess.count, len(scene.entry.targets) + scene.entry.more_targets)
     admitted = list(
-        dict.fromkeys(name for each in scene.entries if each.worst.outcome == "ok" for name in each.targets)
+        dict.fromkeys(name for entry in scene.entries if entry.worst.outcome == "ok" for name in entry.targets)
     )
     result = f"It got in as {join_names(admitted)}." if admitted else "It has not got in since."
     text = f"{event.address} was denied as {count_things(count, 'different account')}. {result}"
@@ -209,7 +209,7 @@ def _tell_sequence(scene: Scene) -> tuple[str, str]:
     finding, action, normal = scene.entry.finding, scene.event.action, scene.usual
     if finding.evidence.sequence > 2:
         return f"{action} succeeded after {count_things(finding.refused, 'denial')} in a row.", _describe_use(scene)
-    tactics = find_tactics([each.finding.evidence for each in scene.entries])
+    tactics = find_tactics([entry.finding.evidence for entry in scene.entries])
     if len(tactics) > 1:
         stages = ", then ".join(tactic.replace("-", " ") for tactic in tactics)
         return f"Its steps serve {len(tactics)} tactics of an attack: {stages}.", normal
@@ -233,7 +233,7 @@ def _tell_origin(scene: Scene) -> tuple[str, str]:
 
 
 def _tell_extent(scene: Scene) -> tuple[str, str]:
-    events = count_things(sum(each.count for each in scene.entries), "notable event")
+    events = count_things(sum(entry.count for entry in scene.entries), "notable event")
     return f"It caused {events}; their number adds nothing to the score.", scene.usual
 
 

@@ -69,7 +69,7 @@ def _classify(source: Source, subject: str) -> str:
     classes = _load_classes(source)
     parts = subject.split("/", 4)
     candidates = ["/".join(parts[:count]) for count in range(len(parts), 0, -1)] + [parts[0].partition(".")[2]]
-    return next((classes[each] for each in candidates if each in classes), "other")
+    return next((classes[candidate] for candidate in candidates if candidate in classes), "other")
 
 
 @cache

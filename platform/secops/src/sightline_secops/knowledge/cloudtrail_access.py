@@ -107,7 +107,7 @@ def _judge_acl(call: Call) -> Iterator[str]:
     grants = ("x-amz-grant-read", "x-amz-grant-write", "x-amz-grant-full-control", "x-amz-grant-write-acp")
     grantees = find_texts(call.parameters, "uri", *grants)
     canned = find_texts(call.parameters, "x-amz-acl")
-    if any(group in each for each in grantees for group in _PUBLIC_GROUPS) or not _PUBLIC_ACLS.isdisjoint(canned):
+    if any(group in grantee for grantee in grantees for group in _PUBLIC_GROUPS) or not _PUBLIC_ACLS.isdisjoint(canned):
         yield "public"
 
 

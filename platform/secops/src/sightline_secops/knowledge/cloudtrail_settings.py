@@ -80,7 +80,7 @@ def _judge_selectors(call: Call) -> Iterator[str]:
 @RULES.apply_to(r"eks:UpdateClusterConfig")
 def _judge_cluster_logging(call: Call) -> Iterator[str]:
     setups = as_list(get(call.parameters, "logging", "clusterLogging"))
-    if any(is_off(each, "enabled") and "audit" in find_texts(each, "types") for each in setups):
+    if any(is_off(setup, "enabled") and "audit" in find_texts(setup, "types") for setup in setups):
         yield "logging-off"
 
 
@@ -102,7 +102,7 @@ def _judge_retention(call: Call) -> Iterator[str]:
     rules = [rule for each in find(call.parameters, "rule", "rules") for rule in as_list(each)]
     expiries = [each for rule in rules if get(rule, "Status") != "Disabled" for each in find(rule, "expiration")]
     days = find_numbers(expiries, "days") + find_numbers(call.parameters, "retentionindays", "deleteafterdays")
-    if any(0 <= each <= _SHORT_DAYS for each in days):
+    if any(0 <= day <= _SHORT_DAYS for day in days):
         yield "short-retention"
 
 

@@ -127,10 +127,10 @@ class Courier:
     def _send_batch(self, channel: Channel, items: list[Item]) -> Answer:
         if channel == "console":
             connection, url = self._console, f"{self._to.console}{_CONSOLE}/incidents"
-            body = msgspec.json.encode({"incidents": [each.finding for each in items]})
+            body = msgspec.json.encode({"incidents": [item.finding for item in items]})
         else:
             connection, url = self._datadog, f"{self._datadog.logs_host}/api/v2/logs"
-            body = msgspec.json.encode([build_log(each, self._to.env, self._clock()) for each in items])
+            body = msgspec.json.encode([build_log(item, self._to.env, self._clock()) for item in items])
         too_large = len(body) > _MOST_BYTES
         answer = Answer(Outcome.REFUSED, "too large") if too_large else connection.request("POST", url, body)
         if answer.outcome is Outcome.REFUSED and len(items) > 1:

@@ -47,7 +47,7 @@ def build_event(finding: Finding, env: str, now: float) -> dict[str, Any]:
     """Return the body of `POST /api/v1/events`."""
     text = disarm("\n".join(describe_finding(finding, steps=5)))
     if isinstance(finding, Incident):
-        tags = [f"severity:{finding.severity}", *(f"technique:{each.id}" for each in finding.techniques[:10])]
+        tags = [f"severity:{finding.severity}", *(f"technique:{technique.id}" for technique in finding.techniques[:10])]
     else:
         tags = [f"severity:{finding.level}", f"rule:{finding.rule}"]
     return {

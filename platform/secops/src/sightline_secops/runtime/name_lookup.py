@@ -94,7 +94,7 @@ def _find_ids(word: str, ids: Collection[str]) -> list[str]:
 def _find_parts(word: str, names: Collection[str]) -> list[str]:
     """Return the names that end in a word as their last part, or else all that contain it, in any case."""
     word = word.casefold()
-    found = [each for each in names if word in each.casefold()]
+    found = [name for name in names if word in name.casefold()]
     return [each for each in found if f"/{each}".casefold().endswith((f"/{word}", f":{word}"))] or found
 
 

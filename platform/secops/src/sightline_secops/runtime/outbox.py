@@ -50,7 +50,7 @@ class Outbox:
 
     def remove(self, channel: Channel, items: Iterable[Item]) -> None:
         """Remove items. A revision that was added since `peek` stays, and notifies only if it asked for that itself."""
-        rows = [(channel, each.finding.id, each.finding.revision) for each in items]
+        rows = [(channel, item.finding.id, item.finding.revision) for item in items]
         where = "WHERE channel = ? AND id = ?"
         with self._state.change():
             self._database.executemany(f"DELETE FROM outbox {where} AND revision <= ?", rows)  # noqa: S608 - a constant

@@ -191,7 +191,7 @@ class Pipeline:
                 newest[source] = max(moment, newest.get(source, 0))
         else:
             incidents = self._detector.advance(self.stream.watermark)
-        self._pending |= {each.id: each for each in incidents}
+        self._pending |= {incident.id: incident for incident in incidents}
         self._has_news |= bool(incidents)
         self._take_matches()
         self._cautions.check()

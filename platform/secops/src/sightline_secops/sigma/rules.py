@@ -129,12 +129,12 @@ def _read_documents(file: Path) -> Iterator[_Document | Skipped]:
         return
     if findings:
         yield Skipped(str(findings[0].span or file), file.name, findings[0].message)
-    elif not documents or not all(isinstance(each.value, dict) for each in documents):
+    elif not documents or not all(isinstance(document.value, dict) for document in documents):
         yield Skipped(str(file), file.name, "expected a mapping with `title`, `logsource` and `detection`")
-    elif any("action" in each.value for each in documents):
+    elif any("action" in document.value for document in documents):
         yield Skipped(str(file), file.name, "`action` is not part of Sigma 2; write each rule in full")
     else:
-        yield from (_Document(f"{file}:{each.span_of(()).line}", each.value) for each in documents)
+        yield from (_Document(f"{file}:{document.span_of(()).line}", document.value) for document in documents)
 
 
 def _applies(given: _Document, rule: _Document) -> bool:
@@ -189,7 +189,7 @@ def _parse(detection: Mapping[str, Any]) -> Any:
     for selection in detection.values():
         for fields in selection if isinstance(selection, list) else [selection]:
             # pySigma would compare the field with the keys of the mapping.
-            if isinstance(fields, dict) and any(isinstance(each, dict) for each in fields.values()):
+            if isinstance(fields, dict) and any(isinstance(field, dict) for field in fields.values()):
                 raise SigmaError("the value of a field is a mapping; write nested fields as `outer.inner`")
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", _OLD_NAMES)

@@ -74,7 +74,7 @@ def build_rules(
             "verifyImages": [verification | check],
         }
 
-    patterns = [pattern for each in requirements for pattern in each.rule.images]
+    patterns = [pattern for requirement in requirements for pattern in requirement.rule.images]
     rules = [build_rule("pin", build_extractors(), patterns, mutateDigest=True)] if enforce else []
     lenient = enforce and admission.on_failure == "allow"
     for each in requirements:
@@ -87,7 +87,7 @@ def build_check(requirement: Requirement, form: Format, *, lenient: bool = False
     """Return the fields of `verifyImages` for a requirement. If `lenient`, an unreachable registry is no violation."""
 
     def list_attestors() -> list[dict[str, Any]]:
-        return [{"count": requirement.threshold, "entries": [_describe(each) for each in requirement.signers]}]
+        return [{"count": requirement.threshold, "entries": [_describe(signer) for signer in requirement.signers]}]
 
     if form == "legacy":
         return {"type": "Cosign", "attestors": list_attestors()}

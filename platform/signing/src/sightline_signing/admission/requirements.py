@@ -46,7 +46,7 @@ class Requirement:
         evidence = "signature" if self.type == SIGNATURE else "attestation"
         forms: tuple[Format, ...] = ("bundle", "legacy") if self.type == SIGNATURE and self.rule.legacy else ("bundle",)
         for form in forms:
-            if all(is_supported(version, f"{_classify(each)} {evidence}, {form}") for each in self.signers):
+            if all(is_supported(version, f"{_classify(signer)} {evidence}, {form}") for signer in self.signers):
                 return form
         return None
 
@@ -58,7 +58,7 @@ def list_requirements(policy: Policy) -> Iterator[Requirement]:
             continue
         place, signers = ("rules", index), _find_signers(policy, rule.signers)
         yield Requirement(f"{rule.name}.signature", place, rule, SIGNATURE, signers, rule.threshold, rule.max_age)
-        types = [each.type for each in rule.attestations]
+        types = [attestation.type for attestation in rule.attestations]
         for number, each in enumerate(rule.attestations):
             name = name_predicate_type(each.type)
             if name not in NAMES or types.count(each.type) > 1:

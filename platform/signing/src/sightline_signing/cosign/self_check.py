@@ -73,4 +73,4 @@ def find_upload(
 
 def list_missing(job: Job, verdict: Verdict) -> tuple[str, ...]:
     """Return why the artifact is still refused. Attestations belong to an index, and not to each of its images."""
-    return () if job.platform else tuple(each.message for each in verdict.findings if each.is_error)
+    return () if job.platform else tuple(finding.message for finding in verdict.findings if finding.is_error)

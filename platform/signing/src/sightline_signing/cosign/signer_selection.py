@@ -34,7 +34,7 @@ def list_signers(policy: Policy, artifact: Artifact, kind: str, *, name: str, no
         each.signers or rule.signers for rule in artifact.rules for each in rule.attestations if each.type == kind
     ]
     platforms = {PROVENANCE: policy.spec.builders, SUMMARY: policy.spec.source_systems}.get(kind, ())
-    groups = [*(required or (rule.signers for rule in artifact.rules)), *(each.signers for each in platforms)]
+    groups = [*(required or (rule.signers for rule in artifact.rules)), *(platform.signers for platform in platforms)]
     names = list(dict.fromkeys(each for group in groups for each in group))
     if name and name not in policy.signers:
         fix = suggestion(name, policy.signers, f"use one of: {', '.join(names)}")
@@ -45,7 +45,7 @@ def list_signers(policy: Policy, artifact: Artifact, kind: str, *, name: str, no
         fix = "use a signer of the rule, or add the signer to the rule"
         raise RefusalError(codes.WRONG_SIGNER, f"`{name}` may not {what} {artifact.name}", why=why, help=fix)
     signers = [policy.signers[each] for each in ([name] if name else names)]
-    if current := [each for each in signers if each.not_after is None or now < each.not_after]:
+    if current := [signer for signer in signers if signer.not_after is None or now < signer.not_after]:
         return current
     why = ", ".join(f"`{each.name}` counts until {format_time(each.not_after)}" for each in signers if each.not_after)
     raise RefusalError(codes.WRONG_SIGNER, "the signer is retired", why=why, help="sign with its successor")
@@ -60,15 +60,15 @@ def choose_signer(
         RefusalError: There is a token, but it is nobody's.
         SightlineError: There is no token and no key, or there are several keys.
     """
-    identities = [each for each in signers if isinstance(each, IdentitySigner)]
+    identities = [signer for signer in signers if isinstance(signer, IdentitySigner)]
     token = tokens.get(now) if identities else None
-    if token and (fitting := next((each for each in identities if token.fits(each)), None)):
+    if token and (fitting := next((identity for identity in identities if token.fits(identity)), None)):
         return fitting
-    keys = [each for each in signers if isinstance(each, KeySigner) and each.private]
+    keys = [signer for signer in signers if isinstance(signer, KeySigner) and signer.private]
     # A job on the wrong branch must hear that, and not go on to the key for emergencies.
-    if token and (tokens.file or not keys or any(token.issuer == each.issuer for each in identities)):
+    if token and (tokens.file or not keys or any(token.issuer == identity.issuer for identity in identities)):
         raise _refuse_token(token, identities, keys)
-    at_hand = [each for each in keys if not is_file(each.private) or Path(each.private).is_file()]
+    at_hand = [key for key in keys if not is_file(key.private) or Path(key.private).is_file()]
     usable = at_hand or ([] if identities else keys)
     if len(usable) > 1:
         fix = f"choose one with --signer: {', '.join(each.name for each in usable)}"

@@ -41,12 +41,12 @@ def render_ci(policy: Policy) -> dict[str, str]:
 
 
 def _list_attested(rule: Rule, name: str) -> set[str]:
-    return {each.type for each in rule.attestations if name in (each.signers or rule.signers)}
+    return {attestation.type for attestation in rule.attestations if name in (attestation.signers or rule.signers)}
 
 
 def _write_job(policy: Policy, name: str, github: GitHub, rules: list[Rule]) -> str:
     images = [each for rule in rules for each in rule.images]
-    patterns = dict.fromkeys(f"dist/{each}" for rule in rules for each in rule.files)
+    patterns = dict.fromkeys(f"dist/{file}" for rule in rules for file in rule.files)
     attested = {each for rule in rules for each in _list_attested(rule, name)}
     image = next((each for each in images if "*" not in each), "${{ env.IMAGE }}")
     inputs = {

@@ -87,8 +87,8 @@ def make_servers(instance: Instance, generation: int) -> list[Json]:
     }
     service = {"selector": labels, "ports": [{"name": "http", "port": 80, "targetPort": CTLOG.port}]}
     budgets = {
-        each.name(generation): {"maxUnavailable": 1, "selector": {"matchLabels": each.select(generation)}}
-        for each in AUTHORITIES
+        authority.name(generation): {"maxUnavailable": 1, "selector": {"matchLabels": authority.select(generation)}}
+        for authority in AUTHORITIES
     }
     return [
         build_object("apps/v1", "Deployment", name, instance.namespace, spec=deployment),

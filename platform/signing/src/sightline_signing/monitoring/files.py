@@ -39,8 +39,8 @@ def render_monitoring(policy: Policy, clusters: Sequence[str], routing: Routing 
     if not (clusters and admission.namespaces and any(rule.images for rule in policy.spec.rules)):
         return {}
     documents = [build_document(each, name, routing) for name in clusters for each in list_monitors(admission, name)]
-    monitors = {f"datadog/{file_name(each)}": to_json(each) for each in documents}
-    tests = [each for name in clusters for each in list_tests(admission, name)]
+    monitors = {f"datadog/{file_name(document)}": to_json(document) for document in documents}
+    tests = [test for name in clusters for test in list_tests(admission, name)]
     checks = {
         "kyverno": {"openmetrics_endpoint": "http://%%host%%:8000/metrics"},
         "kube_apiserver_metrics": API_SERVER_OPTIONS,

@@ -144,7 +144,7 @@ def _watch_verdicts(admission: Admission, counts: Counts) -> Iterator[RunbookMon
 
 def _add(*queries: str) -> str:
     """Return the sum of counters, none of which has a series before its first event."""
-    return " + ".join(f"default_zero({each})" for each in queries)
+    return " + ".join(f"default_zero({query})" for query in queries)
 
 
 def _list_names(admission: Admission, mode: str) -> str:

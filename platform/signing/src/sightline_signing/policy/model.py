@@ -91,9 +91,9 @@ class Policy:
 
     def _match_images(self, *names: str) -> tuple[Rule, ...]:
         return tuple(
-            rule for rule in self.spec.rules if any(matches(each, name) for each in rule.images for name in names)
+            rule for rule in self.spec.rules if any(matches(image, name) for image in rule.images for name in names)
         )
 
     def find_file_rules(self, name: str) -> tuple[Rule, ...]:
         """Return the rules for the name of a file."""
-        return tuple(rule for rule in self.spec.rules if any(matches(each, name) for each in rule.files))
+        return tuple(rule for rule in self.spec.rules if any(matches(file, name) for file in rule.files))

@@ -110,7 +110,7 @@ class Dossier:
                 claim, why = self._verify(piece, subject)
                 claims += [claim] if claim else []
                 reasons += [f"{piece.where}: {why}"] if why else []
-        reasons += [f"{each.where} is not about this commit" for each in self._summaries[:1]]
+        reasons += [f"{summary.where} is not about this commit" for summary in self._summaries[:1]]
         return claims, next(iter(reasons), "")
 
     def _verify(self, piece: _Piece, subject: str, repository: str = "") -> tuple[Claim | None, str]:

@@ -49,13 +49,13 @@ def report_missing(track: Track, least: int = 0) -> list[Diagnostic]:
     """Return a finding for each missing requirement; it is an error if the level `least` needs it."""
     return [
         make_finding(
-            each.code,
-            f"{track.name} L{each.level} needs: {each.name}",
-            each.why,
-            severity=Severity.ERROR if each.level <= least else Severity.INFO,
+            requirement.code,
+            f"{track.name} L{requirement.level} needs: {requirement.name}",
+            requirement.why,
+            severity=Severity.ERROR if requirement.level <= least else Severity.INFO,
         )
-        for each in track.requirements
-        if each.state == "missing"
+        for requirement in track.requirements
+        if requirement.state == "missing"
     ]
 
 

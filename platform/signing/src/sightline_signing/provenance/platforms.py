@@ -77,7 +77,7 @@ def _describe_github(environ: Mapping[str, str]) -> Build:
 def _describe_gitlab(environ: Mapping[str, str]) -> Build:
     """Follow the provenance of GitLab Runner, without its list of the names of all variables."""
     names = ("PROJECT_URL", "COMMIT_REF_NAME", "COMMIT_SHA", "JOB_ID", "JOB_NAME", "RUNNER_ID", "RUNNER_VERSION")
-    project, ref, commit, job, job_name, runner, version = (_need(environ, f"CI_{each}") for each in names)
+    project, ref, commit, job, job_name, runner, version = (_need(environ, f"CI_{name}") for name in names)
     project = name_repository(project)
     internal = {"architecture": environ.get("CI_RUNNER_EXECUTABLE_ARCH"), "job": job}
     return Build(

@@ -42,7 +42,7 @@ class Track:
     @property
     def level(self) -> int:
         """The highest level whose requirements, and all below, are met."""
-        unmet = [each.level for each in self.requirements if each.state != "met"]
+        unmet = [requirement.level for requirement in self.requirements if requirement.state != "met"]
         return min(unmet) - 1 if unmet else self.requirements[-1].level
 
 
@@ -53,4 +53,4 @@ def find_cap(systems: Iterable[Builder], name: str, claim: Claim) -> int:
 
 def find_named(systems: Iterable[Builder], name: str) -> list[Builder]:
     """Return the entries of the policy whose pattern matches an id."""
-    return [each for each in systems if 0 < len(name) <= _LONGEST and matches(each.id, name)]
+    return [system for system in systems if 0 < len(name) <= _LONGEST and matches(system.id, name)]

@@ -82,7 +82,7 @@ def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LI
             raise search.outage
     return Evidence(
         manifest.digest,
-        tuple(StoredBundle(each.where, blobs[each.key]) for each in bundles if each.key in blobs),
+        tuple(StoredBundle(bundle.where, blobs[bundle.key]) for bundle in bundles if bundle.key in blobs),
         tuple(
             LegacySignature(each.where, blobs[each.key], each.descriptor.annotations)
             for each in legacy

@@ -128,7 +128,7 @@ class Search:
             manifest = self._registry.find_manifest(referrer, self._limits.small)
             if manifest is None:
                 raise BadAnswerError("the referrer is listed, but missing", why="HTTP 404")
-            layers = [Layer(str(referrer), each) for each in manifest.layers if each.media_type.startswith(_BUNDLE)]
+            layers = [Layer(str(referrer), layer) for layer in manifest.layers if layer.media_type.startswith(_BUNDLE)]
         # The specification of bundles has one in each manifest.
         return self._keep_valid(self._keep_last(str(referrer), layers, 1), self._limits.bundle)
 

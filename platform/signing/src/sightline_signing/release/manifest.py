@@ -65,7 +65,7 @@ def parse_manifest(content: bytes, where: str) -> Manifest:
         Manifest, content.decode(errors="replace"), where, Codes(codes.INVALID), version=VERSION
     )
     if spec is None:
-        first = next(each for each in findings if each.is_error)
+        first = next(finding for finding in findings if finding.is_error)
         raise InvalidManifestError("invalid manifest", where=where, why=first.message[:300], help=first.help)
     manifest, seen = spec.value, set()
     if not manifest.files and not manifest.images:

@@ -85,7 +85,7 @@ def _compare_manifests(
     if difference := next(found, None):
         yield difference
         yield from found
-        rest = [{key: value for key, value in each.items() if key not in _PARTS} for each in documents]
+        rest = [{key: value for key, value in document.items() if key not in _PARTS} for document in documents]
         yield from compare_values(rest[0], rest[1], (*place, "manifest"))
     else:
         yield from compare_files(first, second, (*place, "manifest"))

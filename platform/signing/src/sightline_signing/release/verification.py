@@ -81,8 +81,8 @@ def verify_release(
         findings.append(_warn_of_skipped(manifest))
     elif not findings:
         verdicts += [
-            verify_image(parse_image(each), policy, now=now, environ=environ, offline=offline)
-            for each in manifest.images
+            verify_image(parse_image(image), policy, now=now, environ=environ, offline=offline)
+            for image in manifest.images
         ]
     return ReleaseVerdict(manifest, tuple(verdicts), tuple(findings))
 

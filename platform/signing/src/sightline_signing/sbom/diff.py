@@ -54,7 +54,7 @@ def compare_sboms(old: Sequence[Sbom], new: Sequence[Sbom], artifact: str) -> Co
     """Compare the SBOMs of an artifact. Its own version is no difference; its licence and its hash are."""
     changes = list(_compare(*([one for each in side for one in each.components] for side in (old, new))))
     roots = _compare(*([each.root for each in side if each.root] for side in (old, new)))
-    changes += [each for each in roots if each.kind in {"hash changed", "licence changed"}]
+    changes += [root for root in roots if root.kind in {"hash changed", "licence changed"}]
     changes.sort(key=lambda each: (KINDS.index(each.kind), each.package))
     return Comparison(artifact, tuple(changes), "" if old and new else "old" if old else "new")
 
@@ -97,10 +97,10 @@ def _compare(old: Iterable[Component], new: Iterable[Component]) -> Iterator[Cha
 def _index(components: Iterable[Component]) -> dict[str, dict[str, Component]]:
     """Return the components by key and version; a package that is listed twice is one."""
     found: dict[str, dict[str, Component]] = defaultdict(dict)
-    for each in components:
-        same = found[each.key].get(each.version, each)
-        joined = replace(each, licences=each.licences | same.licences, hashes=each.hashes | same.hashes)
-        found[each.key][each.version] = joined
+    for component in components:
+        same = found[component.key].get(component.version, component)
+        joined = replace(component, licences=component.licences | same.licences, hashes=component.hashes | same.hashes)
+        found[component.key][component.version] = joined
     return found
 
 

@@ -71,9 +71,9 @@ def _make_row(change: Change) -> list[str]:
     for sign, values in (("-", change.removed), ("+", change.added)):
         if change.kind == "hash changed":
             more = [f"{sign}{len(values) - _HASHES_SHOWN} more"] if len(values) > _HASHES_SHOWN else []
-            details += [f"{sign}{each[:19]}" for each in values[:_HASHES_SHOWN]] + more
+            details += [f"{sign}{value[:19]}" for value in values[:_HASHES_SHOWN]] + more
         else:
-            details += [each if change.kind == "added" else f"{sign}{each}" for each in values]
+            details += [value if change.kind == "added" else f"{sign}{value}" for value in values]
     return [change.kind, change.package, version, ", ".join(details)]
 
 

@@ -101,8 +101,8 @@ def _clean(bom: Json) -> Json:
         renamed[component["bom-ref"]] = purl
         components[purl] = _merge(components.get(purl), {**component, "bom-ref": purl, "purl": purl})
     graph = {
-        renamed[each["ref"]]: sorted({renamed[ref] for ref in each.get("dependsOn", [])})
-        for each in bom.get("dependencies", [])
+        renamed[dependency["ref"]]: sorted({renamed[ref] for ref in dependency.get("dependsOn", [])})
+        for dependency in bom.get("dependencies", [])
     }
     dependencies = [{"ref": ref, "dependsOn": needed} for ref, needed in graph.items()]
     return {**bom, "components": list(components.values()), "dependencies": dependencies}

@@ -53,7 +53,7 @@ def read_sbom(file: Path) -> Sbom:
         raise SightlineError(error.message, where=error.where, why=error.why, help=error.help or _FORMATS) from error
     found = list(_find_sboms(documents, file))
     if not found:
-        kind = next(filter(None, (pick_text(each, "predicateType") for each in documents)), "")
+        kind = next(filter(None, (pick_text(document, "predicateType") for document in documents)), "")
         raise SightlineError("not an SBOM", where=str(file), why=kind and f"it attests {kind}", help=_FORMATS)
     if any(each.document != found[0].document for each in found):
         raise SightlineError("several SBOMs in one file", where=str(file), help="save the line that you mean as a file")
@@ -137,7 +137,7 @@ def _split_spdx(document: Any, file: Path) -> tuple[Component | None, tuple[Comp
         if pick(each, "relationshipType") == "DESCRIBES"
     ]
     packages = _list_objects(document, "packages", file)
-    roots = [each for each in packages if each.get("SPDXID") in described]
+    roots = [package for package in packages if package.get("SPDXID") in described]
     root = roots[0] if len(roots) == 1 else None
     return root and _read_spdx(root, file), tuple(_read_spdx(each, file) for each in packages if each is not root)
 

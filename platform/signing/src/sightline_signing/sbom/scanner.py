@@ -61,7 +61,7 @@ def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age:
         SightlineError: Grype or its database is missing, the database is stale or empty, or no package can be checked.
     """
     packages = [*sbom.components, *([sbom.root] if sbom.root and sbom.root.purl else [])]
-    known = [each for each in packages if each.purl and each.version]
+    known = [package for package in packages if package.purl and package.version]
     if not known:
         why = "no component has a package URL and a version"
         raise SightlineError("nothing to scan", where=str(sbom.file), why=why, help="create it with `sightline sbom`")
@@ -112,7 +112,7 @@ def describe_result(scan: Scan) -> dict[str, Any]:
     return {
         "checked": scan.checked,
         "vulnerabilities": [asdict(each) for each in scan.vulnerabilities if not each.suppressed],
-        "suppressed": [asdict(each) for each in scan.vulnerabilities if each.suppressed],
+        "suppressed": [asdict(vulnerability) for vulnerability in scan.vulnerabilities if vulnerability.suppressed],
         "warnings": list(scan.warnings),
     }
 

@@ -94,7 +94,7 @@ def _read_statement(statement: Any, document: Any, where: str) -> VexStatement:
         raise refuse(f"use one of these as `status`: {', '.join(_STATUSES)}")
     if (justification or (status == "not_affected" and not explanation)) and justification not in _JUSTIFICATIONS:
         raise refuse(f"use one of these as `justification`: {', '.join(_JUSTIFICATIONS)}")
-    if not products or not all(each.names for each in products):
+    if not products or not all(product.names for product in products):
         raise refuse("add `products`, each with its package URL as `@id`")
     try:
         time = datetime.fromisoformat(pick_text(statement, "timestamp") or pick_text(document, "timestamp"))

@@ -75,7 +75,7 @@ def describe_wheel(wheel: Wheel, locked: Json | None) -> Json:
         whole = {"aggregate": "incomplete" if wheel.requires else "complete", "dependencies": [purl]}
         head = {"bomFormat": "CycloneDX", "specVersion": SPEC_VERSION, "version": 1}
         return {**head, "metadata": {"component": root}, "compositions": [whole]}
-    components = [each for each in locked["components"] if each["name"] != wheel.name]
+    components = [component for component in locked["components"] if component["name"] != wheel.name]
     direct = {ref for each in wheel.requires for ref in _find_locked(wheel, each, components)}
     return {
         **locked,
@@ -88,10 +88,10 @@ def describe_wheel(wheel: Wheel, locked: Json | None) -> Json:
 def _find_locked(wheel: Wheel, requirement: Requirement, components: Sequence[Json]) -> list[str]:
     name = canonicalize_name(requirement.name)
     found = [
-        each["bom-ref"]
-        for each in components
-        if each["name"] == name
-        and ("version" not in each or requirement.specifier.contains(each["version"], prereleases=True))
+        component["bom-ref"]
+        for component in components
+        if component["name"] == name
+        and ("version" not in component or requirement.specifier.contains(component["version"], prereleases=True))
     ]
     # With a marker, it may be for an extra or a platform that was not locked.
     if not found and not requirement.marker and name != wheel.name:

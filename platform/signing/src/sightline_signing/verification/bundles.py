@@ -152,8 +152,8 @@ def _read_sigstore(value: dict[str, Any]) -> Bundle:
     stamps = (material.get("timestampVerificationData") or {}).get("rfc3161Timestamps") or []
     if max(len(entries), len(stamps)) > _MOST_WITNESSES:
         raise _unreadable(f"it has more than {_MOST_WITNESSES} log entries or timestamps")
-    read = tuple(_read_entry(each, needs_proof=value["mediaType"] != _V01) for each in entries)
-    timestamps = tuple(decode(each["signedTimestamp"]) for each in stamps)
+    read = tuple(_read_entry(entry, needs_proof=value["mediaType"] != _V01) for entry in entries)
+    timestamps = tuple(decode(stamp["signedTimestamp"]) for stamp in stamps)
     return Bundle(signature, certificate, hint, read, timestamps, envelope, digest)
 
 

@@ -96,9 +96,9 @@ def _read_name(name: x509.GeneralName) -> str:
 
 def _read_fields(parsed: x509.Certificate) -> dict[str, str]:
     values = {
-        each.oid.dotted_string: each.value.value
-        for each in parsed.extensions
-        if isinstance(each.value, x509.UnrecognizedExtension)
+        extension.oid.dotted_string: extension.value.value
+        for extension in parsed.extensions
+        if isinstance(extension.value, x509.UnrecognizedExtension)
     }
     fields = {name: values[oid].decode() for number, name in _RAW.items() if (oid := f"{_FULCIO}{number}") in values}
     if repository := fields.pop("github_workflow_repository", ""):

@@ -140,14 +140,14 @@ class Collector:
 
     def _find_identities(self, certificate: Certificate) -> list[IdentitySigner]:
         return [
-            each
-            for each in self.policy.signers.values()
-            if isinstance(each, IdentitySigner) and certificate.is_of(each)
+            signer
+            for signer in self.policy.signers.values()
+            if isinstance(signer, IdentitySigner) and certificate.is_of(signer)
         ]
 
     def _find_keys(self, fingerprint: str = "") -> list[KeySigner]:
-        keys = [each for each in self.policy.signers.values() if isinstance(each, KeySigner)]
-        return [each for each in keys if fingerprint in {"", each.fingerprint}]
+        keys = [signer for signer in self.policy.signers.values() if isinstance(signer, KeySigner)]
+        return [key for key in keys if fingerprint in {"", key.fingerprint}]
 
     def _verify_keyless(
         self, bundle: Bundle, message: Message, certificate: Certificate
@@ -169,7 +169,7 @@ class Collector:
 
     def _find_key(self, bundle: Bundle, message: Message, certificate: Certificate | None) -> str:
         keys = self._find_keys(certificate.key if certificate else "")
-        named = [each for each in keys if bundle.hint == base64.b64encode(bytes.fromhex(each.fingerprint)).decode()]
+        named = [key for key in keys if bundle.hint == base64.b64encode(bytes.fromhex(key.fingerprint)).decode()]
         # The hint is not signed, so it decides only the order and the words.
         for signer in dict.fromkeys((*named, *keys)):
             if verify_signature(load_pem_public_key(signer.pem.encode()), bundle.signature, message):
@@ -181,11 +181,11 @@ class Collector:
 
     def _verify_key(self, bundle: Bundle, message: Message, key: str) -> tuple[list[KeySigner], _Witnesses]:
         signers = self._find_keys(key)
-        logged = [each for each in signers if each.log]
+        logged = [signer for signer in signers if signer.log]
         root = self._load_root(logged) if bundle.entries or bundle.timestamps else None
         witnesses = _verify_witnesses(root, bundle, message, key)
         if witnesses.not_logged:
-            signers = [each for each in signers if not each.log]
+            signers = [signer for signer in signers if not signer.log]
             if not signers:
                 raise witnesses.not_logged
         return signers, witnesses
@@ -227,10 +227,10 @@ def _verify_witnesses(root: Root | None, bundle: Bundle, message: Message, key: 
 
 
 def _drop_retired(signers: Sequence[TrustedSigner], time: datetime | None, no_time: str) -> tuple[str, ...]:
-    names = tuple(each.name for each in signers if not each.not_after or (time and time < each.not_after))
+    names = tuple(signer.name for signer in signers if not signer.not_after or (time and time < signer.not_after))
     if names:
         return names
-    name, end = signers[0].name, max(each.not_after for each in signers if each.not_after)
+    name, end = signers[0].name, max(signer.not_after for signer in signers if signer.not_after)
     if time is None:
         raise RefusalError(codes.NO_TIME, f"has no verified time, which `not_after` of `{name}` needs", no_time)
     why = f"its time is {format_timestamp(time)}, and `not_after` is {format_timestamp(end)}"

@@ -77,7 +77,7 @@ def read_claims(
         return (), (refuse_revoked(digest, policy),)
     found = Collector(digest, artifact, "any", policy, now, () if offline else policy.signers.keys())
     _collect(found, bundles, required=False)
-    return tuple(found.claims), tuple(each.report(Severity.WARNING) for each in found.rejections)
+    return tuple(found.claims), tuple(rejection.report(Severity.WARNING) for rejection in found.rejections)
 
 
 def find_bundles(file: Path, digest: str) -> list[Path]:

@@ -45,7 +45,7 @@ def verify_signature(key: PublicKeyTypes, signature: bytes, message: Message) ->
     if isinstance(key, rsa.RSAPublicKey) and key.key_size >= _SMALLEST_RSA:
         if message.content is not None:
             schemes = ("rsa-pkcs1v15-sha256", "rsassa-pss-sha256")
-            return any(_verify_content(key, each, signature, message.content) for each in schemes)
+            return any(_verify_content(key, scheme, signature, message.content) for scheme in schemes)
         return _verify_digest(key, hashes.SHA256(), signature, message)
     return False
 

@@ -56,7 +56,7 @@ def _read_record(body: dict[str, Any]) -> _Record:
                 *_read_hex(spec["data"]["hash"]), [_read_v1(signed["content"], signed["publicKey"]["content"])]
             )
         case "dsse", "0.0.1":
-            signatures = [_read_v1(each["signature"], each["verifier"]) for each in spec["signatures"]]
+            signatures = [_read_v1(signature["signature"], signature["verifier"]) for signature in spec["signatures"]]
             return _Record(*_read_hex(spec["payloadHash"]), signatures, of_payload=True)
         case "intoto", "0.0.2":
             # This kind has the signature in base64 twice.

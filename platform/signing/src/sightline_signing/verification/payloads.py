@@ -44,7 +44,7 @@ def read_statement(envelope: dsse.Envelope, digest: str) -> Payload:
             raise ValueError("not a statement")
         subjects = tuple(map(_read_subject, value["subject"]))
         algorithm = digest.partition(":")[0]
-        digests = [f"{algorithm}:{each.digest.get(algorithm, '')}" for each in subjects]
+        digests = [f"{algorithm}:{subject.digest.get(algorithm, '')}" for subject in subjects]
         if digest not in digests:
             raise refuse_other_digest(digests[0], digest)
         ours = [each for each, found in zip(value["subject"], digests, strict=True) if found == digest]

@@ -62,7 +62,7 @@ def _print_verdict(verdict: Verdict, console: Console) -> None:
         noun = "rules" if len(verdict.rules) > 1 else "rule"
         rules = f"{noun} {', '.join(verdict.rules)}"
         console.note(f"{console.paint('verified', 'green')} {name} ({rules})")
-        for line in sorted({_describe_claim(each) for each in verdict.claims}, key=_put_signatures_first):
+        for line in sorted({_describe_claim(claim) for claim in verdict.claims}, key=_put_signatures_first):
             console.note(f"  {line}")
     else:
         console.note(f"{console.paint('refused', 'red')} {name}")

@@ -48,7 +48,7 @@ def judge(case: Case, rules: Sequence[Rule]) -> tuple[Diagnostic, ...]:
     findings = [each for rule in rules for each in _judge_signatures(case, rule)]
     findings += [each for rule in rules for need in rule.attestations for each in _judge_attestation(case, rule, need)]
     if has_errors(findings):
-        return tuple(dict.fromkeys(each for each in findings if each.is_error))
+        return tuple(dict.fromkeys(finding for finding in findings if finding.is_error))
     return tuple(dict.fromkeys([*findings, *(each.report(Severity.INFO) for each in _choose(case.rejections))]))
 
 
@@ -79,9 +79,9 @@ def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
     expected = _describe_expected(case, rule, rule.signers)
     command = f"`sightline sign {'image' if case.repository else 'blob'} {shlex.quote(case.name)}`"
     sign = f"only if you know that your build made it, sign it with {command}"
-    attested = [each.predicate_type for each in case.claims if each.predicate_type != SIGNATURE]
+    attested = [claim.predicate_type for claim in case.claims if claim.predicate_type != SIGNATURE]
     # What cannot be read may be the signature, and nobody must be told to sign an artifact that was tampered with.
-    is_absent = not rejected and all(each.predicate_type for each in case.rejections)
+    is_absent = not rejected and all(rejection.predicate_type for rejection in case.rejections)
     if count:
         signed = ", ".join(f"`{name}`" for name in rule.signers if any(name in each.signers for each in accepted))
         message = f"only {count} of the {rule.threshold} required signers signed"
@@ -110,7 +110,7 @@ def _judge_attestation(case: Case, rule: Rule, need: Attestation) -> Iterator[Di
     expected = _describe_expected(case, rule, names)
     yield from _report(case, rejected, expected)
     if not rejected:
-        others = sorted({name_predicate_type(each.predicate_type) for each in case.claims} - {"signature"})
+        others = sorted({name_predicate_type(claim.predicate_type) for claim in case.claims} - {"signature"})
         note = f"{expected}; there is only {', '.join(map(quote, others[:_MOST_REASONS]))}" if others else expected
         options = f"--type {name_predicate_type(need.type)} --predicate FILE"
         fix = f"attach it with `sightline sign attest {shlex.quote(case.name)} {options}`"
@@ -120,7 +120,7 @@ def _judge_attestation(case: Case, rule: Rule, need: Attestation) -> Iterator[Di
 def _sort_claims(case: Case, rule: Rule, need: Attestation | None) -> tuple[list[Claim], list[Rejection]]:
     """Return the signatures, or the attestations of a type, that count for a rule, and those that do not."""
     wanted = need.type if need else SIGNATURE
-    accepted, rejected = [], [each for each in case.rejections if each.predicate_type == wanted]
+    accepted, rejected = [], [rejection for rejection in case.rejections if rejection.predicate_type == wanted]
     for claim in case.claims:
         if claim.predicate_type == wanted:
             try:
@@ -156,7 +156,7 @@ def _warn_of_age(case: Case, accepted: Sequence[Claim], rule: Rule, need: Attest
 
 
 def _report(case: Case, rejected: Sequence[Rejection], expected: str) -> Iterator[Diagnostic]:
-    unknown = [each for each in case.rejections if not each.predicate_type]
+    unknown = [rejection for rejection in case.rejections if not rejection.predicate_type]
     for each in _choose([*rejected, *unknown]):
         yield each.report(Severity.ERROR, expected if each.code == codes.OTHER_SIGNER else "")
 

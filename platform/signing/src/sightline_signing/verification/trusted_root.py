@@ -72,8 +72,8 @@ class Root:
             self._model = trustroot.TrustedRoot.from_json(json.dumps(_fill_defaults(content)))
             self._root = TrustedRoot(self._model)
             self._root.get_timestamp_authorities()
-            self._authorities = [CertificateAuthority(each) for each in self._model.certificate_authorities]
-            self._logs = [(each.public_key.valid_for, Keyring([each.public_key])) for each in self._model.tlogs]
+            self._authorities = [CertificateAuthority(authority) for authority in self._model.certificate_authorities]
+            self._logs = [(tlog.public_key.valid_for, Keyring([tlog.public_key])) for tlog in self._model.tlogs]
             # A keyring skips what it cannot load, which is right only for a type of key that is new.
             for log in (*self._model.tlogs, *self._model.ctlogs):
                 with suppress(UnsupportedAlgorithm):
@@ -142,7 +142,7 @@ class Root:
             purposes = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
             if not usage.digital_signature or ExtendedKeyUsageOID.CODE_SIGNING not in purposes:
                 raise ValueError("another purpose")
-        if logs := [each.public_key for each in self._model.ctlogs]:
+        if logs := [ctlog.public_key for ctlog in self._model.ctlogs]:
             with refusing(codes.CERTIFICATE, _UNTRUSTED, "no certificate log of the trusted root has it"):
                 keys = [key for key in logs if _covers(key.valid_for, min(times))]
                 verify_sct(certificate, chains[0], CTKeyring(Keyring(keys)))
@@ -155,7 +155,7 @@ class Root:
                 f"not at {format_timestamp(time)}"
             )
             raise RefusalError(codes.CERTIFICATE, "has a certificate that was expired or not yet valid", why)
-        valid = [each for each in self._authorities if _covers(each._inner.valid_for, time)]
+        valid = [authority for authority in self._authorities if _covers(authority._inner.valid_for, time)]
         steps = _Steps(self._root, [one for each in valid for one in each.certificates(allow_expired=True)])
         at = TimestampVerificationResult(TimestampSource.TIMESTAMP_AUTHORITY, time)
         return steps._verify_chain_at_time(certificate, at)

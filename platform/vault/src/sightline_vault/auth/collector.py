@@ -134,11 +134,11 @@ def _role(client: VaultClient, spec: VaultClusterSpec, cluster: Cluster, name: s
             "Vault",
             others,
         )
-    others = tuple(each.name for each in spec.roles if each.cluster == cluster.name)
-    for each in spec.roles:
-        if (each.cluster, each.name) == (cluster.name, name):
-            audience = each.audience or cluster.audience
-            return Role(name, "yes", each.service_accounts, each.namespaces, audience, each.policies, others=others)
+    others = tuple(role.name for role in spec.roles if role.cluster == cluster.name)
+    for role in spec.roles:
+        if (role.cluster, role.name) == (cluster.name, name):
+            audience = role.audience or cluster.audience
+            return Role(name, "yes", role.service_accounts, role.namespaces, audience, role.policies, others=others)
     return Role(name, there="no", others=others)
 
 

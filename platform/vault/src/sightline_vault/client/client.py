@@ -205,7 +205,7 @@ class VaultClient:
     def _select_next(self, answer: Answer) -> None:
         """Select the server that a redirect names, if it is one of the given addresses, or else the next one."""
         target = urlsplit(answer.headers.get("location", "")).netloc
-        hosts = [urlsplit(each).netloc for each in self.connection.addresses]
+        hosts = [urlsplit(address).netloc for address in self.connection.addresses]
         self._first = hosts.index(target) if target in hosts else self._first + 1
 
 

@@ -20,7 +20,7 @@ class VaultError(SightlineError):
 
     def __init__(self, method: str, path: str, status: int, errors: tuple[str, ...], where: str = "") -> None:
         # Some messages of Vault have several lines.
-        why = "; ".join(" ".join(each.split()) for each in errors) or f"status {status}"
+        why = "; ".join(" ".join(error.split()) for error in errors) or f"status {status}"
         super().__init__(
             f"Vault answered {status} to {method} {path}",
             where=where,

@@ -31,13 +31,13 @@ def command(paths: tuple[str, ...], form: str, *, strict: bool, as_json: bool) -
     console, name = Console.detect(), "json" if as_json else resolve_format(form)
     with answering(name, console, silent=as_json):
         answer = lint(read_texts(paths, {*YAML_AND_JSON, ".tpl"}), dt.datetime.now(dt.UTC).date())
-    cases = [Case(str(each), each.at()) for each in answer.estate.bundle.manifests]
+    cases = [Case(str(manifest), manifest.at()) for manifest in answer.estate.bundle.manifests]
     score, *points = answer.score.lines()
     missing = "not checked: the spec has errors" if answer.invalid_specs else "no Vault cluster found"
     summary = missing if answer.is_empty else score
     report = Report(answer.findings, answer.sources, cases, answer.score.data(), summary, "sightline vault lint")
     broken = has_errors(answer.findings) or (
-        strict and any(each.severity is Severity.WARNING for each in answer.findings)
+        strict and any(finding.severity is Severity.WARNING for finding in answer.findings)
     )
     nothing = answer.is_empty and not broken
     code = emit(report, name, console, ExitCode.NOTHING if nothing else ExitCode.FAILED if broken else ExitCode.OK)

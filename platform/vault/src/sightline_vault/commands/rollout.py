@@ -102,8 +102,8 @@ def _health_check(model: VaultClusterSpec, flags: dict[str, Any], console: Conso
             # Waiting does not renew a token.
             if error.status == 403:
                 raise
-            nodes = (health(client, each) for each in client.connection.addresses)
-            states = [f"{each.address} is {each.state} ({each.why})" for each in nodes if not each.serves]
+            nodes = (health(client, address) for address in client.connection.addresses)
+            states = [f"{node.address} is {node.state} ({node.why})" for node in nodes if not node.serves]
             return f"autopilot's state is not available: {'; '.join(states) or error.why}"
         reached = True
         return (

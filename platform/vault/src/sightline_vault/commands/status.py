@@ -39,24 +39,24 @@ def command(spec: Path | None, *, as_json: bool, **flags: Any) -> int:
     console = Console.detect()
     model = model_of(spec, console, as_json=as_json) if spec else None
     client = open_client(flags, default=Naming(model).apis if model else (), token=False)
-    nodes = [health(client, each) for each in client.connection.addresses]
-    if all(each.state == "silent" for each in nodes):
+    nodes = [health(client, address) for address in client.connection.addresses]
+    if all(node.state == "silent" for node in nodes):
         raise SightlineError(
             "no server answers",
-            where=", ".join(each.address for each in nodes),
-            why="; ".join(each.why for each in nodes),
+            where=", ".join(node.address for node in nodes),
+            why="; ".join(node.why for node in nodes),
             help=f"{describe_port_forward(model)}; without a leader, forward pod/{model.name}-0" if model else "",
         )
-    autopilot = _autopilot(client, console) if any(each.serves for each in nodes) else None
+    autopilot = _autopilot(client, console) if any(node.serves for node in nodes) else None
     leader = _find_leader(client, nodes)
     if model and autopilot is None and len(nodes) < model.nodes:
         console.note(f"only {len(nodes)} of {model.nodes} servers asked: with a token, the leader reports the others")
     if as_json:
-        data = {"nodes": [asdict(each) for each in nodes], "autopilot": asdict(autopilot) if autopilot else None}
+        data = {"nodes": [asdict(node) for node in nodes], "autopilot": asdict(autopilot) if autopilot else None}
         console.out(dumps(envelope({**data, "leader": leader or None})), end="")
     else:
         console.out_lines(_text(nodes, leader, autopilot))
-    fine = all(each.serves for each in nodes) and len({each.cluster_id for each in nodes}) == 1
+    fine = all(node.serves for node in nodes) and len({node.cluster_id for node in nodes}) == 1
     return ExitCode.OK if fine and leader and (autopilot is None or autopilot.healthy) else ExitCode.FAILED
 
 
@@ -64,9 +64,9 @@ def _find_leader(client: VaultClient, nodes: list[Health]) -> str:
     """Return the leader's address, empty without one. A standby is believed about a server that was not asked."""
     from sightline_vault.client.health import read_leader
 
-    if active := [each.address for each in nodes if each.state == "active"]:
+    if active := [node.address for node in nodes if node.state == "active"]:
         return active[0]
-    named = (str(read_leader(client, each.address).get("leader_address") or "") for each in nodes if each.serves)
+    named = (str(read_leader(client, node.address).get("leader_address") or "") for node in nodes if node.serves)
     return next((each for each in named if each and each not in client.connection.addresses), "")
 
 
@@ -84,7 +84,7 @@ def _autopilot(client: VaultClient, console: Console) -> State | None:
 
 
 def _text(nodes: list[Health], leader: str, autopilot: State | None) -> str:
-    lines = ["  ".join(filter(None, (each.address, each.state, each.version, each.why))) for each in nodes]
+    lines = ["  ".join(filter(None, (node.address, node.state, node.version, node.why))) for node in nodes]
     if autopilot is not None:
         health = "healthy" if autopilot.healthy else "not healthy"
         voters = f"{len(autopilot.voters)} voters, failure tolerance {autopilot.failure_tolerance}"
@@ -94,6 +94,6 @@ def _text(nodes: list[Health], leader: str, autopilot: State | None) -> str:
             for each in autopilot.servers
             if not each.healthy or len(nodes) < len(autopilot.servers)
         ]
-    elif all(each.state != "active" for each in nodes):
+    elif all(node.state != "active" for node in nodes):
         lines.append(f"leader: {leader or 'none known'}")
     return "\n".join(lines)

@@ -51,7 +51,7 @@ def _send(step: Step, client: VaultClient) -> None:
     if answer.ok:
         return
     # The response to the first attempt was lost, and Vault refuses the retry because the change exists.
-    repeated = answer.attempts > 1 and step.done and any(step.done in each for each in answer.errors)
+    repeated = answer.attempts > 1 and step.done and any(step.done in error for error in answer.errors)
     if repeated:
         return
     errors = answer.errors

@@ -18,7 +18,7 @@ def to_text(paths: Mapping[str, Iterable[str]]) -> str:
     """Return a policy as HCL, sorted by path. The text is never empty, as Vault refuses that."""
     rules = []
     for path, capabilities in sorted(paths.items()):
-        listed = ", ".join(json.dumps(each) for each in sorted(capabilities))
+        listed = ", ".join(json.dumps(capability) for capability in sorted(capabilities))
         rules.append(f"path {json.dumps(path)} {{\n  capabilities = [{listed}]\n}}\n")
     return "\n".join(rules) or "# allows nothing\n"
 
@@ -47,6 +47,6 @@ def _from_json(value: object) -> dict[str, list[str]] | None:
     rules = value.get("path") if isinstance(value, dict) and set(value) == {"path"} else None
     if not isinstance(rules, dict):
         return None
-    if not all(isinstance(each, dict) and set(each) == {"capabilities"} for each in rules.values()):
+    if not all(isinstance(rule, dict) and set(rule) == {"capabilities"} for rule in rules.values()):
         return None
-    return {str(path): sorted(each["capabilities"]) for path, each in rules.items()}
+    return {str(path): sorted(rule["capabilities"]) for path, rule in rules.items()}

@@ -178,13 +178,13 @@ class Score:
             "unseen": self.count(State.UNSEEN),
             "points": [
                 {
-                    "number": each.point.number,
-                    "title": each.point.title,
-                    "state": each.state,
-                    "codes": list(each.codes),
-                    "wanted": list(each.wanted),
+                    "number": result.point.number,
+                    "title": result.point.title,
+                    "state": result.state,
+                    "codes": list(result.codes),
+                    "wanted": list(result.wanted),
                 }
-                for each in self.results
+                for result in self.results
             ],
         }
 
@@ -194,8 +194,8 @@ def score(estate: Estate, findings: Sequence[Diagnostic], wanted: Collection[Cod
     about_servers = [*_filter_servers(estate, findings)]
     results = []
     for point in POINTS:
-        codes = [each.code for each in findings if each.code in point.rules]
-        codes += [each.code for each in about_servers if point.others and each.code.startswith(point.others)]
+        codes = [finding.code for finding in findings if finding.code in point.rules]
+        codes += [server.code for server in about_servers if point.others and server.code.startswith(point.others)]
         state = State.PASSED if _is_available(estate, point.evidence) else State.UNSEEN
         excepted = tuple(sorted(code for code in wanted if code in point.rules))
         results.append(PointResult(point, State.FAILED if codes else state, tuple(sorted(set(codes))), excepted))

@@ -76,7 +76,7 @@ class Configuration:
     @property
     def broken(self) -> bool:
         """Whether a file has a syntax error, so settings that seem to be missing may be in it."""
-        return any(each.broken for each in self.parts)
+        return any(part.broken for part in self.parts)
 
     @property
     def manifest(self) -> Manifest:

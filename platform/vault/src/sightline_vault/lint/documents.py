@@ -56,7 +56,7 @@ class Inputs:
         """Read a cluster spec. The warnings of a rendered copy are left out, as `render` has printed them."""
         self.sources[file] = text
         spec, findings = read_spec(text, file)
-        self.findings += [each for each in findings if each.severity is Severity.ERROR or not is_copy]
+        self.findings += [finding for finding in findings if finding.severity is Severity.ERROR or not is_copy]
         if spec is None:
             self.invalid_specs += 1
             return None

@@ -75,14 +75,14 @@ class Estate:
     @property
     def configurations(self) -> tuple[tuple[Configuration, Server | None], ...]:
         """All configurations without syntax errors, with their server if it is known."""
-        own = [(each, server) for server in self.servers for each in server.configurations]
+        own = [(configuration, server) for server in self.servers for configuration in server.configurations]
         every: list[tuple[Configuration, Server | None]] = [*own, *((each, None) for each in self.unused)]
         return tuple(each for each in every if not each[0].broken)
 
     @property
     def broken(self) -> tuple[Part, ...]:
         """The files with syntax errors."""
-        every = [*(each for server in self.servers for each in server.configurations), *self.unused]
+        every = [*(configuration for server in self.servers for configuration in server.configurations), *self.unused]
         return tuple(dict.fromkeys(part for each in every for part in each.parts if part.broken))
 
     def blocks(self, name: str) -> Iterator[Block]:

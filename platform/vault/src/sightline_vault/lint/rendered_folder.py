@@ -52,11 +52,11 @@ def _read_configuration(values: Located, root: Path, name: str) -> Part:
 def read_network_policies(values: Located, namespace: str) -> list[Manifest]:
     """Return the NetworkPolicies that the chart makes of its values."""
     entries = [mapping(each) for each in items(dig(values.value, ("networkPolicies",)))]
-    objects = [{"metadata": {"namespace": namespace}, "spec": each.get("spec")} for each in entries]
+    objects = [{"metadata": {"namespace": namespace}, "spec": entry.get("spec")} for entry in entries]
     document = values.changed({"networkPolicies": objects}, ())
     return [
-        Manifest(document, ("networkPolicies", index), "networking.k8s.io/v1", "NetworkPolicy", str(each.get("name")))
-        for index, each in enumerate(entries)
+        Manifest(document, ("networkPolicies", index), "networking.k8s.io/v1", "NetworkPolicy", str(entry.get("name")))
+        for index, entry in enumerate(entries)
     ]
 
 

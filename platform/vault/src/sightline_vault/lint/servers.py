@@ -95,7 +95,7 @@ class Server:
     @property
     def raft_path(self) -> str:
         """The folder of the Raft data. The default is that of the common charts."""
-        found = [each.raft.get("path") for each in self.configurations if each.raft]
+        found = [configuration.raft.get("path") for configuration in self.configurations if configuration.raft]
         return next((each for each in found if isinstance(each, str)), "/vault/data")
 
     def env(self, *names: str) -> tuple[Any, Span] | None:

@@ -211,7 +211,7 @@ class Naming:
         services = [f"{each}.{space}.svc" for each in (self.spec.name, self.active, self.internal)]
         pods = [self.server_name(each) for each in range(self.spec.nodes)]
         further = (*(self.spec.load_balancer.names if self.spec.load_balancer else ()), *self.spec.certificates.names)
-        names = (*services, *(f"{each}.{DOMAIN}" for each in services), *pods, "localhost", *further)
+        names = (*services, *(f"{service}.{DOMAIN}" for service in services), *pods, "localhost", *further)
         return tuple(dict.fromkeys(names))
 
     @property

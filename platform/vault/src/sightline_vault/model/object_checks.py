@@ -79,7 +79,7 @@ def _permissions(spec: VaultClusterSpec) -> Iterator[Problem]:
         if policy.name == "root":
             yield Problem(("policies", index, "name"), f"{policy.name} is reserved by Vault", "choose another name")
         for path, capabilities in policy.paths.items():
-            unknown = [each for each in capabilities if each not in _CAPABILITIES]
+            unknown = [capability for capability in capabilities if capability not in _CAPABILITIES]
             if unknown:
                 text = f"unknown capability {unknown[0]}"
                 known = ", ".join(sorted(_CAPABILITIES))

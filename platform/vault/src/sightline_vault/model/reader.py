@@ -152,4 +152,4 @@ def _split_image(image: _Image, field: str, refused: list[Problem]) -> _Image:
 
 def _to_cidrs(networks: tuple[str, ...]) -> tuple[str, ...]:
     """Return networks with a prefix length, which a single IPv4 address may lack."""
-    return tuple(f"{each}/32" if re.fullmatch(r"[\d.]+", each) else each for each in networks)
+    return tuple(f"{network}/32" if re.fullmatch(r"[\d.]+", network) else network for network in networks)

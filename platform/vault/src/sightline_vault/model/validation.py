@@ -232,7 +232,7 @@ def _safety(spec: VaultClusterSpec) -> Iterator[Problem]:
 def _snapshots(spec: VaultClusterSpec) -> Iterator[Problem]:
     saved = spec.snapshots
     mounts = [f"{each.path}/data/" for each in spec.mounts if each.type == "kv" and each.options.get("version") == "2"]
-    if saved.canary and not any(saved.canary.startswith(each) for each in mounts):
+    if saved.canary and not any(saved.canary.startswith(mount) for mount in mounts):
         text = f"the canary `{saved.canary}` is not in a KV version 2 mount"
         yield Problem(("snapshots", "canary"), text, "use MOUNT/data/NAME")
     if saved.replica_region == spec.region:

@@ -84,7 +84,7 @@ def _rows(spec: VaultClusterSpec) -> Iterator[Row]:
     if spec.network.injector:
         yield from _INJECTOR
         yield "injector", "local-api-server", list_api_ports(spec.local), "certificate of the webhook, leader election"
-    for name, ports in {_name_api_servers(each): list_api_ports(each) for each in spec.clusters}.items():
+    for name, ports in {_name_api_servers(cluster): list_api_ports(cluster) for cluster in spec.clusters}.items():
         yield "servers", name, ports, "token reviews and pod labels"
     for client in spec.clients:
         yield f"client-{client.name}", "servers", (API_PORT,), client.why
@@ -111,7 +111,7 @@ def _peers(spec: VaultClusterSpec) -> tuple[dict[str, Any], dict[str, tuple[str,
         "probe": _pods(here, naming.probe_labels),
         "dns": _pods(network.dns_namespace, network.dns_labels),
         "datadog": _pods(network.datadog_namespace, network.datadog_labels),
-        **{f"client-{each.name}": _pods(each.namespace, each.labels) for each in spec.clients},
+        **{f"client-{client.name}": _pods(client.namespace, client.labels) for client in spec.clients},
     }
     if network.injector:
         peers["injector"] = _pods(here, naming.injector_labels)
@@ -120,11 +120,11 @@ def _peers(spec: VaultClusterSpec) -> tuple[dict[str, Any], dict[str, tuple[str,
         "s3": network.s3_cidrs,
         "pod-identity": (network.pod_identity,),
         **{
-            name: tuple(cidr for each in clusters for cidr in each.api_cidrs)
+            name: tuple(cidr for cluster in clusters for cidr in cluster.api_cidrs)
             for name, clusters in group_by(spec.clusters, _name_api_servers).items()
         },
         "local-api-server": spec.local.api_cidrs,
-        "remote-agents": tuple(cidr for each in spec.clusters if not each.local for cidr in each.pod_cidrs),
+        "remote-agents": tuple(cidr for cluster in spec.clusters if not cluster.local for cidr in cluster.pod_cidrs),
         "load-balancer": spec.load_balancer.cidrs if spec.load_balancer else (),
         **{f"audit-{name}": (socket.cidr,) for name, socket in find_sockets(spec).items() if socket.cidr},
     }
@@ -134,7 +134,7 @@ def _peers(spec: VaultClusterSpec) -> tuple[dict[str, Any], dict[str, tuple[str,
         serves = tuple(name for name, cidrs in purposes.items() if any(inside(inner, ip_network(c)) for c in cidrs))
         places.setdefault(serves, []).append(cidr)
     peers |= {"+".join(serves): {"cidrs": cidrs} for serves, cidrs in places.items()}
-    return peers, {name: tuple("+".join(each) for each in places if name in each) for name in purposes}
+    return peers, {name: tuple("+".join(place) for place in places if name in place) for name in purposes}
 
 
 def _pods(namespace: str, labels: Mapping[str, str]) -> dict[str, Any]:

@@ -65,17 +65,17 @@ class _Policies:
 
     def _in(self) -> list[Entry]:
         naming, network = self.naming, self.network
-        outside = [cidr for each in self.spec.clusters if not each.local for cidr in each.pod_cidrs]
+        outside = [cidr for cluster in self.spec.clusters if not cluster.local for cidr in cluster.pod_cidrs]
         outside += self.spec.load_balancer.cidrs if self.spec.load_balancer else ()
         callers = [
-            *(build_pod_peer(each.labels, each.namespace) for each in self.spec.clients),
+            *(build_pod_peer(client.labels, client.namespace) for client in self.spec.clients),
             build_pod_peer(naming.snapshot_labels),
             *([build_pod_peer(naming.injector_labels)] if network.injector else []),
             build_pod_peer(network.datadog_labels, network.datadog_namespace),
             *build_cidr_peers(outside),
         ]
         # A client may have the pods of another one, or of the Datadog Agent. The chart refuses a peer twice.
-        callers = [each for index, each in enumerate(callers) if each not in callers[:index]]
+        callers = [caller for index, caller in enumerate(callers) if caller not in callers[:index]]
         return [
             {"from": [build_pod_peer(naming.labels)], "ports": build_ports(API_PORT, CLUSTER_PORT)},
             {"from": callers, "ports": build_ports(API_PORT)},
@@ -88,7 +88,7 @@ class _Policies:
             {"to": [build_pod_peer(self.naming.labels)], "ports": build_ports(API_PORT, CLUSTER_PORT)},
             *(
                 {
-                    "to": build_cidr_peers(cidr for each in clusters for cidr in each.api_cidrs),
+                    "to": build_cidr_peers(cidr for cluster in clusters for cidr in cluster.api_cidrs),
                     "ports": build_ports(*numbers),
                 }
                 for numbers, clusters in group_by(self.spec.clusters, list_api_ports).items()
@@ -98,10 +98,10 @@ class _Policies:
             self._statsd(),
             *(
                 {
-                    "to": build_cidr_peers([each.cidr]) if each.cidr else [self._agents()],
-                    "ports": build_ports(each.port),
+                    "to": build_cidr_peers([socket.cidr]) if socket.cidr else [self._agents()],
+                    "ports": build_ports(socket.port),
                 }
-                for each in sockets
+                for socket in sockets
             ),
         ]
 

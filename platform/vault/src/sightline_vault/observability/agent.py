@@ -33,7 +33,7 @@ def pod_annotations(spec: VaultClusterSpec) -> dict[str, str]:
             logs[f"audit-{device.name}"] = [{"source": SOURCE, "service": spec.name}]
     return {
         **({"ad.datadoghq.com/server.checks": json.dumps(_configure_checks(names))} if names.agent_scrapes else {}),
-        "ad.datadoghq.com/tags": json.dumps(dict(each.split(":", 1) for each in names.tags)),
+        "ad.datadoghq.com/tags": json.dumps(dict(tag.split(":", 1) for tag in names.tags)),
         **{f"ad.datadoghq.com/{container}.logs": json.dumps(rules) for container, rules in logs.items()},
     }
 

@@ -120,7 +120,7 @@ def parse_samples(text: str) -> Iterator[tuple[str, tuple[str, ...], float]]:
             continue
         if math.isfinite(value):
             labels = sorted(f"{name}:{each}" for name, each in _LABEL.findall(found["labels"] or "") if each)
-            yield found["name"], tuple(re.sub(r'\\([\\"])', r"\1", each) for each in labels), value
+            yield found["name"], tuple(re.sub(r'\\([\\"])', r"\1", label) for label in labels), value
 
 
 def _find_name(sample: str) -> tuple[str, int | None]:
@@ -153,5 +153,5 @@ def send_to_agent(agent: Dogstatsd, series: Sequence[dict[str, Any]], checks: Se
     for each in series:
         send = agent.gauge if each["type"] == _GAUGE else agent.count
         send(each["metric"], each["points"][0]["value"], each["tags"])
-    for each in checks:
-        agent.check(each["check"], each["status"], each["message"], each["tags"])
+    for check in checks:
+        agent.check(check["check"], check["status"], check["message"], check["tags"])

@@ -45,7 +45,7 @@ def document(spec: VaultClusterSpec) -> Document:
         "tags": [f"team:{spec.team}"],
         "template_variables": [
             {"name": name, "prefix": name, "available_values": [], "defaults": [value]}
-            for name, value in (each.split(":", 1) for each in Naming(spec).tags[:2])
+            for name, value in (tag.split(":", 1) for tag in Naming(spec).tags[:2])
         ],
         "widgets": placed,
     }
@@ -172,12 +172,12 @@ def _slo(title: str, key: str) -> Widget:
 def _group(title: str, widgets: Sequence[Widget], *, top: int, height: int = 3) -> tuple[dict[str, Any], int]:
     """Return a group of widgets at the row `top`, and the next free row."""
     placed, left, row = [], 0, 0
-    for each in widgets:
-        if left + each.width > COLUMNS:
+    for widget in widgets:
+        if left + widget.width > COLUMNS:
             left, row = 0, row + height
-        layout = {"x": left, "y": row, "width": each.width, "height": height}
-        placed.append({"definition": dict(each.definition), "layout": layout})
-        left += each.width
+        layout = {"x": left, "y": row, "width": widget.width, "height": height}
+        placed.append({"definition": dict(widget.definition), "layout": layout})
+        left += widget.width
     definition = {
         "type": "group",
         "title": title,

@@ -46,7 +46,7 @@ class Metric:
 def metrics() -> Mapping[str, Metric]:
     """Return the metrics by their Prometheus name."""
     found: dict[str, Any] = json.loads((resources.files(__package__) / "metric_map.json").read_text(encoding="utf-8"))
-    return {each["prometheus"]: Metric(**each) for each in found["metrics"]}
+    return {metric["prometheus"]: Metric(**metric) for metric in found["metrics"]}
 
 
 def datadog_name(prometheus: str) -> str:

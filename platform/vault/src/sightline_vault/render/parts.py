@@ -99,7 +99,7 @@ def render_observability(spec: VaultClusterSpec) -> dict[str, str]:
     compiled = compile_builtin_specs({"slos.yaml": slo_specs})
     documents = [*monitors.documents(spec), *compiled.documents, dashboard.document(spec)]
     return {
-        **{f"observability/datadog/{file_name(each)}": to_json(each) for each in documents},
+        **{f"observability/datadog/{file_name(document)}": to_json(document) for document in documents},
         "observability/slos.yaml": slo_specs,
         "observability/logs/pipeline.json": dumps(pipeline(spec)),
         "observability/agent/helm-values.json": dumps(agent.helm_values(spec)),

@@ -89,7 +89,7 @@ def configuration(spec: VaultClusterSpec, ordinal: int, places: Places | None = 
         "log_format": "json",
         "log_level": "info",
         "seal": {"awskms": _seal(spec, places)},
-        "storage": {"raft": _raft(own, [each for each in places.servers if each is not own])},
+        "storage": {"raft": _raft(own, [server for server in places.servers if server is not own])},
         "telemetry": {"disable_hostname": True, "prometheus_retention_time": "24h"},
         "ui": spec.ui,
     }
@@ -155,11 +155,11 @@ def _raft(own: Place, others: list[Place]) -> dict[str, Any]:
     found: dict[str, Any] = {"path": own.data, "node_id": own.node, "performance_multiplier": "1"}
     join = [
         {
-            "leader_api_addr": each.api,
+            "leader_api_addr": other.api,
             "leader_ca_cert_file": own.authority,
-            "leader_tls_servername": each.server_name,
+            "leader_tls_servername": other.server_name,
         }
-        for each in others
+        for other in others
     ]
     # The server does not start with an empty list ("invalid retry_join config").
     return found | ({"retry_join": join} if join else {})

@@ -76,7 +76,7 @@ def values(spec: VaultClusterSpec) -> dict[str, Any]:
             "signer": SIGNER_FILE.rpartition("/")[0],
         },
         "audience": spec.local.audience,
-        "reviewsTokens": any(each.cluster == spec.local.name for each in spec.roles),
+        "reviewsTokens": any(role.cluster == spec.local.name for role in spec.roles),
         "maxUnavailable": names.max_unavailable,
         "storage": {
             "className": spec.storage.class_name,

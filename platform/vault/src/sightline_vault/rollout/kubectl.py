@@ -85,7 +85,7 @@ def _belongs_to(pod: dict[str, Any], owner: dict[str, Any]) -> bool:
 def _parse_pod(found: dict[str, Any], active: str) -> Pod:
     metadata = found["metadata"]
     labels = metadata.get("labels", {})
-    conditions = {each["type"]: each["status"] for each in found.get("status", {}).get("conditions", [])}
+    conditions = {condition["type"]: condition["status"] for condition in found.get("status", {}).get("conditions", [])}
     return Pod(
         metadata["name"],
         labels.get("controller-revision-hash", ""),

@@ -74,13 +74,13 @@ def read_key(operator: Operator, now: dt.datetime) -> Key | str:
     if len(certs) != 1:
         return f"{len(certs)} keys in the file, expected one"
     (cert,) = certs
-    if any(each.tag in _SECRETS for each in packets):
+    if any(packet.tag in _SECRETS for packet in packets):
         return "the file has the secret key, which must be replaced"
-    parts = [each for each in packets if each.tag in _KEYS]
+    parts = [packet for packet in packets if packet.tag in _KEYS]
     return _find_problem(cert, parts, now) or Key(
         operator.name,
         cert.fingerprint,
-        frozenset(filter(None, (each.fingerprint for each in parts))),
+        frozenset(filter(None, (part.fingerprint for part in parts))),
         frozenset(_domains(cert)),
         base64.b64encode(bytes(cert)).decode(),
     )
@@ -91,7 +91,7 @@ def _find_problem(cert: pysequoia.Cert, parts: Iterable[Packet], now: dt.datetim
         return "it is revoked"
     if cert.expiration is not None and cert.expiration <= now:
         return f"it expired on {cert.expiration:%Y-%m-%d}"
-    if any(_version(each) != 4 for each in parts):
+    if any(_version(part) != 4 for part in parts):
         return "Vault only supports OpenPGP version 4 keys"
     try:
         pysequoia.encrypt(b"x", recipients=[cert])

@@ -84,7 +84,7 @@ def read(content: bytes, verifiers: Sequence[Verifier], where: str) -> Manifest:
         raise SnapshotError(UNTRUSTED_MANIFEST, f"untrusted manifest: {error.message}", error.why) from error
     except (KeyError, TypeError, ValueError) as error:
         raise SnapshotError(UNTRUSTED_MANIFEST, "incomplete manifest", str(error)) from error
-    if [each.digest.get("sha256") for each in statement.subjects] != [manifest.sha256]:
+    if [subject.digest.get("sha256") for subject in statement.subjects] != [manifest.sha256]:
         raise SnapshotError(UNTRUSTED_MANIFEST, "the manifest does not match its file name")
     return manifest
 

@@ -98,4 +98,4 @@ def describe(outcome: Outcome) -> list[str]:
         lines.append(f"restored in {outcome.rto_s:.1f} s")
     if outcome.restored is not None:
         lines.append(f"{len(outcome.restored.policies)} policies, {len(outcome.restored.mounts)} mounts")
-    return [*lines, *(f"{each.code} {each.message}" for each in outcome.findings)]
+    return [*lines, *(f"{finding.code} {finding.message}" for finding in outcome.findings)]

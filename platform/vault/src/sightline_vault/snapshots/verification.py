@@ -53,7 +53,7 @@ def check_reading(reading: Reading, where: str, manifest: Manifest | None = None
             key = check_sealed(reading.whole, kms)
     except SnapshotError as error:
         faults.append(error)
-    return Checked(reading, tuple(each.finding(where) for each in faults), key)
+    return Checked(reading, tuple(fault.finding(where) for fault in faults), key)
 
 
 def read_pieces(path: Path) -> Iterator[bytes]:

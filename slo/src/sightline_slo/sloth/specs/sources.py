@@ -101,7 +101,7 @@ def _is_odd(slo: Slo, windows: Windows | None) -> bool:
         return True
     if any(find_whole_buckets(query) for query in (slo.raw, *(slo.events or ())) if query is not None):
         return True
-    if slo.raw is not None and any(not never_zero(each.rhs) for each in find_ratios(slo.raw)):
+    if slo.raw is not None and any(not never_zero(ratio.rhs) for ratio in find_ratios(slo.raw)):
         return True
     alerts = (slo.page, slo.ticket)
     texts = (text for alert in alerts for text in (*alert.labels.values(), *alert.annotations.values()))

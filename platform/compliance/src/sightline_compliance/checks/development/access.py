@@ -66,7 +66,7 @@ def check_access(project: Project) -> Result:
     problems = [] if admins else ["the token sees no administrator, so it does not see everybody"]
     problems += [f"{len(admins)} administrators; the limit is {most}"] if len(admins) > most else []
     keys = [each for each in repository.list_all("keys") if each.get("enabled") is not False]
-    problems += [f"the deploy key {each.get('id')} can write" for each in keys if each.get("read_only") is not True]
+    problems += [f"the deploy key {key.get('id')} can write" for key in keys if key.get("read_only") is not True]
     if (organisation := _read_organisation(repository)) is not None:
         base = pick_text(organisation, "default_repository_permission")
         if base not in {"read", "none"}:
@@ -103,7 +103,7 @@ def _judge(repository: Repository, environment: Any) -> Iterator[str]:
     rules = [each for each in pick_list(environment, "protection_rules") if pick_list(each, "reviewers")]
     if not rules:
         yield "no reviewer is required"
-    elif not any(each.get("prevent_self_review") is True for each in rules):
+    elif not any(rule.get("prevent_self_review") is True for rule in rules):
         yield "whoever starts a deployment can approve it"
     if environment.get("can_admins_bypass") is True:
         yield "administrators can deploy without approval"

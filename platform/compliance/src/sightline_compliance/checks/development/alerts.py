@@ -61,7 +61,7 @@ def check_dependabot(project: Project) -> Result:
     """Read the open alerts. GitHub refuses the request if Dependabot is off."""
     repository = _open(project, "dependabot")
     alerts = repository.list_all("dependabot/alerts?state=open")
-    rated = [(each, pick_text(each, "security_advisory", "severity") or "unknown") for each in alerts]
+    rated = [(alert, pick_text(alert, "security_advisory", "severity") or "unknown") for alert in alerts]
     return _judge(project, repository, rated, ())
 
 
@@ -114,7 +114,7 @@ def check_secret_scanning(project: Project) -> Result:
         [] if "secret scanning" in off else repository.list_all("secret-scanning/alerts?state=open&hide_secret=true")
     )
     problems = [f"{name} is off" for name in off]
-    problems += [f"alert {each.get('number')} ({pick_text(each, 'secret_type')}) is open" for each in alerts]
+    problems += [f"alert {alert.get('number')} ({pick_text(alert, 'secret_type')}) is open" for alert in alerts]
     return Result(f"{count_of(len(alerts), 'open alert')} in {repository.label}", shorten(problems))
 
 

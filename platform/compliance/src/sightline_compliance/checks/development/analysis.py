@@ -33,11 +33,11 @@ def _judge(project: Project, kind: str, patterns: Sequence[str]) -> Result:
                 problems.append(Problem(name, f"nothing in it shows that {run.tool} analysed anything"))
             scope = "scope not stated" if run.files is None else f"{count_of(run.files, 'file')} listed"
             scopes.append(f"{run.tool} ({scope})")
-            counts.update("suppressed" if each.suppressed else each.severity for each in run.findings)
+            counts.update("suppressed" if finding.suppressed else finding.severity for finding in run.findings)
             problems += [
-                Problem(each.where.removeprefix(prefix), f"{each.rule} ({each.severity})")
-                for each in run.findings
-                if each.severity in failing and not each.suppressed
+                Problem(finding.where.removeprefix(prefix), f"{finding.rule} ({finding.severity})")
+                for finding in run.findings
+                if finding.severity in failing and not finding.suppressed
             ]
             tools[run.tool] = describe_time(run.time)
     found = f"{count_of(counts.total(), 'finding')}, {counts['suppressed']} of them suppressed"

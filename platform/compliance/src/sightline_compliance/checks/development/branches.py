@@ -196,12 +196,12 @@ def check_passed(project: Project) -> Result:
 
 def _find_outcome(repository: Repository, commits: Iterable[str], name: str) -> str:
     outcome = "did not run"
-    for sha in (quote(each, safe="") for each in commits if each):
+    for sha in (quote(commit, safe="") for commit in commits if commit):
         runs = repository.list_all(f"commits/{sha}/check-runs", "check_runs")
-        found = {pick_text(each, "conclusion") for each in runs if each.get("name") == name}
+        found = {pick_text(run, "conclusion") for run in runs if run.get("name") == name}
         if not found:
             statuses = repository.list_all(f"commits/{sha}/status", "statuses")
-            found = {pick_text(each, "state") for each in statuses if each.get("context") == name}
+            found = {pick_text(status, "state") for status in statuses if status.get("context") == name}
         # A run is cancelled when a later one replaces it.
         found = found - {"cancelled"} or found
         if found - {"success", "skipped", "neutral"}:

@@ -103,8 +103,8 @@ def check_licences(project: Project) -> Result:
     allowed, licensing = {each.lower() for each in named}, Licensing()
     # Python's classifiers repeat the licence in other words.
     stated = {
-        each: {text for text in each.licences if not text.startswith("License ::")} or each.licences
-        for each in components
+        component: {text for text in component.licences if not text.startswith("License ::")} or component.licences
+        for component in components
     }
     counts = Counter(text for texts in stated.values() for text in texts)
     refused = {text for text in counts if not _is_allowed(text, allowed, licensing)}

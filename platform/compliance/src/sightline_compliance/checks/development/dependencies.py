@@ -49,13 +49,13 @@ def check_locked(project: Project) -> Result:
     locked = project.once(find_locked)
     problems: list[Problem | str] = list(locked.problems)
     for name, packages in locked.locks.items():
-        if loose := [str(each) for each in packages if not each.pinned]:
+        if loose := [str(package) for package in packages if not package.pinned]:
             problems.append(Problem(name, f"no hash for {count_of(len(loose), 'package')}: {', '.join(loose[:5])}"))
     sizes = {name: len(packages) for name, packages in locked.locks.items()}
     if not sizes and not problems:
         raise NotConfiguredError(find_source(project).describe_lack("manifest or lock file of a known package manager"))
     if not any(sizes.values()) and all(
-        find_acceptance(project, "locked-dependencies", each.where) for each in locked.problems
+        find_acceptance(project, "locked-dependencies", problem.where) for problem in locked.problems
     ):
         problems.append("no lock file has a package")
     summary = f"{count_of(sum(sizes.values()), 'package')} in {count_of(len(sizes), 'lock file')}"
@@ -79,15 +79,15 @@ def check_age(project: Project) -> Result:
     indexes = {kind: index for kind, index in (("pypi", settings.pypi), ("npm", settings.npm)) if index}
     require(indexes, "development.dependencies.pypi")
     locked = project.once(find_locked)
-    everything = dict.fromkeys(each for packages in locked.locks.values() for each in packages)
+    everything = dict.fromkeys(package for packages in locked.locks.values() for package in packages)
     packages = [each for each in everything if each.kind in indexes and each.version]
     if not packages:
         return Result("0 packages", [f"no lock file has a package of {' or '.join(indexes)}"])
     # Accepted packages are not asked for, so that the names of private ones stay private.
     skipped = {each: entry for each in packages if (entry := find_acceptance(project, "dependency-age", _name(each)))}
-    packages = [each for each in packages if each not in skipped]
+    packages = [package for package in packages if package not in skipped]
     releases = {
-        kind: fetch_releases(project, kind, index, (each.name for each in packages if each.kind == kind))
+        kind: fetch_releases(project, kind, index, (package.name for package in packages if package.kind == kind))
         for kind, index in indexes.items()
     }
     judged = [(each, *_judge(project, each, releases[each.kind].get(each.name, {}))) for each in packages]

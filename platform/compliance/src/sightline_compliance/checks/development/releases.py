@@ -53,12 +53,12 @@ def check_provenance(project: Project) -> Result:
     """Find the Build level of each artifact."""
     artifacts, least = project.once(verify_artifacts), project.development.releases.min_level
     problems = []
-    for each in artifacts:
-        if each.build.level < least:
-            missing = [one for one in each.build.requirements if one.state == "missing" and one.level <= least]
+    for artifact in artifacts:
+        if artifact.build.level < least:
+            missing = [one for one in artifact.build.requirements if one.state == "missing" and one.level <= least]
             needs = ", ".join(f"{one.name} ({one.code})" for one in missing)
-            problems.append(f"{each.name}: Build L{each.build.level} is below L{least}; not met: {needs}")
-    levels = {each.name: each.build.level for each in artifacts}
+            problems.append(f"{artifact.name}: Build L{artifact.build.level} is below L{least}; not met: {needs}")
+    levels = {artifact.name: artifact.build.level for artifact in artifacts}
     summary = f"{count_of(len(artifacts), 'artifact')}, the lowest at Build L{min(levels.values())}"
     return Result(summary, shorten(problems), {"levels": levels, "required": least})
 
@@ -76,18 +76,18 @@ def check_signed_sboms(project: Project) -> Result:
     """Look for a verified attestation with components, by a signer of the artifact's rules."""
     artifacts, policy = project.once(verify_artifacts), project.once(read_policy)
     sizes = {}
-    for each in artifacts:
-        rules = [rule for rule in policy.spec.rules if rule.name in each.verdict.rules]
+    for artifact in artifacts:
+        rules = [rule for rule in policy.spec.rules if rule.name in artifact.verdict.rules]
         needs = [need for rule in rules for need in rule.attestations if need.type in {NAMES["sbom"], NAMES["spdx"]}]
         trusted = {name for need in needs for name in need.signers} or {name for rule in rules for name in rule.signers}
         lists = [
             pick_list(claim.statement.predicate, "components") or pick_list(claim.statement.predicate, "packages")
-            for claim in each.verdict.claims
+            for claim in artifact.verdict.claims
             if claim.statement
             and claim.predicate_type.startswith((NAMES["sbom"], NAMES["spdx"]))
             and trusted.intersection(claim.signers)
         ]
-        sizes[each.name] = max(map(len, lists), default=0)
+        sizes[artifact.name] = max(map(len, lists), default=0)
     problems = [
         f"{name}: no trusted signer attests an SBOM with components" for name, size in sizes.items() if not size
     ]
@@ -116,7 +116,7 @@ def check_archive(project: Project) -> Result:
             rule,
             max_age=None,
             min_version="",
-            attestations=tuple(replace(each, max_age=None) for each in rule.attestations),
+            attestations=tuple(replace(attestation, max_age=None) for attestation in rule.attestations),
         )
         for rule in policy.spec.rules
     )
@@ -127,8 +127,8 @@ def check_archive(project: Project) -> Result:
             project.root / name, policy, Wanted(), now=project.now, environ=project.environ, offline=settings.offline
         )
         problems += [f"{name}: {error}" for error in list_errors(found.findings)]
-        for each in found.verdicts:
-            problems += [f"{name}: {Path(each.artifact).name}: {error}" for error in list_errors(each.findings)]
+        for verdict in found.verdicts:
+            problems += [f"{name}: {Path(verdict.artifact).name}: {error}" for error in list_errors(verdict.findings)]
         if found.manifest:
             releases[name] = f"{found.manifest.name} {found.manifest.release} of commit {found.manifest.commit}"
             project.inputs[f"{name} (manifest)"] = found.verdicts[0].digest[-64:]

@@ -112,8 +112,8 @@ def _translate(pattern: str) -> re.Pattern[str]:
         else:
             first, *pieces = (re.escape(each).replace(r"\?", "[^/]") for each in re.split(r"\*+", part))
             # Atomic groups, so that many stars take linear time.
-            middle = "".join(f"(?>[^/]*?{each})" for each in pieces[:-1])
-            expression += first + middle + "".join(f"[^/]*{each}" for each in pieces[-1:])
+            middle = "".join(f"(?>[^/]*?{piece})" for piece in pieces[:-1])
+            expression += first + middle + "".join(f"[^/]*{piece}" for piece in pieces[-1:])
             if index < len(parts):
                 expression += "/"
     below = "/.*" if pattern.endswith("/") else "" if pattern.endswith("/*") else "(?:/.*)?"

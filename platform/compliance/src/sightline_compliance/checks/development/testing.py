@@ -54,8 +54,8 @@ def check_coverage(project: Project) -> Result:
     settings = project.development.tests
     names = expand(project, require(settings.coverage, "development.tests.coverage"))
     reports = {name: read_coverage(project, name) for name in names}
-    problems = [problem for name, each in reports.items() for problem in check_report(project, name, each.time)]
-    covered, total = sum(each.covered for each in reports.values()), sum(each.total for each in reports.values())
+    problems = [problem for name, report in reports.items() for problem in check_report(project, name, report.time)]
+    covered, total = sum(report.covered for report in reports.values()), sum(each.total for each in reports.values())
     share = f"{1000 * covered // total / 10:g} %"
     if 100 * covered < settings.min_coverage * total:
         problems.append(f"{share} is below {settings.min_coverage:g} %")

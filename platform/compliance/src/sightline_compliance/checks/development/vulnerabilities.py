@@ -35,7 +35,7 @@ def _list_open(project: Project) -> tuple[list[tuple[str, Match]], list[str]]:
     """Return the open vulnerabilities with their products, and the scans that are too old to tell."""
     scans = project.once(read_scans)
     stale = [problem for scan in scans.values() for problem in check_time(project, scan.file, scan.time)]
-    return [(product, each) for product, scan in scans.items() for each in scan.matches if each.is_open], stale
+    return [(product, match) for product, scan in scans.items() for match in scan.matches if match.is_open], stale
 
 
 @check(
@@ -101,7 +101,7 @@ def check_deadlines(project: Project) -> Result:
         for product, each in found
         if (late := _find_age(project, each, deadlines.find(each.severity)))
     ]
-    ruled_out = sum(not each.is_open for scan in project.once(read_scans).values() for each in scan.matches)
+    ruled_out = sum(not match.is_open for scan in project.once(read_scans).values() for match in scan.matches)
     return conclude(
         project,
         "vulnerability-deadlines",

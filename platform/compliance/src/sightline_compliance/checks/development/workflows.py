@@ -34,7 +34,7 @@ _PRIVILEGED = frozenset({"pull_request_target", "workflow_run", "issue_comment"}
 
 
 def _summarise(workflows: Sequence[Workflow]) -> str:
-    actions = sum(each.is_action for each in workflows)
+    actions = sum(workflow.is_action for workflow in workflows)
     return f"{count_of(len(workflows) - actions, 'workflow')} and {count_of(actions, 'action')}"
 
 

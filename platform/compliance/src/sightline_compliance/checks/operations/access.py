@@ -111,10 +111,10 @@ def check_workloads(project: Project) -> Result:
     """Report the findings about service accounts and roles."""
     clusters = list_clusters(project)
     bound = [
-        f"{each.name}: {found}"
-        for each in clusters
-        if not each.environment
-        for found in _find_open_bindings(each.bundle)
+        f"{cluster.name}: {found}"
+        for cluster in clusters
+        if not cluster.environment
+        for found in _find_open_bindings(cluster.bundle)
     ]
     return report_subject("workload-permissions", clusters, bound)
 
@@ -140,7 +140,7 @@ def _find_conflicts(env: Rendered) -> Iterator[str]:
 
     entries, emergency = list_entries(env), PREFIX + BREAK_GLASS
     administrators = {each.principal for each in entries if emergency in each.groups or CLUSTER_ADMIN in each.policies}
-    for column in compute_matrix(entries, (each.get() for each in env.bundle.manifests), ()):
+    for column in compute_matrix(entries, (manifest.get() for manifest in env.bundle.manifests), ()):
         found = sorted(_BYPASSES.intersection(column.escalations))
         for role in column.roles if column.group != emergency else ():
             if role in administrators:
@@ -152,7 +152,7 @@ def _find_conflicts(env: Rendered) -> Iterator[str]:
 def _find_open_bindings(bundle: Bundle) -> Iterator[str]:
     from sightline_eks.access.evaluator import ADMIN_ROLE, Evaluator
 
-    for each in Evaluator(manifest.get() for manifest in bundle.manifests).bindings:
-        is_workload = each.kind == "ServiceAccount" or each.name.startswith("system:serviceaccount")
-        if each.role == ADMIN_ROLE and (is_workload or each.name in _EVERYBODY):
-            yield f"{each.kind} {each.name} is {ADMIN_ROLE}"
+    for binding in Evaluator(manifest.get() for manifest in bundle.manifests).bindings:
+        is_workload = binding.kind == "ServiceAccount" or binding.name.startswith("system:serviceaccount")
+        if binding.role == ADMIN_ROLE and (is_workload or binding.name in _EVERYBODY):
+            yield f"{binding.kind} {binding.name} is {ADMIN_ROLE}"

@@ -75,7 +75,7 @@ def check_deletion(project: Project) -> Result:
 def check_backups(project: Project) -> Result:
     """Report the findings about Velero, and production without it."""
     environments = list_environments(project)
-    covered = [each.summary.name for each in environments if "velero" in each.values]
+    covered = [environment.summary.name for environment in environments if "velero" in environment.values]
     missing = [each.summary.name for each in environments if each.summary.production and "velero" not in each.values]
     problems = [f"{name} has no Velero" for name in missing]
     if not missing and not covered:

@@ -137,11 +137,11 @@ def check_gates(project: Project) -> Result:
     from sightline_datadog.documents import Kind
     from sightline_datadog.sync.remote import list_entries
 
-    ruled = {each.get("gate_id") for each in list_entries(transport, Kind.GATE_RULE) if not each.get("dry_run")}
+    ruled = {entry.get("gate_id") for entry in list_entries(transport, Kind.GATE_RULE) if not entry.get("dry_run")}
     gated = {
-        each.get("service")
-        for each in list_entries(transport, Kind.GATE)
-        if each.get("env") == settings.env and not each.get("dry_run") and each["id"] in ruled
+        entry.get("service")
+        for entry in list_entries(transport, Kind.GATE)
+        if entry.get("env") == settings.env and not entry.get("dry_run") and entry["id"] in ruled
     }
     problems = [f"{name} has no enforced gate for env:{settings.env}" for name in services if name not in gated]
     return Result(count_of(len(services), "critical service"), problems)

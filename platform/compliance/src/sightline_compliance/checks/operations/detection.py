@@ -122,7 +122,7 @@ def check_triage(project: Project) -> Result:
     """Judge the queue. One that has never had a raised incident shows no triage, so it does not pass."""
     incidents = _read_incidents(project)
     limit, now = project.operations.limits.triage, project.now.timestamp()
-    raised = [each for each in incidents if each.status == "raised"]
+    raised = [incident for incident in incidents if incident.status == "raised"]
     problems = [] if raised else ["the console has no incident that was raised: does the detector send them there?"]
     for each in raised:
         if each.judged_at is None:
@@ -131,7 +131,7 @@ def check_triage(project: Project) -> Result:
         elif each.judged_at - each.received_at > limit and now - each.judged_at < _TRIAGE_DAYS * DAY:
             problems.append(f"{each.id} got its verdict after {(each.judged_at - each.received_at) / 3600:.1f} hours")
     facts = {
-        "statuses": dict(Counter(each.status for each in incidents)),
+        "statuses": dict(Counter(incident.status for incident in incidents)),
         "verdicts": dict(Counter(each.verdict for each in raised)),
     }
     return Result(f"{count_of(len(raised), 'raised incident')}; the limit is {format_duration(limit)}", problems, facts)

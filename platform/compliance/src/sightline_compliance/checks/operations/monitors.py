@@ -55,16 +55,16 @@ def check_deployed(project: Project) -> Result:
         documents, findings, sources = document_files.read([project.root / path for path in paths])
         for file, text in sources.items():
             project.record(project.shorten(file), text.encode())
-        if errors := [each for each in findings if each.is_error]:
+        if errors := [finding for finding in findings if finding.is_error]:
             raise SightlineError(f"the documents of {name} have errors", why=describe(errors[0]))
         if not documents:
             raise SightlineError(f"the project {name} has no document", where=", ".join(paths))
-        kinds = {each.kind for each in documents}
+        kinds = {document.kind for document in documents}
         planned = plan(
             documents, read_remote(connect(project), documents, kinds, project=name), project=name, kinds=kinds
         )
         problems += [f"{name}: {each.name} {states.get(each.action, 'differs')}" for each in planned.pending]
-        problems += [f"{name}: {each.message}" for each in planned.problems if each.is_error]
+        problems += [f"{name}: {problem.message}" for problem in planned.problems if problem.is_error]
         counts[name] = len(documents)
     return Result(f"{count_of(sum(counts.values()), 'document')} of {', '.join(counts)}", problems, counts)
 
@@ -88,9 +88,9 @@ def check_recipients(project: Project) -> Result:
 
     monitors = _list_notifying(project)
     silent = [
-        each
-        for each in monitors
-        if all(handle.text in {"@here", "@channel"} for handle in handles(str(each.get("message") or "")))
+        monitor
+        for monitor in monitors
+        if all(handle.text in {"@here", "@channel"} for handle in handles(str(monitor.get("message") or "")))
     ]
     rules = list(list_entries(connect(project), Kind.NOTIFICATION_RULE)) if silent else []
     problems = [f"{_name(each)} notifies nobody" for each in silent if not any(_routes(rule, each) for rule in rules)]
@@ -124,7 +124,7 @@ def check_runbooks(project: Project) -> Result:
 
     texts = {str(project.root / name): text for name, text in read_files(project, paths, {".md"})}
     findings = [each for each in runbooks.check(texts, Folder()) if each.is_error]
-    problems = [describe(each).removeprefix(f"{project.root}/") for each in findings]
+    problems = [describe(finding).removeprefix(f"{project.root}/") for finding in findings]
     pages = {PurePosixPath(name).stem for name in texts if PurePosixPath(name).name != runbooks.INDEX}
     problems += [f"{_name(each)} names none of the runbooks" for each in urgent if not pages & _list_pages(each)]
     if not urgent:
@@ -160,9 +160,9 @@ def check_alerts(project: Project) -> Result:
 def _list_notifying(project: Project) -> list[Monitor]:
     """Return the monitors, except for the parts of composite ones."""
     monitors = list_monitors(project)
-    queries = (str(each.get("query")) for each in monitors if each.get("type") == "composite")
+    queries = (str(monitor.get("query")) for monitor in monitors if monitor.get("type") == "composite")
     parts = {number for query in queries for number in re.findall(r"\d+", query)}
-    return [each for each in monitors if str(each.get("id")) not in parts]
+    return [monitor for monitor in monitors if str(monitor.get("id")) not in parts]
 
 
 def _name(monitor: Monitor) -> str:
@@ -180,7 +180,7 @@ def _routes(rule: Mapping[str, Any], monitor: Monitor) -> bool:
 def _list_pages(monitor: Monitor) -> set[str]:
     """Return the names of the pages that a monitor refers to: by tags, assets, and links in its message."""
     text = " ".join(
-        [str(monitor.get("message") or ""), *(str(each.get("url")) for each in monitor.get("assets") or ())]
+        [str(monitor.get("message") or ""), *(str(asset.get("url")) for asset in monitor.get("assets") or ())]
     )
     linked = {PurePosixPath(url.rstrip(".,")).name.removesuffix(".md") for url in _PAGE_IN_URL.findall(text)}
     return linked | {tag.removeprefix("runbook:") for tag in monitor.get("tags") or () if tag.startswith("runbook:")}

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 def check_policies(project: Project) -> Result:
     """Report unrestricted pods and undeclared flows; without declared flows, also rules that allow everything."""
     clusters, plain = list_clusters(project), project.operations.clusters
-    undeclared = [each for each in clusters if each.environment is None and not plain[each.name].flows]
+    undeclared = [cluster for cluster in clusters if cluster.environment is None and not plain[cluster.name].flows]
     problems = [problem for each in undeclared for problem in _find_open_rules(each.bundle)]
     return report_subject("network-policies", clusters, problems, without_declared_flows=[c.name for c in undeclared])
 
@@ -62,11 +62,11 @@ def check_exposure(project: Project) -> Result:
 )
 def check_separation(project: Project) -> Result:
     """Report routes between environments, and accounts and addresses that production shares."""
-    summaries = [each.summary for each in list_environments(project)]
+    summaries = [environment.summary for environment in list_environments(project)]
     facts = {
-        name: {"account": each.accounts.get(name), "network": str(network)}
-        for each in summaries
-        for name, network in each.networks.items()
+        name: {"account": summary.accounts.get(name), "network": str(network)}
+        for summary in summaries
+        for name, network in summary.networks.items()
     }
     clusters = list_eks_clusters(project)
     return report_subject("environment-separation", clusters, _find_shared(summaries), environments=facts)

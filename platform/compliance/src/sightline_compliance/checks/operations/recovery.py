@@ -80,7 +80,7 @@ def check_drills(project: Project) -> Result:
     began, cluster, report = max(reports, key=lambda each: each[0])
     problems += _judge(project, "drill", cluster, began, project.operations.limits.drill)
     if report.get("ok") is not True:
-        reasons = "; ".join(f"{each['message']} ({each['code']})" for each in report.get("findings") or ())
+        reasons = "; ".join(f"{finding['message']} ({finding['code']})" for finding in report.get("findings") or ())
         problems.append(f"the newest drill failed: {reasons or 'no reason given'}")
     facts = {name: report.get(name) for name in ("rpo_s", "rto_s", "restored")}
     return Result(f"{count_of(len(reports), 'signed report')}, the newest of {format_time(began)}", problems, facts)

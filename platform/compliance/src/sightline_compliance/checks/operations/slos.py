@@ -58,9 +58,9 @@ def check_met(project: Project) -> Result:
 
     found = datadog.read(transport, None).values()
     statuses = worst_first([each for each in found if each.service in services and is_in_scope(project, each.tags)])
-    problems = [f"{name} has no SLO there" for name in services if all(each.service != name for each in statuses)]
+    problems = [f"{name} has no SLO there" for name in services if all(status.service != name for status in statuses)]
     problems += [f"{each.key}: {each.state}" for each in statuses if each.state in {State.BREACHED, State.NO_DATA}]
-    facts = {each.key: {"objective": each.objective, "reached": each.sli} for each in statuses}
+    facts = {status.key: {"objective": status.objective, "reached": status.sli} for status in statuses}
     return Result(f"{count_of(len(statuses), 'SLO')} of {count_of(len(services), 'critical service')}", problems, facts)
 
 

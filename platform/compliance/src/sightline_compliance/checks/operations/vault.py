@@ -184,12 +184,12 @@ def check_drift(project: Project) -> Result:
     planned = PlanRequest(vault.spec, text, spec, now=project.now).find_drift(_connect(project))
     states = {Action.CREATE: "is missing", Action.UNMANAGED: "is not in the spec", Action.DELETE: "is not in the spec"}
     problems = [
-        f"{each.name} {states.get(each.action, 'differs from the spec')}"
-        for each in planned.changes
-        if each.action is not Action.KEEP
+        f"{change.name} {states.get(change.action, 'differs from the spec')}"
+        for change in planned.changes
+        if change.action is not Action.KEEP
     ]
     problems += [f"{problem.message}; {problem.help}" for problem in planned.problems if problem.code == NOT_CHECKED]
-    compared = {each.name: str(each.action) for each in planned.changes}
+    compared = {change.name: str(change.action) for change in planned.changes}
     project.record(f"the plan against {vault.address}", json.dumps(compared, sort_keys=True).encode())
     return Result(f"{count_of(len(compared), 'object')} at {vault.address}", problems, {"objects": compared})
 

@@ -43,9 +43,9 @@ _EXPLAIN = "`sightline rule CODE` explains each finding and its fix."
 )
 def check_workloads(project: Project) -> Result:
     """Report the findings of the Pod Security Standards."""
-    standards = {name: each.pod_security for name, each in project.operations.clusters.items()}
+    standards = {name: cluster.pod_security for name, cluster in project.operations.clusters.items()}
     clusters = list_clusters(project)
-    levels = {each.name: dict(each.environment.summary.namespaces) for each in clusters if each.environment}
+    levels = {cluster.name: dict(cluster.environment.summary.namespaces) for cluster in clusters if cluster.environment}
     return report_subject("workload-hardening", clusters, standards={**standards, **levels})
 
 
@@ -128,7 +128,7 @@ def check_inventory(project: Project) -> Result:
     deployed = set(map(_name_service, pods))
     problems += [f"the service `{name}` has no workload" for name in services if name not in deployed]
     summary = f"{count_of(len(services), 'service')}, {count_of(len(pods), 'workload')}"
-    return Result(summary, problems, {"owners": {name: each.owner for name, each in services.items()}})
+    return Result(summary, problems, {"owners": {name: service.owner for name, service in services.items()}})
 
 
 @check(

@@ -53,7 +53,7 @@ def read_policy(project: Project) -> Policy:
 
 def list_errors(findings: Iterable[Diagnostic]) -> list[str]:
     """Return the reasons for a refusal, with their codes."""
-    return [f"{each.message} ({each.code})" for each in findings if each.is_error]
+    return [f"{finding.message} ({finding.code})" for finding in findings if finding.is_error]
 
 
 def list_files(project: Project) -> list[str]:
@@ -95,7 +95,7 @@ def _verify_file(project: Project, name: str, policy: Policy) -> Artifact:
     file, offline = project.root / name, project.development.releases.offline
     verdict = verify_file(file, policy, now=project.now, offline=offline)
     bundles = list(filter(Path.is_file, find_bundles(file, verdict.digest)))
-    project.inputs.update({os.path.relpath(each, project.root): hash_file(each)[-64:] for each in bundles})
+    project.inputs.update({os.path.relpath(bundle, project.root): hash_file(bundle)[-64:] for bundle in bundles})
     dossier = Dossier(policy, project.now, offline)
     dossier.add_files(() if verdict.digest in policy.spec.revoked else bundles)
     return Artifact(name, verdict, find_levels(verdict.digest, dossier).build)

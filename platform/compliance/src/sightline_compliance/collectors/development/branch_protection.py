@@ -43,7 +43,7 @@ class Protection:
 
     def demand(self, holds: Callable[[Layer], bool], missing: str) -> Iterator[Problem | str]:
         """Yield `missing` if no set has a rule, or else who can bypass the strictest set that has it."""
-        layers = [each for each in self.layers if holds(each)]
+        layers = [layer for layer in self.layers if holds(layer)]
         if not layers:
             yield "; ".join([f"{self.branch}: {missing}", *self.unread])
             return
@@ -75,8 +75,8 @@ def read_protection(repository: Repository) -> Protection:
     except RefusedError as error:
         rules = []
         unread.append(f"its rulesets cannot be read (status {error.status})")
-    for number in sorted({_count(each, "ruleset_id") for each in rules}):
-        layers.append(_read_ruleset(repository, number, [each for each in rules if each.get("ruleset_id") == number]))
+    for number in sorted({_count(rule, "ruleset_id") for rule in rules}):
+        layers.append(_read_ruleset(repository, number, [rule for rule in rules if rule.get("ruleset_id") == number]))
     return Protection(branch, tuple(layers), tuple(unread))
 
 
@@ -116,15 +116,15 @@ def _read_ruleset(repository: Repository, number: int, rules: list[Any]) -> Laye
         actors = pick(repository.get(f"rulesets/{number}"), "bypass_actors")
     except RefusedError:
         actors = None
-    parameters = {pick_text(each, "type"): each.get("parameters") for each in rules}
+    parameters = {pick_text(rule, "type"): rule.get("parameters") for rule in rules}
     reviews, checks = parameters.get("pull_request"), pick_list(parameters, *["required_status_checks"] * 2)
     return Layer(
         f"ruleset {number}",
         frozenset(parameters),
         _count(reviews, "required_approving_review_count"),
         any(pick(reviews, field) is True for field in ("dismiss_stale_reviews_on_push", "require_last_push_approval")),
-        frozenset(pick_text(each, "context") for each in checks),
-        tuple(f"{pick_text(each, 'actor_type')} {_count(each, 'actor_id') or ''}".strip() for each in actors)
+        frozenset(pick_text(check, "context") for check in checks),
+        tuple(f"{pick_text(actor, 'actor_type')} {_count(actor, 'actor_id') or ''}".strip() for actor in actors)
         if isinstance(actors, list)
         else None,
     )

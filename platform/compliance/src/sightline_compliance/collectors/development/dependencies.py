@@ -63,7 +63,7 @@ def find_locked(project: Project) -> Locked:
         except SightlineError as error:
             line = re.search(r":[0-9]+$", error.where)
             problems.append(Problem(name + (line[0] if line else ""), error.message))
-    covered = {(each.kind, _find_scope(name)) for name, packages in locks.items() for each in packages}
+    covered = {(package.kind, _find_scope(name)) for name, packages in locks.items() for package in packages}
     return Locked(locks, (*problems, *_find_unlocked(project, source, own, covered)))
 
 

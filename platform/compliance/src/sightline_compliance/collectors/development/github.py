@@ -149,7 +149,7 @@ class Repository:
         for _ in range(_MOST_PAGES):
             response = self._find(path)
             entries = pick(response, "body", *filter(None, [key]))
-            if not isinstance(entries, list) or not all(isinstance(each, dict) for each in entries):
+            if not isinstance(entries, list) or not all(isinstance(entry, dict) for entry in entries):
                 raise SightlineError("invalid response from GitHub", where=f"GET {path}", why="expected a list")
             yield entries
             if not (query := pick_text(response, "next")):

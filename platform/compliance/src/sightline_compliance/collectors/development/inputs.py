@@ -83,7 +83,7 @@ def parse_yaml(text: str, name: str) -> list[Located]:
         SightlineError: It is not YAML, or has a key twice.
     """
     documents, findings = load_all(text, name)
-    if error := next((each for each in findings if each.is_error), None):
+    if error := next((finding for finding in findings if finding.is_error), None):
         raise SightlineError("invalid YAML", where=f"{name}:{error.span.line}" if error.span else name)
     return documents
 

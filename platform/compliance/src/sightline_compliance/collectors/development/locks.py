@@ -45,7 +45,7 @@ def read_packages(project: Project, name: str) -> list[Package]:
     reader = _read_python if _PYLOCK.fullmatch(base) else _READERS.get(base)
     if reader is None:
         pins = read_lock(project.root / name).pins
-        return [Package("pypi", each.name, each.version, bool(each.hashes or has_hash(each.url))) for each in pins]
+        return [Package("pypi", pin.name, pin.version, bool(pin.hashes or has_hash(pin.url))) for pin in pins]
     try:
         return list(dict.fromkeys(reader(text, name)))
     except (ValueError, TypeError, KeyError, AttributeError, IndexError, RecursionError) as error:

@@ -113,5 +113,5 @@ def _list_pypi(document: Any) -> Iterator[tuple[Version | None, datetime | None,
 def _list_npm(document: Any) -> Iterator[tuple[Version | None, datetime | None, bool]]:
     listed = pick(document, "versions")
     versions: Mapping[str, Any] = listed if isinstance(listed, dict) else {}
-    for text, each in versions.items():
-        yield parse_version(text, "npm"), parse_time(pick(document, "time", text)), bool(pick(each, "deprecated"))
+    for text, version in versions.items():
+        yield parse_version(text, "npm"), parse_time(pick(document, "time", text)), bool(pick(version, "deprecated"))

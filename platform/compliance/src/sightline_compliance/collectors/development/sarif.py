@@ -57,10 +57,10 @@ def read_sarif(project: Project, name: str) -> list[Run]:
     """
     document = read_json(project, name)
     runs = pick_list(document, "runs")
-    named = all(pick_text(each, "tool", "driver", "name") for each in runs)
+    named = all(pick_text(run, "tool", "driver", "name") for run in runs)
     if not (pick_text(document, "version").startswith("2.1") and runs and named):
         raise SightlineError("not a SARIF report", where=name, why="it needs `version` 2.1.0 and `runs` of named tools")
-    return [_read_run(each) for each in runs]
+    return [_read_run(run) for run in runs]
 
 
 def _read_run(run: Any) -> Run:
@@ -68,7 +68,7 @@ def _read_run(run: Any) -> Run:
     parts = [driver, *pick_list(run, "tool", "extensions")]
     rules = {pick_text(rule, "id"): rule for part in parts for rule in pick_list(part, "rules")}
     times = [parse_time(pick(each, field)) for each in invocations for field in ("startTimeUtc", "endTimeUtc")]
-    failed = any(pick(each, "executionSuccessful") is False for each in invocations)
+    failed = any(pick(invocation, "executionSuccessful") is False for invocation in invocations)
     results = [
         each
         for each in pick_list(run, "results")
@@ -80,8 +80,8 @@ def _read_run(run: Any) -> Run:
         f"{driver['name']} {pick_text(driver, 'semanticVersion') or pick_text(driver, 'version')}".strip(),
         min(filter(None, times), default=None),
         tuple(pick_text(each, "revisionId") for each in pick_list(run, "versionControlProvenance")[:1]),
-        isinstance(pick(run, "results"), list) and not failed and all(isinstance(each, dict) for each in results),
-        tuple(_read_result(each, rules, pick_list(driver, "rules")) for each in results),
+        isinstance(pick(run, "results"), list) and not failed and all(isinstance(result, dict) for result in results),
+        tuple(_read_result(result, rules, pick_list(driver, "rules")) for result in results),
         files,
         not (pick_list(run, "results") or (files if files is not None else rules or invocations)),
     )

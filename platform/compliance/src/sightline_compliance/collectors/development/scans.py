@@ -80,9 +80,9 @@ def read_scans(project: Project) -> dict[str, Scan]:
             (_read(project, name) for name in expand(project, [pattern])), key=lambda one: one.time
         )
         known = [
-            (scan.time, {(name, each.package) for each in scan.matches for name in each.names}) for scan in earlier
+            (scan.time, {(name, match.package) for match in scan.matches for name in match.names}) for scan in earlier
         ]
-        matches = (_apply_vex(_date(each, known), product, statements) for each in latest.matches)
+        matches = (_apply_vex(_date(match, known), product, statements) for match in latest.matches)
         found[product] = replace(latest, matches=tuple(matches))
     return found
 
@@ -131,7 +131,7 @@ def _read(project: Project, name: str) -> Scan:
         matches = [_read_trivy(each) for target in targets for each in pick_list(target, "Vulnerabilities")]
     else:
         raise SightlineError("not a vulnerability scan, or one of no packages", where=name, help=_FORMATS)
-    if not (parsed := parse_time(time)) or not all(each.names[0] for each in matches):
+    if not (parsed := parse_time(time)) or not all(match.names[0] for match in matches):
         raise SightlineError("invalid scan", where=name, why="it has no time, or a result has no id", help=_FORMATS)
     return Scan(name, scanner, parsed, parse_time(database), tuple(dict.fromkeys(matches)))
 

@@ -103,9 +103,9 @@ def _list_changed(folder: Path, commit: str, files: tuple[str, ...], listed: set
     blobs = {path: fields.split()[2] for fields, _, path in rows}
     algorithm = "sha1" if len(commit) == 40 else "sha256"
     changed = [
-        each
-        for each in files
-        if blobs.get(each) != _hash_file(folder / each, algorithm, b"blob %d\0" % (folder / each).stat().st_size)
+        file
+        for file in files
+        if blobs.get(file) != _hash_file(folder / file, algorithm, b"blob %d\0" % (folder / file).stat().st_size)
     ]
     return tuple(sorted({*changed, *(blobs.keys() - listed)}))
 

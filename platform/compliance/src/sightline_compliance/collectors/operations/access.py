@@ -59,7 +59,7 @@ def read_review(project: Project) -> Review:
     name, text = read_files(project, [require(project.operations.access_review, "operations.access_review")])[0]
     spec, findings = read_spec_text(Review, text, name, _CODES, version=VERSION)
     if spec is None:
-        first = next(each for each in findings if each.is_error)
+        first = next(finding for finding in findings if finding.is_error)
         raise SightlineError("invalid access review", where=str(first.span), why=first.message, help=first.help)
     return spec.value
 
@@ -112,8 +112,8 @@ def list_grants(cluster: JudgedCluster) -> Iterator[Grant]:
             )
             yield Grant(cluster.name, entry.principal, persona, namespace)
         implied = {CLUSTER_ADMIN} if PREFIX + BREAK_GLASS in entry.groups else set()
-        yield from (Grant(cluster.name, entry.principal, each) for each in entry.policies if each not in implied)
-    for binding in Evaluator(each.get() for each in cluster.bundle.manifests).bindings:
+        yield from (Grant(cluster.name, entry.principal, policy) for policy in entry.policies if policy not in implied)
+    for binding in Evaluator(manifest.get() for manifest in cluster.bundle.manifests).bindings:
         if binding.kind == "ServiceAccount":
             # A role that is not in the manifests, such as `edit`, may allow anything.
             rights = {right for rule in binding.rules or () for right in rule.rights}

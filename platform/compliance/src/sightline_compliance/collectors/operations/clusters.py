@@ -66,7 +66,7 @@ def _collect_plain(project: Project) -> list[JudgedCluster]:
     found = []
     for name, cluster in project.operations.clusters.items():
         flows = read_files(project, [cluster.flows])[0] if cluster.flows else None
-        texts = tuple(each for each in read_files(project, cluster.manifests) if each != flows)
+        texts = tuple(file for file in read_files(project, cluster.manifests) if file != flows)
         found.append(_judge_plain(name, texts, flows, cluster.pod_security, project.now.date()))
     return found
 

@@ -114,9 +114,9 @@ def _collect_monitors(project: Project) -> list[Mapping[str, Any]]:
     from sightline_datadog.sync.remote import list_entries
 
     monitors: list[Mapping[str, Any]] = [
-        each
-        for each in list_entries(transport, Kind.MONITOR)
-        if each.get("draft_status") != "draft" and is_in_scope(project, each.get("tags") or ())
+        entry
+        for entry in list_entries(transport, Kind.MONITOR)
+        if entry.get("draft_status") != "draft" and is_in_scope(project, entry.get("tags") or ())
     ]
     if not monitors:
         settings = find_settings(project)

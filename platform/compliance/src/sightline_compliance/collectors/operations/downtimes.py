@@ -41,6 +41,6 @@ def is_muted_for_good(monitor: Mapping[str, Any], env: str) -> bool:
     keys = {tag.partition(":")[0] for tag in tags}
     # `-host:a` leaves that host's alerts, unless the query has chosen another host.
     return any(
-        not each.ends and keys.issuperset(_EXCLUDED_KEY.findall(each.scope)) and covers(each.scope, tags)
-        for each in list_mutes(monitor)
+        not mute.ends and keys.issuperset(_EXCLUDED_KEY.findall(mute.scope)) and covers(mute.scope, tags)
+        for mute in list_mutes(monitor)
     )

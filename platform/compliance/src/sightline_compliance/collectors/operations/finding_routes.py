@@ -51,11 +51,11 @@ def report_subject(name: str, clusters: Sequence[JudgedCluster], further: Iterab
     """Return the result of a check from its findings and further problems. The facts name what is suppressed."""
     from sightline_kube.pods import templates
 
-    problems = [describe(each) for cluster in clusters for each in cluster.findings if _belongs(each, name)]
+    problems = [describe(finding) for cluster in clusters for finding in cluster.findings if _belongs(finding, name)]
     suppressed = [
-        each
+        suppression
         for cluster in clusters
-        for each in list_suppressions(cluster.bundle, lambda code: find_subject(code) == name)
+        for suppression in list_suppressions(cluster.bundle, lambda code: find_subject(code) == name)
     ]
     counts = [
         count_of(sum(len(each.bundle.manifests) for each in clusters), "object"),
@@ -63,7 +63,7 @@ def report_subject(name: str, clusters: Sequence[JudgedCluster], further: Iterab
     ]
     stacks = [each.environment.template for each in clusters if each.environment and each.environment.template]
     if stacks:
-        counts.append(count_of(sum(len(each.resources) for each in stacks), "AWS resource"))
+        counts.append(count_of(sum(len(stack.resources) for stack in stacks), "AWS resource"))
     summary = f"{', '.join(counts)} of {', '.join(each.name for each in clusters)}"
     if suppressed:
         summary += f"; {count_of(len(suppressed), 'suppression')}"

@@ -35,9 +35,9 @@ def find_code(finding: Diagnostic) -> str:
 
 def require_readable(findings: Iterable[Diagnostic], what: str) -> None:
     """Raise a `SightlineError` if a finding says that the input could not be examined completely."""
-    for each in findings:
-        if each.is_error and (find_code(each) in _UNREADABLE or not each.code.startswith(_RULES)):
-            raise SightlineError(f"cannot examine {what}", why=describe(each), help=each.help)
+    for finding in findings:
+        if finding.is_error and (find_code(finding) in _UNREADABLE or not finding.code.startswith(_RULES)):
+            raise SightlineError(f"cannot examine {what}", why=describe(finding), help=finding.help)
 
 
 def list_suppressions(bundle: Bundle, concerns: Callable[[str], bool]) -> Iterator[str]:

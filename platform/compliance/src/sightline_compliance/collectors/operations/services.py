@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 def list_critical(project: Project) -> list[str]:
     """Return the names of the critical services, or raise `NotConfiguredError` if there is none."""
-    names = [name for name, each in project.operations.services.items() if each.critical]
+    names = [name for name, service in project.operations.services.items() if service.critical]
     if not names:
         raise NotConfiguredError("`operations.services` has no critical service")
     return names
@@ -36,7 +36,7 @@ def read_slo_specs(project: Project) -> Texts:
         SightlineError: They are not named, or cannot be read.
     """
     texts = read_files(project, require(project.operations.slos, "operations.slos"), YAML)
-    return tuple(each for each in texts if PurePath(each[0]).stem.lower() != "kustomization")
+    return tuple(text for text in texts if PurePath(text[0]).stem.lower() != "kustomization")
 
 
 @lru_cache(maxsize=4)
@@ -50,7 +50,7 @@ def compile_slos(texts: Texts, today: date) -> tuple[Slo, ...]:
 
     compiled = compile_specs(dict(texts), Options(today=today))
     if compiled.broken:
-        why = describe(next(each for each in compiled.findings if each.is_error))
+        why = describe(next(finding for finding in compiled.findings if finding.is_error))
         raise SightlineError("the specs of the SLOs have errors", why=why, help="run `sightline slo validate`")
     if not compiled.slos:
         raise SightlineError("no SLO found", where="operations.slos")

@@ -57,7 +57,7 @@ def judge_vault(project: Project) -> Judgement:
 
 def list_specs(project: Project) -> list[VaultClusterSpec]:
     """Return the specs: the one that is named, and those in the manifests. See `judge_vault` for the errors."""
-    return [each.spec for each in judge_vault(project).estate.models]
+    return [model.spec for model in judge_vault(project).estate.models]
 
 
 def report_subject(name: str, project: Project, further: Iterable[str] = (), **facts: Any) -> Result:
@@ -67,17 +67,17 @@ def report_subject(name: str, project: Project, further: Iterable[str] = (), **f
         NotConfiguredError: Nothing is wrong, but the input does not show all that the check claims.
     """
     judged = judge_vault(project)
-    results = [each for each in judged.score.results if each.point.number in SUBJECTS[name]]
-    problems = [*(describe(each) for each in judged.findings if _counts(each, judged, name)), *further]
-    unseen = [each.point for each in results if each.state == "unseen" and each.point.number != _AUTOPILOT]
+    results = [result for result in judged.score.results if result.point.number in SUBJECTS[name]]
+    problems = [*(describe(finding) for finding in judged.findings if _counts(finding, judged, name)), *further]
+    unseen = [result.point for result in results if result.state == "unseen" and result.point.number != _AUTOPILOT]
     if unseen and not problems:
         raise NotConfiguredError(f"`operations.vault` does not name {unseen[0].evidence}")
     if name in _OF_SPECS and not problems:
         require(judged.estate.models, "operations.vault.spec")
-    wanted = [code for each in judged.score.results for code in each.wanted]
+    wanted = [code for result in judged.score.results for code in result.wanted]
     exceptions = [*list_suppressions(judged.estate.bundle, lambda code: _find_subject(code) == name)]
     exceptions += [f"{code}, as the spec asks: {code.summary}" for code in wanted if _find_subject(code) == name]
-    facts |= {"examined": [each.point.title for each in results if each.state != "unseen"]} if results else {}
+    facts |= {"examined": [result.point.title for result in results if result.state != "unseen"]} if results else {}
     facts |= {"suppressed": exceptions} if exceptions else {}
     estate = judged.estate
     summary = f"{count_of(len(estate.models), 'spec')}, {count_of(len(estate.bundle.manifests), 'object')}"
@@ -98,7 +98,7 @@ def _judge(texts: Texts, today: date) -> Judgement:
     judged = lint(dict(texts), today)
     require_readable(judged.findings, "Vault's configuration")
     if judged.invalid_specs:
-        why = describe(next(each for each in judged.findings if each.is_error))
+        why = describe(next(finding for finding in judged.findings if finding.is_error))
         raise SightlineError("Vault's spec has errors", why=why, help="run `sightline vault lint`")
     if judged.is_empty:
         raise SightlineError("no Vault cluster found", where=", ".join(name for name, _ in texts[:3]))
@@ -110,12 +110,12 @@ def _find_subject(code: str) -> str:
 
     if code in _MOVED:
         return _MOVED[code]
-    number = next((each.number for each in POINTS if code.startswith((*each.rules, *each.others))), None)
+    number = next((point.number for point in POINTS if code.startswith((*point.rules, *point.others))), None)
     return next((name for name, numbers in SUBJECTS.items() if number in numbers), "vault-hardening")
 
 
 def _counts(finding: Diagnostic, judged: Judgement, name: str) -> bool:
     """Whether a finding is a problem of a check: if it fails a point, is an error, or its suppression has lapsed."""
     code = find_code(finding)
-    fails_point = any(code in each.codes for each in judged.score.results)
+    fails_point = any(code in result.codes for result in judged.score.results)
     return _find_subject(code) == name and (fails_point or finding.is_error or code != finding.code)

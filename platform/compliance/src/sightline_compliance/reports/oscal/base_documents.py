@@ -32,7 +32,7 @@ def describe_catalogue(assessment: Assessment, framework: Framework) -> Json:
         {
             "id": name_control(f"{framework.id}:{group}"),
             "title": escape(title),
-            "controls": [_describe_control(each) for each in controls if each.group == group],
+            "controls": [_describe_control(control) for control in controls if control.group == group],
         }
         for group, title in framework.groups.items()
     ]
@@ -70,7 +70,7 @@ def describe_security_plan(assessment: Assessment) -> Json:
         "control-implementation": {
             "description": "Which controls apply, and why. Their status is in the assessment results.",
             "implemented-requirements": [
-                _describe_requirement(assessment, each) for each in assessment.verdicts.values()
+                _describe_requirement(assessment, verdict) for verdict in assessment.verdicts.values()
             ],
         },
     }

@@ -36,7 +36,7 @@ def identify(assessment: Assessment, *names: str) -> str:
 def identify_revision(assessment: Assessment, name: str) -> str:
     """Return the UUID of something that changes with the evidence and the time, as OSCAL requires of documents."""
     digest = assessment.record.digest if assessment.record else ""
-    reasons = (each.reason for each in assessment.verdicts.values())
+    reasons = (verdict.reason for verdict in assessment.verdicts.values())
     return identify(assessment, name, digest, format_timestamp(assessment.time), *reasons)
 
 

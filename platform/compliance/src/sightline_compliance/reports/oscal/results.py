@@ -39,7 +39,7 @@ def describe_results(assessment: Assessment) -> Json:
     results: list[Json] = []
     files = []
     for title, description, statuses in _RESULTS:
-        verdicts = [each for each in assessment.verdicts.values() if each.status in statuses]
+        verdicts = [verdict for verdict in assessment.verdicts.values() if verdict.status in statuses]
         if verdicts or not results:
             content, used = _describe_findings(assessment, verdicts, declared=Status.DECLARED in statuses)
             files += used
@@ -61,7 +61,7 @@ def describe_results(assessment: Assessment) -> Json:
 
 def describe_poam(assessment: Assessment) -> Json | None:
     """Return an item for each adverse check and each control that lacks evidence; None if there is none."""
-    verdicts = [each for each in assessment.verdicts.values() if each.status in _OPEN]
+    verdicts = [verdict for verdict in assessment.verdicts.values() if verdict.status in _OPEN]
     if not verdicts:
         return None
     items = [
@@ -77,13 +77,13 @@ def describe_poam(assessment: Assessment) -> Json | None:
     ]
     items += [
         {
-            "uuid": identify(assessment, "item", each.control.id),
-            "title": escape(f"{each.control.id}: {spell(each.status)}"),
-            "description": escape(f"{_TO_DO[each.status]} Remains for people: {each.remains}"),
-            "related-findings": _refer_to_findings(assessment, [each.control.id]),
+            "uuid": identify(assessment, "item", verdict.control.id),
+            "title": escape(f"{verdict.control.id}: {spell(verdict.status)}"),
+            "description": escape(f"{_TO_DO[verdict.status]} Remains for people: {verdict.remains}"),
+            "related-findings": _refer_to_findings(assessment, [verdict.control.id]),
         }
-        for each in verdicts
-        if each.status in _TO_DO
+        for verdict in verdicts
+        if verdict.status in _TO_DO
     ]
     content, files = _describe_findings(assessment, verdicts, declared=False)
     return common.begin_document(assessment, "Plan of action and milestones") | {
@@ -103,7 +103,7 @@ def _describe_findings(
     adverse = [] if declared else assessment.list_adverse()
     for verdict in verdicts:
         if declared:
-            own = [_describe_declaration(assessment, each) for each in verdict.declarations]
+            own = [_describe_declaration(assessment, declaration) for declaration in verdict.declarations]
             files += [assessment.record] if assessment.record else []
         else:
             evidence = [each for each in verdict.evidence if each.state is not State.NOT_RUN]
@@ -113,7 +113,7 @@ def _describe_findings(
         risks = [identify(assessment, "risk", each.check.id) for each in adverse if each in verdict.evidence]
         related = {
             "related-observations": [{"observation-uuid": each["uuid"]} for each in own],
-            "related-risks": [{"risk-uuid": each} for each in risks],
+            "related-risks": [{"risk-uuid": risk} for risk in risks],
         }
         findings.append(_describe_finding(assessment, verdict) | related)
     described = [_describe_risk(assessment, each) for each in adverse]
@@ -131,8 +131,8 @@ def _describe_finding(assessment: Assessment, verdict: Verdict) -> Json:
         ),
         f"Remains for people: {verdict.remains}",
         *(
-            f"Declared by {each.owner} until {each.expires}, and not checked: {each.statement}"
-            for each in verdict.declarations
+            f"Declared by {declaration.owner} until {declaration.expires}, and not checked: {declaration.statement}"
+            for declaration in verdict.declarations
         ),
     ]
     return {
@@ -190,7 +190,7 @@ def _describe_risk(assessment: Assessment, evidence: Evidence) -> Json:
 
 
 def _describe_problems(evidence: Evidence) -> str:
-    return "\n".join([escape(evidence.detail), "", *(f"- {escape(each)}" for each in evidence.problems)]).strip()
+    return "\n".join([escape(evidence.detail), "", *(f"- {escape(problem)}" for problem in evidence.problems)]).strip()
 
 
 def _describe_files(assessment: Assessment, files: Sequence[SignedFile]) -> Json:

@@ -43,7 +43,7 @@ def check_access(
     if spec is None or has_errors(findings):
         return findings
     rendered, place = Rendered(bundle, template, spec.value, declaration), declaration.span_of
-    findings += [each.report(finding) for each in _RULES for finding in each.check(rendered)]
+    findings += [rule.report(finding) for rule in _RULES for finding in rule.check(rendered)]
     findings += map(check_unused.report, check_unused.check(spec.value, place))
     findings += map(check_expired.report, check_expired.check(spec.value.waivers, place, today))
     return list(dict.fromkeys(findings))

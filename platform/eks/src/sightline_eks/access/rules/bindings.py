@@ -22,12 +22,12 @@ _BUILT_IN = (ADMIN_ROLE, "admin", "edit", "view")
 )
 def check_subjects(rendered: Rendered) -> Iterator[Finding]:
     """Report subjects other than declared groups and service accounts."""
-    for each in rendered.evaluator.bindings:
-        if each.kind != "ServiceAccount" and (each.kind != "Group" or each.name not in rendered.groups):
-            source = rendered.find(each)
+    for binding in rendered.evaluator.bindings:
+        if binding.kind != "ServiceAccount" and (binding.kind != "Group" or binding.name not in rendered.groups):
+            source = rendered.find(binding)
             yield Finding(
-                f"{source} gives {each.role} to the {each.kind.lower()} {each.name}, which has no grant",
-                source.at("subjects", each.index, "name"),
+                f"{source} gives {binding.role} to the {binding.kind.lower()} {binding.name}, which has no grant",
+                source.at("subjects", binding.index, "name"),
                 help="remove the subject, or grant a persona in the spec",
                 subject=source,
             )
@@ -43,14 +43,14 @@ def check_subjects(rendered: Rendered) -> Iterator[Finding]:
 )
 def check_roles(rendered: Rendered) -> Iterator[Finding]:
     """Report bindings to the API server's roles and to unknown ones."""
-    for each in rendered.evaluator.bindings:
-        is_account = each.kind == "ServiceAccount"
-        if (each.kind, each.name) == ("Group", ADMINISTRATORS) or (is_account and each.role in _FOR_SERVERS):
+    for binding in rendered.evaluator.bindings:
+        is_account = binding.kind == "ServiceAccount"
+        if (binding.kind, binding.name) == ("Group", ADMINISTRATORS) or (is_account and binding.role in _FOR_SERVERS):
             continue
-        if each.rules is None or each.role == ADMIN_ROLE:
-            source, known = rendered.find(each), each.role in _BUILT_IN
+        if binding.rules is None or binding.role == ADMIN_ROLE:
+            source, known = rendered.find(binding), binding.role in _BUILT_IN
             yield Finding(
-                f"{source} gives {each.name} the {'built-in' if known else 'unknown'} role {each.role}",
+                f"{source} gives {binding.name} the {'built-in' if known else 'unknown'} role {binding.role}",
                 source.at("roleRef", "name"),
                 help="bind a role that lists the required rights",
                 subject=source,

@@ -51,11 +51,11 @@ class Rendered:
     @cached_property
     def evaluator(self) -> Evaluator:
         """The rights that the objects give."""
-        return Evaluator(each.get() for each in self.bundle.manifests)
+        return Evaluator(manifest.get() for manifest in self.bundle.manifests)
 
     @cached_property
     def _manifests(self) -> dict[int, Manifest]:
-        return {id(each.get()): each for each in self.bundle.manifests}
+        return {id(manifest.get()): manifest for manifest in self.bundle.manifests}
 
     def find(self, binding: Binding) -> Manifest:
         """Return the object of a binding."""
@@ -70,4 +70,4 @@ class Rendered:
     def list_limited(self) -> Iterator[Binding]:
         """Yield the bindings of the declared groups, except break-glass."""
         limited = self.groups - {ADMINISTRATORS}
-        return (each for each in self.evaluator.bindings if each.kind == "Group" and each.name in limited)
+        return (binding for binding in self.evaluator.bindings if binding.kind == "Group" and binding.name in limited)

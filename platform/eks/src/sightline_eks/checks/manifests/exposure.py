@@ -83,7 +83,7 @@ def _check_passwords(env: Rendered) -> Iterator[Finding]:
 def _check_hub_service(annotations: Node, ranges: Node, summary: Summary) -> Iterator[Finding]:
     yield from expect(annotations.child(f"{_NLB}scheme"), "internal")
     yield from expect(
-        annotations.child(f"{_NLB}security-groups"), one_of(*(f"{summary.stack}-{each}" for each in HUB_PORTS))
+        annotations.child(f"{_NLB}security-groups"), one_of(*(f"{summary.stack}-{port}" for port in HUB_PORTS))
     )
     for each in ranges:
         if each.text.endswith(tuple(f"/{bits}" for bits in range(16))):

@@ -53,10 +53,10 @@ def check_projects(env: Rendered) -> Iterator[Finding]:
             )
         namespaces = {*summary.namespaces, "default", "kube-system"} if own == PLATFORM else {own or NAMESPACE}
         cluster = IN_CLUSTER if summary.is_hub else summary.name
-        for each in spec["destinations"]:
-            yield from require(each, {"name": cluster, "server": EMPTY})
-            if each["namespace"].text not in namespaces:
-                yield flag(each["namespace"], "is not a namespace of this project", "remove it")
+        for destination in spec["destinations"]:
+            yield from require(destination, {"name": cluster, "server": EMPTY})
+            if destination["namespace"].text not in namespaces:
+                yield flag(destination["namespace"], "is not a namespace of this project", "remove it")
         yield from _check_kinds(spec, own)
         windows = [each for each in spec["syncWindows"] if each["applications"] and each["duration"]]
         if own and len(windows) != summary.sync_windows:

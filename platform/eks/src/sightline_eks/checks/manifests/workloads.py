@@ -68,7 +68,7 @@ def check_availability(env: Rendered) -> Iterator[Finding]:
         if pod.owner.kind == "Deployment" and next(pod.ports(), None):
             yield from expect(owner["spec.replicas"], between(2))
             budgets = env.bundle.in_namespace("PodDisruptionBudget", pod.namespace)
-            if not any(matches(each.get("spec", "selector"), pod.labels) for each in budgets):
+            if not any(matches(budget.get("spec", "selector"), pod.labels) for budget in budgets):
                 yield Finding(f"{pod.owner} has no disruption budget", pod.owner.head, help="restore it")
             if env.bundle.find("ServiceAccount", pod.namespace, pod.service_account) is None:
                 yield flag(spec["serviceAccountName"], "is no service account of the manifests", "restore it")

@@ -77,7 +77,7 @@ class Rendered:
     def everything(self) -> list[Node]:
         """All values in Helm values and objects, except in the rules of roles and network policies."""
         left_out = {"Role", "ClusterRole", "NetworkPolicy", "DatadogAgent"}
-        objects = (Node.of_object(each) for each in self.bundle.manifests if each.kind not in left_out)
+        objects = (Node.of_object(manifest) for manifest in self.bundle.manifests if manifest.kind not in left_out)
         return [*self.settings, *(node for root in objects for node in root.walk())]
 
     def document(self, path: str) -> Located | None:
@@ -152,7 +152,7 @@ def _compare_files(files: Files, summary: Summary, declared: Node) -> Iterator[D
     expected |= {f"{own}/{each}": declared["name"] for each in (SUMMARY, TEMPLATE, FLOWS)}
     for name, part in summary.components.items():
         paths = ["values.yaml"] if part.chart else []
-        paths += [f"manifests/{each}" for each in part.manifests]
+        paths += [f"manifests/{manifest}" for manifest in part.manifests]
         paths = [*(f"{own}/kubernetes/{name}/{each}" for each in paths), *part.files]
         expected |= dict.fromkeys(paths, declared.child("components", name))
     for path in sorted(expected.keys() - files.texts.keys() - files.unreadable.keys()):

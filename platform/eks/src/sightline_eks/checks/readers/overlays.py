@@ -52,8 +52,8 @@ def collect_sources(files: Files, folder: str, found: Sources) -> Sources:
     generated = [each[key] for each in root["configMapGenerator"] for key in ("files", "envs", "env") if each[key]]
     for each in (*(each for each in root.entries() if each.key not in _FIELDS), *generated):
         found.findings.append(report(BROKEN, f"{each} cannot be checked", each.span, "remove it"))
-    named = [(each, found.objects) for each in root["resources"]]
-    for each, into in (*named, *((each["path"], found.patches) for each in root["patches"] if each["path"])):
+    named = [(resource, found.objects) for resource in root["resources"]]
+    for each, into in (*named, *((patch["path"], found.patches) for patch in root["patches"] if patch["path"])):
         target = posixpath.normpath(posixpath.join(folder, each.text))
         if f"{target}/{KUSTOMIZATION}" in files.texts.keys() - found.texts.keys():
             collect_sources(files, target, found)
@@ -101,12 +101,12 @@ def place_object(value: dict[str, Any], sources: Sources) -> Manifest:
     def visit(part: Any, path: Path, candidates: Sequence[Node]) -> None:
         if not candidates:
             return
-        origin = next((each for each in candidates if each.value == part), candidates[0])
+        origin = next((candidate for candidate in candidates if candidate.value == part), candidates[0])
         where = (*origin.root, *origin.path)
         values[path], keys[path] = origin.document.span_of(where), origin.document.key_span(where)
         steps = part.items() if isinstance(part, dict) else enumerate(part) if isinstance(part, list) else ()
         for step, inner in steps:
-            found = (_find_counterpart(each, step, inner) for each in candidates)
+            found = (_find_counterpart(candidate, step, inner) for candidate in candidates)
             visit(inner, (*path, step), [each for each in found if each.value is not None])
 
     visit(value, (), origins)
@@ -148,10 +148,10 @@ def _transform(value: dict[str, Any], kustomization: Node) -> None:
     if kustomization["namespace"] and value["kind"] not in CLUSTER_SCOPED:
         value["metadata"]["namespace"] = kustomization["namespace"].text
     pod = mapping(dig(value, TEMPLATES[value["kind"]])) if value["kind"] in TEMPLATES else {}
-    for each in kustomization["labels"]:
-        for owner in (value, pod) if each["includeTemplates"] or each["includeSelectors"] else (value,):
+    for label in kustomization["labels"]:
+        for owner in (value, pod) if label["includeTemplates"] or label["includeSelectors"] else (value,):
             if isinstance(metadata := owner.get("metadata"), dict):
-                metadata["labels"] = {**mapping(metadata.get("labels")), **mapping(each["pairs"].value)}
+                metadata["labels"] = {**mapping(metadata.get("labels")), **mapping(label["pairs"].value)}
     for key in ("initContainers", "containers"):
         for container in items(dig(pod, ("spec", key))):
             for image in kustomization["images"]:

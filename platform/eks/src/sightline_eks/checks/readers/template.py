@@ -99,7 +99,7 @@ def _call(call: dict[str, Any], known: Mapping[str, str]) -> Any:
             result = f"${{{dotted}}}"
         case {"Fn::Base64": str(text)}:
             result = text
-        case {"Fn::Join": [str(separator), list(parts)]} if all(isinstance(each, str) for each in parts):
+        case {"Fn::Join": [str(separator), list(parts)]} if all(isinstance(part, str) for part in parts):
             result = separator.join(parts)
         case {"Fn::Sub": str(text)}:
             result = _substitute(text, known) or call

@@ -106,7 +106,7 @@ def check_complete(template: Template, env: Rendered) -> Iterator[Finding]:
     kinds = [*_SINGLE, "EC2::FlowLog", "SQS::QueuePolicy", "Events::Rule"]
     kinds += [] if summary.is_hub else ["EC2::VPCPeeringConnection"]
     kinds += [] if summary.region in WITHOUT_BUDGETS else ["Budgets::Budget"]
-    endpoints = {f"com.amazonaws.{summary.region}.{each}/Interface" for each in summary.endpoints}
+    endpoints = {f"com.amazonaws.{summary.region}.{endpoint}/Interface" for endpoint in summary.endpoints}
     endpoints.add(f"com.amazonaws.{summary.region}.s3/Gateway")
     groups = {each.child("Labels", *SYSTEM_NODES).text for each in template.properties("EKS::Nodegroup")}
     missing = {

@@ -109,7 +109,7 @@ def check_capacity(template: Template, env: Rendered) -> Iterator[Finding]:
 
     def has_all_zones(node: Node) -> bool:
         subnets = filter(None, (template.follow(each, "EC2::Subnet") for each in node))
-        return len({each["AvailabilityZone"].text for each in subnets}) >= _ZONES
+        return len({subnet["AvailabilityZone"].text for subnet in subnets}) >= _ZONES
 
     spread = Want("subnets of three zones", has_all_zones)
     for cluster in template.properties("EKS::Cluster"):

@@ -90,9 +90,9 @@ def check_resources(template: Template, env: Rendered) -> Iterator[Finding]:
         if statement["NotResource"].value is not None:
             yield flag(statement["NotResource"], "allows all other resources", "name the resources")
         narrowed = any(map(_NARROWING.fullmatch, read_bindings(statement)))
-        only_pulls = all(re.fullmatch(_PULL, each) for each in statement["Action"].texts)
+        only_pulls = all(re.fullmatch(_PULL, text) for text in statement["Action"].texts)
         for resource in statement["Resource"]:
-            wide = [each for each in statement["Action"].texts if _is_wide(each, resource.text, narrowed=narrowed)]
+            wide = [text for text in statement["Action"].texts if _is_wide(text, resource.text, narrowed=narrowed)]
             account = [*resource.text.split(":"), *[""] * 4][4]
             if wide:
                 yield flag(

@@ -43,7 +43,7 @@ def check_principals(template: Template, env: Rendered) -> Iterator[Finding]:
         for role in template.properties("IAM::Role")
         for each in list_allowing(role["AssumeRolePolicyDocument"])
     ]
-    for statement, role in (*trusts, *((each, None) for each in list_grants(template))):
+    for statement, role in (*trusts, *((grant, None) for grant in list_grants(template))):
         principal = statement["Principal"]
         if statement["NotPrincipal"].value is not None or not list(principal.entries()):
             yield flag(principal, "admits everyone", "name the principals")
@@ -85,7 +85,7 @@ def _may_accept_peering(principal: Node, statement: Node, role: Node, summary: S
 def _may_use(principal: Node, statement: Node, template: Template, summary: Summary) -> bool:
     """Administrators manage a key and do not use it; roles use it and do not manage it."""
     actions = statement["Action"].texts
-    uses = [each for each in actions if _KEY_USE.fullmatch(each)]
+    uses = [action for action in actions if _KEY_USE.fullmatch(action)]
     if principal.text in summary.administrators:
         return all(each.startswith("kms:") for each in actions) and set(uses) <= {"kms:DescribeKey", "kms:ListGrants"}
     if principal.text == f"arn:aws:iam::{summary.account}:root":

@@ -38,8 +38,8 @@ def _list_routes(summary: Summary, purpose: str) -> set[tuple[str, str]]:
 
 def _describe(route: Node) -> tuple[str, str]:
     keys = [each for each in route.entries() if each.value is not None and each.key != "RouteTableId"]
-    destination = " and ".join(each.text for each in keys if each.key.startswith("Destination"))
-    return destination, " and ".join(each.key for each in keys if not each.key.startswith("Destination"))
+    destination = " and ".join(key.text for key in keys if key.key.startswith("Destination"))
+    return destination, " and ".join(key.key for key in keys if not key.key.startswith("Destination"))
 
 
 @rule(
@@ -103,7 +103,7 @@ def check_targets(template: Template, env: Rendered) -> Iterator[Finding]:
         if endpoint["VpcEndpointType"].text == "Interface":
             yield from require(endpoint, {"PrivateDnsEnabled": True})
     hub = plan_addresses(summary.networks[summary.hub])
-    hosts = {summary.hosts.get(each): [str(one[0]) for one in hub.addresses_of(each)] for each in HUB_PORTS}
+    hosts = {summary.hosts.get(port): [str(one[0]) for one in hub.addresses_of(port)] for port in HUB_PORTS}
     for record in template.properties("Route53::RecordSet"):
         yield from expect(record["Name"], one_of(*hosts))
         yield from require(record, {"ResourceRecords": hosts.get(record["Name"].text), "AliasTarget": EMPTY})

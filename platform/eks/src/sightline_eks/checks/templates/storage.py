@@ -90,7 +90,7 @@ def check_retained(template: Template, env: Rendered) -> Iterator[Finding]:
     for key in template.properties("KMS::Key"):
         denied = (each["Condition.NumericLessThan"].entries() for each in key["KeyPolicy.Statement"])
         # A component may ask for a shorter time, which its policy then names.
-        days = max((each.number or 0 for entries in denied for each in entries), default=30)
+        days = max((entry.number or 0 for entries in denied for entry in entries), default=30)
         yield from require(key, {"PendingWindowInDays": unless_unset(between(days))})
     for bucket in template.properties("S3::Bucket"):
         yield from require(bucket, {"VersioningConfiguration.Status": "Enabled"})
@@ -142,11 +142,11 @@ def check_sealed(template: Template, env: Rendered) -> Iterator[Finding]:
 
 
 def _check_denied(resource: Node, policies: list[Node], requests: dict[str, Request]) -> Iterator[Finding]:
-    documents = [each["PolicyDocument"] for each in policies]
+    documents = [policy["PolicyDocument"] for policy in policies]
     allowed = [
         what
         for what, request in requests.items()
-        if not documents or any(verdict(each.value, request) is not Verdict.DENIED for each in documents)
+        if not documents or any(verdict(document.value, request) is not Verdict.DENIED for document in documents)
     ]
     if allowed:
         place = (documents or [resource])[0].span

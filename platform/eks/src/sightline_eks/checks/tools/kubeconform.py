@@ -75,7 +75,7 @@ def _validate(
         done = run_tool([*command, FOLDER], folder)
     try:
         results: list[dict[str, Any]] = json.loads(done.text)["resources"]
-        answered = {each["filename"] for each in results if each["status"]}
+        answered = {result["filename"] for result in results if result["status"]}
     except (ValueError, KeyError, TypeError) as error:
         raise ToolError(describe_failure(done)) from error
     if answered != files.keys():

@@ -110,6 +110,6 @@ def _compare_with_spec(values: Node) -> Iterator[Diagnostic]:
 
 
 def _adjust(findings: Iterable[Diagnostic], left_out: set[str]) -> Iterator[Diagnostic]:
-    for each in findings:
-        if each.code not in left_out:
-            yield replace(each, severity=Severity.ERROR) if each.code in _ERRORS else each
+    for finding in findings:
+        if finding.code not in left_out:
+            yield replace(finding, severity=Severity.ERROR) if finding.code in _ERRORS else finding

@@ -114,7 +114,7 @@ def _build_load_balancer(hub: Environment) -> Json:
         "scheme": "internal",
         "nlb-target-type": "ip",
         "subnets": ",".join(hub.subnet_name("hub_services", zone) for zone in hub.spec.zones),
-        "private-ipv4-addresses": ",".join(str(each.network_address) for each in addresses),
+        "private-ipv4-addresses": ",".join(str(address.network_address) for address in addresses),
         # The one pod is in one zone.
         "attributes": "load_balancing.cross_zone.enabled=true",
         "target-group-attributes": "preserve_client_ip.enabled=false",
@@ -122,7 +122,7 @@ def _build_load_balancer(hub: Environment) -> Json:
         "manage-backend-security-group-rules": "false",
     }
     # The stack's security group has the same ranges. These apply if its annotation is ever lost.
-    clients = [each for env in hub.fleet.spokes or (hub,) for each in env.addresses.nodes]
+    clients = [node for env in hub.fleet.spokes or (hub,) for node in env.addresses.nodes]
     service = build_service(PRINCIPAL, PRINCIPAL, "grpc", _PORTS["grpc"])
     service["metadata"]["annotations"] = {
         f"service.beta.kubernetes.io/aws-load-balancer-{name}": value for name, value in settings.items()

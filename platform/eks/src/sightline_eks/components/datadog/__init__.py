@@ -23,7 +23,7 @@ def build(env: Environment) -> Iterator[Component]:
     yield build_operator(env)
     yield build_driver(env)
     documents = (*list_monitors(env), *list_slos(env))
-    files = {f"datadog/{file_name(each)}": to_json(each) for each in documents} | render_admission(env)
+    files = {f"datadog/{file_name(document)}": to_json(document) for document in documents} | render_admission(env)
     yield Component(
         pods.NAME,
         NAMESPACE,

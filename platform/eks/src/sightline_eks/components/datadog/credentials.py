@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from sightline_eks.model.fleet import Environment
 
 API_KEY = Secret("datadog", ("api_key",), "an API key of your Datadog organisation")
-ROLE = VaultRole(f"{NAME}-agent", ALL_AGENTS, tuple(each.name for each in ALL_AGENTS), (API_KEY,))
+ROLE = VaultRole(f"{NAME}-agent", ALL_AGENTS, tuple(agent.name for agent in ALL_AGENTS), (API_KEY,))
 _CA, _CA_FOLDER, _CA_FILE = "vault-ca", "/etc/vault-ca", "ca.crt"
 _TOKEN_FOLDER = "/var/run/secrets/vault"  # noqa: S105 - a path
 

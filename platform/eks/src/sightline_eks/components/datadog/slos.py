@@ -87,7 +87,7 @@ def _compile_cluster() -> tuple[Slo, ...]:
 def _compile_shop() -> tuple[Slo, ...]:
     # No journeys run in the cluster.
     slos = compile_builtin_specs(read_texts([str(shop_path("slo/specs/shop"))])).slos
-    return tuple(each for each in slos if each.kind != "journey")
+    return tuple(slo for slo in slos if slo.kind != "journey")
 
 
 def _adapt(env: Environment, slo: Slo, scope: str, runbook: str, labels: Mapping[str, str]) -> Slo:

@@ -59,8 +59,8 @@ def _list_flows(env: Environment) -> Iterator[Flow]:
 
 def allow_reading(env: Environment, policy: Policy) -> tuple[Json, ...]:
     """Return the statements for the repositories of the policy's rules; none if no rule is for ECR."""
-    patterns = (each for rule in policy.spec.rules for each in rule.images)
-    repositories = sorted({arn for each in patterns for arn in _list_repositories(env, each)})
+    patterns = (image for rule in policy.spec.rules for image in rule.images)
+    repositories = sorted({arn for pattern in patterns for arn in _list_repositories(env, pattern)})
     if not repositories:
         return ()
     return (

@@ -47,7 +47,7 @@ def validate(fleet: Fleet, components: Mapping[str, Sequence[Component]]) -> lis
         if (policy := env.admission) is None:
             continue
         own = list(_check_namespaces(env, policy, components[env.name])) or [
-            *(each for each in render_policies(policy).findings if each.severity != Severity.INFO),
+            *(finding for finding in render_policies(policy).findings if finding.severity != Severity.INFO),
             *_check_installation(env, policy),
             *_check_images(env, policy, components[env.name]),
         ]

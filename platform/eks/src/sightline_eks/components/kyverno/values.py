@@ -31,7 +31,7 @@ _OFF = {"enabled": False}
 
 def build_values(env: Environment, policy: Policy) -> Json:
     """Return the values. Kyverno issues its own certificate, so that it starts without any other add-on."""
-    controller, preparation, reports = (_name_image(env.fleet.image(each)) for each in IMAGES)
+    controller, preparation, reports = (_name_image(env.fleet.image(image)) for image in IMAGES)
     return {
         "admissionController": {
             "replicas": 3,

@@ -41,13 +41,13 @@ def build(env: Environment) -> Iterator[Component]:
         images=tuple(find_image(env, name) for name in WORKLOADS),
         flows=tuple(_list_flows(env, shop)),
         # The services call no API of AWS. `addons.needs` gives one of them rights, by a role for its account.
-        pod_roles=tuple(PodRole(f"{NAMESPACE}-{each.name}", NAMESPACE, each.name) for each in SERVICES),
+        pod_roles=tuple(PodRole(f"{NAMESPACE}-{service.name}", NAMESPACE, service.name) for service in SERVICES),
         vault_roles=tuple(build_role(name) for name in WORKLOADS),
     )
 
 
 def _render_base() -> dict[str, str]:
-    objects = {f"{each.name}.yaml": services.build_objects(each) for each in SERVICES}
+    objects = {f"{service.name}.yaml": services.build_objects(service) for service in SERVICES}
     objects |= {f"{POSTGRES}.yaml": stores.build_postgres(), f"{REDIS}.yaml": stores.build_redis()}
     objects["kustomization.yaml"] = ({**KUSTOMIZATION, "resources": list(objects)},)
     return {f"{BASE}/{name}": yaml_writer.dump(*documents) for name, documents in objects.items()}

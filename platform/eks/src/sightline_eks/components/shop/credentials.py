@@ -37,7 +37,7 @@ def list_files(name: str) -> dict[str, Template]:
         return {client: ((_describe_password(POSTGRES, client), ""),) for client in list_clients(POSTGRES)}
     if name == REDIS:
         return {REDIS_USERS: _list_redis_users()}
-    calls = next(each.calls for each in SERVICES if each.name == name)
+    calls = next(service.calls for service in SERVICES if service.name == name)
     files: dict[str, Template] = {"traffic-key": ((TRAFFIC_KEY, ""),)}
     if POSTGRES in calls:
         files["database-url"] = _build_url("postgresql+psycopg", name, POSTGRES, name)

@@ -35,7 +35,7 @@ def build_overlay(env: Environment, shop: Shop) -> dict[str, tuple[Json, ...]]:
         **KUSTOMIZATION,
         "resources": [f"../../../../{BASE}", *own],
         "images": [_replace_image(env, name) for name in WORKLOADS],
-        "replicas": [{"name": each.name, "count": shop.replicas} for each in SERVICES],
+        "replicas": [{"name": service.name, "count": shop.replicas} for service in SERVICES],
         "patches": [{"path": "patches.yaml"}],
     }
     patches = tuple(_build_patch(env, shop, name) for name in WORKLOADS)

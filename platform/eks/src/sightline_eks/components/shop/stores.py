@@ -65,7 +65,7 @@ def build_postgres() -> tuple[Json, ...]:
     settings = ("listen_addresses=*", "unix_socket_directories=$(PGHOST)", f"max_connections=$({CONNECTIONS})")
     server = {
         "name": POSTGRES,
-        "command": ["postgres", *(f"--{each}" for each in settings)],
+        "command": ["postgres", *(f"--{setting}" for setting in settings)],
         "env": _list_variables(variables | {CONNECTIONS: str(count_connections(2))}),
         "ports": [{"name": POSTGRES, "containerPort": STORE_PORTS[POSTGRES]}],
         **objects.build_probes(alive=answers, ready=answers),

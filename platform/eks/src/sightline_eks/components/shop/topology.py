@@ -36,12 +36,12 @@ SERVICES = (
     Service("fulfilment", {REDIS: "the stream of orders", **_OWN_DATA}),
 )
 ENTRANCE = SERVICES[0]
-WORKLOADS = (*(each.name for each in SERVICES), POSTGRES, REDIS)
+WORKLOADS = (*(service.name for service in SERVICES), POSTGRES, REDIS)
 
 
 def list_clients(store: str) -> tuple[str, ...]:
     """Return the names of the services that use a store."""
-    return tuple(each.name for each in SERVICES if store in each.calls)
+    return tuple(service.name for service in SERVICES if store in service.calls)
 
 
 def find_port(name: str) -> int:

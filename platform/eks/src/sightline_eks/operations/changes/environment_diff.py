@@ -31,8 +31,8 @@ def compare_environments(
     # Nothing is deployed here, so nothing is replaced or lost.
     return Plan(
         tuple(
-            replace(each, action=Action.UPDATE if each.fields else each.action, reason="", stateful=False)
-            for each in plan.changes
+            replace(change, action=Action.UPDATE if change.fields else change.action, reason="", stateful=False)
+            for change in plan.changes
         )
     )
 

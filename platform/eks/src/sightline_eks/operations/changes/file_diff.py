@@ -88,12 +88,12 @@ def _split(path: str, text: str) -> Iterator[tuple[Item, Any]]:
     """Yield the objects of a file. Of other files, yield the one document, or the text."""
     structured = path.endswith(tuple(YAML_AND_JSON)) and "/templates/" not in path
     documents, findings = load_all(text, path) if structured else ([], [])
-    values = [] if has_errors(findings) else [each.value for each in documents]
-    if values and all(dig(each, ("kind",)) and dig(each, ("metadata", "name")) for each in values):
+    values = [] if has_errors(findings) else [document.value for document in documents]
+    if values and all(dig(value, ("kind",)) and dig(value, ("metadata", "name")) for value in values):
         place = posixpath.dirname(path).removesuffix("/manifests").rpartition("kubernetes/")[2]
-        for each in values:
-            name = "/".join(str(part) for key in ("namespace", "name") if (part := each["metadata"].get(key)))
-            yield (str(each["kind"]), f"{name} in {place}"), each
+        for value in values:
+            name = "/".join(str(part) for key in ("namespace", "name") if (part := value["metadata"].get(key)))
+            yield (str(value["kind"]), f"{name} in {place}"), value
     else:
         yield ("file", path), values[0] if len(values) == 1 and isinstance(values[0], dict) else text
 

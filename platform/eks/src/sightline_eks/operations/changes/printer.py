@@ -29,7 +29,7 @@ def print_changes(title: str, plan: Plan[ObjectChange], console: Console, labels
     """Print a plan under a title, and repeat what is stateful below it, where it cannot be overlooked."""
     console.out(console.paint(title, "bold", product=True))
     print_plan(plan, console, labels)
-    if stateful := [each.key for each in plan.changes if each.stateful]:
+    if stateful := [change.key for change in plan.changes if change.stateful]:
         text = f"{count_of(len(stateful), 'stateful resource')} replaced or deleted: {', '.join(stateful)}"
         console.out(console.paint(text, "red", product=True))
 

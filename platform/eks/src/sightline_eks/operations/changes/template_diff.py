@@ -82,7 +82,7 @@ def compare_templates(before: Json, after: Json) -> list[ObjectChange]:
     replaced: set[str] = set()
     while True:
         changes = [_compare(name, old.get(name), new.get(name), replaced) for name in new | old]
-        found = {each.key for each in changes if each.action is Action.REPLACE}
+        found = {change.key for change in changes if change.action is Action.REPLACE}
         if found <= replaced:
             break
         replaced |= found

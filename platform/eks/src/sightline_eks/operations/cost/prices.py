@@ -70,7 +70,7 @@ def _read_builtin() -> Table:
 def _read_table(file: Path) -> Table:
     table, findings = read_spec_text(Table, read_text(file), str(file), Codes(INVALID), version=VERSION)
     if table is None:
-        first = next(each for each in findings if each.is_error)
+        first = next(finding for finding in findings if finding.is_error)
         fix = first.help or f'write {{version: {VERSION}, date: "2026-12-01", regions: {{REGION: {{NAME: USD}}}}}}'
         raise SightlineError("invalid table of prices", where=str(first.span or file), why=first.message, help=fix)
     return table.value

@@ -51,7 +51,7 @@ class Verdict:
     @property
     def findings(self) -> list[Diagnostic]:
         """An error for each reason that blocks the step."""
-        failed = [(SUPPORT_ENDS if each.topic == versions.SUPPORT else NOT_READY, each) for each in self.reasons]
+        failed = [(SUPPORT_ENDS if reason.topic == versions.SUPPORT else NOT_READY, reason) for reason in self.reasons]
         return [
             Diagnostic(code, Severity.ERROR, each.text, each.span, help=each.help, url=page(code))
             for code, each in failed
@@ -84,7 +84,7 @@ def judge(
     renderings = [saved] if saved else []
     if not saved or any(saved.files.get(path, "") != text for path, text in fresh.items() if path.endswith(".yaml")):
         renderings.append(Rendering(env.name, fresh))
-    bundles = [*(bundle for each in renderings for bundle in each.bundles.values()), *applications.values()]
+    bundles = [*(bundle for rendering in renderings for bundle in rendering.bundles.values()), *applications.values()]
     reasons = [
         *versions.check_support(step),
         *versions.check_distance(step),
@@ -93,7 +93,7 @@ def judge(
         *versions.check_addons(step),
         *versions.check_charts(step),
         *objects.check_apis(step, bundles),
-        *objects.check_drain(bundles, [entry for each in renderings for entry in each.values.items()]),
+        *objects.check_drain(bundles, [entry for rendering in renderings for entry in rendering.values.items()]),
         *versions.count_addresses(step),
         *_list_unknown(step, applications),
     ]
@@ -105,7 +105,7 @@ def judge(
 
 def _list_unknown(step: Step, applications: Mapping[str, Bundle]) -> Iterator[Reason]:
     env = step.env
-    if unread := [each.name for each in env.spec.applications if each.name not in applications]:
+    if unread := [application.name for application in env.spec.applications if application.name not in applications]:
         yield Reason("applications", "unknown", f"no plain manifests were found for {', '.join(unread)}")
     command = shell.command(
         *("aws", "eks", "list-insights", "--region", env.spec.region, "--cluster-name", env.name),

@@ -67,17 +67,17 @@ class Background:
         self._presence = np.array([actor.presence for actor in index.actors], dtype=np.float32)
         self._whereabouts = np.array([actor.whereabouts for actor in index.actors], dtype=np.int16)
         self._replicas = np.array([actor.replicas for actor in index.actors])
-        self._actor = np.array([index.actor_numbers[each.actor] for each in habits])
-        self._rate, self._since, self._until = np.array([each[2:] for each in habits]).T
-        self._scheduled = np.array([each.actor.role in _SCHEDULED for each in habits])
-        self._first_team, self._team_count = np.array([_choose_teams(each, teams, random) for each in habits]).T
+        self._actor = np.array([index.actor_numbers[habit.actor] for habit in habits])
+        self._rate, self._since, self._until = np.array([habit[2:] for habit in habits]).T
+        self._scheduled = np.array([habit.actor.role in _SCHEDULED for habit in habits])
+        self._first_team, self._team_count = np.array([_choose_teams(habit, teams, random) for habit in habits]).T
         # A program uses few resources; a person has favourites, but may use all.
-        self._narrow = np.array([each.actor.role in {"service", "job"} for each in habits])
+        self._narrow = np.array([habit.actor.role in {"service", "job"} for habit in habits])
         self._favourite = np.array([random.randrange(1000) for _ in habits])
 
-        tasks = list(dict.fromkeys(each.routine.task for each in habits))
+        tasks = list(dict.fromkeys(habit.routine.task for habit in habits))
         numbers = {task: number for number, task in enumerate(tasks)}
-        task_of = np.array([numbers[each.routine.task] for each in habits])
+        task_of = np.array([numbers[habit.routine.task] for habit in habits])
         bounds = np.cumsum([0, *map(len, tasks)])
         self._first_step, self._step_count = bounds[task_of], np.diff(bounds)[task_of]
         steps = [step for task in tasks for step in task]

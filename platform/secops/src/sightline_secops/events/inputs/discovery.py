@@ -70,8 +70,8 @@ class Listing:
         unread = self._progress.logs.update(show(self.given), logs, self._ignored)
         jobs = sorted((FileJob(file, track) for file, track in unread), key=order)
         others = [self._list_lane(lane, share(len(lanes))) for lane in lanes]
-        waiting = [each for each in jobs if not each.track.is_begun]
-        return [each for each in jobs if each.track.is_begun], heapq.merge(
+        waiting = [job for job in jobs if not job.track.is_begun]
+        return [job for job in jobs if job.track.is_begun], heapq.merge(
             waiting, self._continue(first), *others, key=order
         )
 
@@ -108,7 +108,7 @@ class Listing:
         return self._bucket.list_top()
 
     def _choose(self, files: Iterator[tuple[float, File]], after: tuple[float, str]) -> list[tuple[float, File]]:
-        wanted = (each for each in files if (each[0], each[1].name) > after and self._is_wanted(*each))
+        wanted = (file for file in files if (file[0], file[1].name) > after and self._is_wanted(*file))
         return heapq.nsmallest(_AT_ONCE, wanted, key=lambda each: (each[0], each[1].name))
 
     def _continue(self, chosen: list[tuple[float, File]]) -> Iterator[FileJob]:

@@ -105,7 +105,7 @@ class _Heads:
     """Finds the track that has come furthest in a file with given first bytes."""
 
     def __init__(self, tracks: list[Track]) -> None:
-        begun = sorted((each for each in tracks if each.head[0]), key=lambda each: each.position.offset)
+        begun = sorted((track for track in tracks if track.head[0]), key=lambda each: each.position.offset)
         self._tracks = {each.head: each for each in begun}
         self._lengths = sorted({length for length, _ in self._tracks}, reverse=True)
 

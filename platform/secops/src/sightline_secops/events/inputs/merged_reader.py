@@ -48,8 +48,8 @@ class Merger:
         self._progress = progress
         self._poll_s = poll_s
         self._failed = failed
-        self._pipe_names = [each for each in names if each == "-" or is_pipe(each)]
-        self._due = {Listing(each, progress, since, environ): 0.0 for each in names if each not in self._pipe_names}
+        self._pipe_names = [name for name in names if name == "-" or is_pipe(name)]
+        self._due = {Listing(name, progress, since, environ): 0.0 for name in names if name not in self._pipe_names}
         self._pipes: list[PipeJob] = []
         self._open: list[ReadingJob] = []
         self._later: Iterator[FileJob] = iter(())
@@ -61,7 +61,7 @@ class Merger:
     @property
     def has_ended(self) -> bool:
         """Whether nothing more can come, because all inputs are pipes that have ended."""
-        return not self._due and all(each.track.is_done for each in self._pipes)
+        return not self._due and all(pipe.track.is_done for pipe in self._pipes)
 
     def list_empty(self) -> list[str]:
         """Return the inputs in which no listing has found a file."""
@@ -72,7 +72,7 @@ class Merger:
         self.is_stale, later = False, []
         while self._pipe_names:
             self._pipes.append(self._open_pipe(self._pipe_names.pop(0)))
-        self._open = [each for each in self._pipes if not each.track.is_done]
+        self._open = [pipe for pipe in self._pipes if not pipe.track.is_done]
         for listing in [each for each, due in self._due.items() if due <= time.monotonic() or not self._failed]:
             try:
                 begun, others = listing.list_jobs(must_exist=must_exist)

@@ -147,7 +147,7 @@ def _is_pending(record: Mapping[str, Any]) -> bool:
 def _identify(auth: _Auth, address: str) -> tuple[Actor, bool]:
     """Return the actor, and whether an auth method vouches for its name."""
     name, metadata = auth.display_name, auth.metadata or {}
-    policies = ",".join(sorted([each for each in auth.policies or () if each != "default"]))
+    policies = ",".join(sorted([policy for policy in auth.policies or () if policy != "default"]))
     if name == "root" or (not name and policies == "root"):
         return Actor("vault:root", "person", "root"), False
     # Whoever creates a token chooses its metadata, and its name after `token-`.

@@ -38,7 +38,7 @@ def command(old: Path, new: Path, form: str, *, as_json: bool) -> int:
         before, after = [read_sbom(old)], [read_sbom(new)]
         comparisons = [compare_sboms(before, after, name_artifact(after[0]))]
     if as_json or form == "json":
-        console.out(dumps(envelope({"artifacts": [asdict(each) for each in comparisons]})), end="")
+        console.out(dumps(envelope({"artifacts": [asdict(comparison) for comparison in comparisons]})), end="")
     else:
         for line in (describe_in_markdown if form == "markdown" else describe_comparisons)(comparisons):
             console.out(line)

@@ -62,7 +62,7 @@ def command(
     scan = apply_vex(scan_sbom(sbom, os.environ, now=started, max_age=max_age, update=update), sbom, statements)
     if out:
         write_document(make_predicate(scan, started, datetime.now(UTC)), out, console)
-    found = [each.severity for each in scan.vulnerabilities if not each.suppressed]
+    found = [vulnerability.severity for vulnerability in scan.vulnerabilities if not vulnerability.suppressed]
     failing = () if fail_on == "never" else SEVERITIES[: SEVERITIES.index(fail_on or "unknown") + 1]
     if as_json:
         console.out(dumps(envelope({"database_built": scan.built.isoformat(), **describe_result(scan)})), end="")

@@ -84,8 +84,8 @@ def sign_artifacts(
         name, dry_run = options.signer, options.dry_run
         jobs = [
             job
-            for each in artifacts
-            for job in signing.plan(each, predicate, name=name, legacy=legacy, dry_run=dry_run)
+            for artifact in artifacts
+            for job in signing.plan(artifact, predicate, name=name, legacy=legacy, dry_run=dry_run)
         ]
         if dry_run:
             _print_commands(signing, jobs, console, as_json=options.as_json)

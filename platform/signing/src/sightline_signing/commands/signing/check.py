@@ -35,6 +35,6 @@ def command(policy_file: Path, *, as_json: bool) -> int:
         console.out(f"signer {name}: " + ", ".join(f"{field} {value}" for field, value in fields.items()))
     for rule in policy.spec.rules:
         who = f"{rule.threshold} of {', '.join(rule.signers)}" if len(rule.signers) > 1 else rule.signers[0]
-        attested = "".join(f", {name_predicate_type(each.type)}" for each in rule.attestations)
+        attested = "".join(f", {name_predicate_type(attestation.type)}" for attestation in rule.attestations)
         console.out(f"rule {rule.name}: {', '.join(rule.images + rule.files)}: signed by {who}{attested}")
     return ExitCode.OK

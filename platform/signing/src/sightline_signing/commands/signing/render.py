@@ -16,7 +16,7 @@ MANIFEST = ".sightline-signing.json"
 
 
 def _check_clusters(_context: click.Context, _option: click.Parameter, names: tuple[str, ...]) -> tuple[str, ...]:
-    if not all(re.fullmatch(r"[0-9A-Za-z][A-Za-z0-9_-]{0,99}", each) for each in names):
+    if not all(re.fullmatch(r"[0-9A-Za-z][A-Za-z0-9_-]{0,99}", name) for name in names):
         raise click.BadParameter("use the name of a cluster: letters, digits, - and _")
     return tuple(dict.fromkeys(names))
 

@@ -33,8 +33,8 @@ def command(first: Path, second: Path, *, as_json: bool) -> int:
     if as_json:
         console.out(dumps(envelope({"equal": not comparison.counts, **asdict(comparison)})), end="")
     elif comparison.counts:
-        for each in comparison.differences:
-            console.out(f"{each.kind:<8} {' > '.join(each.place) or first.name}: {each.detail}")
+        for difference in comparison.differences:
+            console.out(f"{difference.kind:<8} {' > '.join(difference.place) or first.name}: {difference.detail}")
         counts = ", ".join(f"{kind} {number}" for kind, number in comparison.counts.items())
         shortened = len(comparison.differences) < sum(comparison.counts.values())
         console.out(f"different: {counts}" + ("; the first of each kind are shown" if shortened else ""))

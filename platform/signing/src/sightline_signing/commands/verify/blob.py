@@ -37,5 +37,5 @@ def command(
 
     console = Console.detect()
     policy, now = require_policy(policy_file, console, as_json=as_json), datetime.now(UTC)
-    verdicts = [verify_file(each, policy, now=now, bundles=bundles or None, offline=offline) for each in files]
+    verdicts = [verify_file(file, policy, now=now, bundles=bundles or None, offline=offline) for file in files]
     return print_verdicts(verdicts, console, as_json=as_json)

@@ -30,5 +30,5 @@ def command(names: tuple[str, ...], policy_file: Path, *, offline: bool, as_json
 
     console, images = Console.detect(), [parse_image(name) for name in names]
     policy, now = require_policy(policy_file, console, as_json=as_json), datetime.now(UTC)
-    verdicts = [verify_image(each, policy, now=now, environ=os.environ, offline=offline) for each in images]
+    verdicts = [verify_image(image, policy, now=now, environ=os.environ, offline=offline) for image in images]
     return print_verdicts(verdicts, console, as_json=as_json)

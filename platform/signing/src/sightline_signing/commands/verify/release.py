@@ -66,8 +66,8 @@ def _print_json(result: ReleaseVerdict, console: Console) -> None:
 
     manifest = result.manifest
     release = manifest and {"name": manifest.name, "version": manifest.release, "commit": manifest.commit}
-    artifacts = [describe_verdict(each) for each in result.verdicts]
-    findings = [replace(finding, label=each.artifact) for each in result.verdicts for finding in each.findings]
+    artifacts = [describe_verdict(verdict) for verdict in result.verdicts]
+    findings = [replace(finding, label=verdict.artifact) for verdict in result.verdicts for finding in verdict.findings]
     data = {"verified": result.verified, "release": release, "artifacts": artifacts}
     console.out(dumps(envelope(data, [*result.findings, *findings])), end="")
 
@@ -77,15 +77,15 @@ def _print_text(result: ReleaseVerdict, console: Console) -> None:
     from sightline_signing.verification.printer import print_verdicts
 
     # Only the refused ones: a refused release must not look like a list of successes.
-    print_verdicts([each for each in result.verdicts if not each.verified], console)
-    warnings = [finding for each in result.verdicts if each.verified for finding in each.findings]
+    print_verdicts([verdict for verdict in result.verdicts if not verdict.verified], console)
+    warnings = [finding for verdict in result.verdicts if verdict.verified for finding in verdict.findings]
     console.findings([*dict.fromkeys(warnings), *result.findings], {})
     if not (result.verified and (manifest := result.manifest)):
         console.note(f"{console.paint('refused', 'red')} the release")
         return
     for identity in sorted({each.identity for each in result.verdicts[0].claims if each.predicate_type == SIGNATURE}):
         console.note(f"signed by {identity}")
-    images = [each.artifact for each in result.verdicts[1 + len(manifest.files) :]]
+    images = [verdict.artifact for verdict in result.verdicts[1 + len(manifest.files) :]]
     counts = f"{count_of(len(manifest.files), 'file')}, {count_of(len(images), 'image')}"
     console.out(f"verified {manifest.name} {manifest.release} of commit {manifest.commit}: {counts}")
     for image in images:

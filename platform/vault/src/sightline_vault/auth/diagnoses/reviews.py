@@ -119,4 +119,4 @@ def check_vault_cannot_ask(evidence: Evidence) -> Iterator[Reason]:
 
 
 def _has_no_reason(errors: tuple[str, ...]) -> bool:
-    return all("permission denied" in each for each in errors)
+    return all("permission denied" in error for error in errors)

@@ -119,7 +119,7 @@ class Roles(Provider):
                 "bound_service_account_names": sorted(role.service_accounts),
                 "bound_service_account_namespaces": sorted(role.namespaces),
                 "audience": role.audience or clusters[role.cluster].audience,
-                "token_policies": sorted(each.lower() for each in role.policies),
+                "token_policies": sorted(policy.lower() for policy in role.policies),
                 "token_ttl": parse_seconds(role.ttl, VAULT),
                 "token_max_ttl": parse_seconds(role.max_ttl, VAULT),
                 **_NARROW_ROLE,

@@ -80,7 +80,7 @@ def check_rights(estate: Estate) -> Iterator[Finding]:
         role = _find_role(estate.bundle, binding)
         for index, entry in enumerate(items(role.get("rules")) if role else ()):
             resources, verbs = ([str(one) for one in items(dig(entry, (key,)))] for key in ("resources", "verbs"))
-            more = [each for each in resources if each not in _NEEDED]
+            more = [resource for resource in resources if resource not in _NEEDED]
             more += [verb for each in resources for verb in verbs if each in _NEEDED and verb not in _NEEDED[each]]
             if role and more:
                 text = f"the account of {server.manifest} may {', '.join(verbs)} {', '.join(resources)}"
@@ -172,7 +172,7 @@ def check_long_tokens(estate: Estate) -> Iterator[Finding]:
 def check_token_creation(estate: Estate) -> Iterator[Finding]:
     """Find Roles with this permission in the servers' namespace. The administrators may have it for their account."""
     accounts = {
-        (each.spec.namespace, Naming(each.spec).admin_account) for each in estate.models if each.spec.administrators
+        (model.spec.namespace, Naming(model.spec).admin_account) for model in estate.models if model.spec.administrators
     }
     for namespace in sorted({server.pod.namespace for server in estate.servers}):
         for role in estate.bundle.in_namespace("Role", namespace):

@@ -31,7 +31,7 @@ _SETCAP = (2, 0, 0)
 )
 def check_capabilities(estate: Estate) -> Iterator[Finding]:
     """Check all containers with the image, also agents and jobs, and the image that the injector gives its agents."""
-    servers = {(id(each.manifest), each.container.path) for each in estate.servers}
+    servers = {(id(server.manifest), server.container.path) for server in estate.servers}
     for container in containers(estate.bundle):
         owner, is_server = container.pod.owner, (id(container.pod.owner), container.path) in servers
         release, values = find_release(container, is_server=is_server), {each[0]: each for each in variables(container)}
@@ -69,5 +69,5 @@ def _has_ipc_lock(container: Container) -> bool:
 def _calls_setcap(container: Container) -> bool:
     by_entry_point = not container.get("command") or any("docker-entrypoint" in text for text, _ in commands(container))
     users = (container.get("securityContext", "runAsUser"), container.pod.get("spec", "securityContext", "runAsUser"))
-    is_root = next((each for each in users if each is not None), None) == 0
+    is_root = next((user for user in users if user is not None), None) == 0
     return by_entry_point and not is_root and all(name != "SKIP_SETCAP" for name, _, _ in variables(container))

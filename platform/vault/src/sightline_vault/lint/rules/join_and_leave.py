@@ -58,14 +58,14 @@ def check_retry_join(estate: Estate) -> Iterator[Finding]:
         if raft is None:
             continue
         joins = [each for each, _ in config.joins]
-        leaders = {str(each.get("leader_api_addr")) for each in joins if each.get("leader_api_addr")}
+        leaders = {str(join.get("leader_api_addr")) for join in joins if join.get("leader_api_addr")}
         manifest, help_text = config.manifest, "add a `retry_join` for each of the others"
         if not joins:
             _, misplaced = config.value("retry_join")
             help_text = 'move `retry_join` into `storage "raft"`' if misplaced else help_text
             text = f"missing `retry_join` for the servers of {manifest}"
             yield Finding(text, raft.at(), help=help_text, subject=manifest)
-        elif server and not any(each.get("auto_join") for each in joins) and len(leaders) < server.replicas - 1:
+        elif server and not any(join.get("auto_join") for join in joins) and len(leaders) < server.replicas - 1:
             text = f"{manifest} has `retry_join` for {len(leaders)} of {server.replicas - 1} other servers"
             yield Finding(
                 text, raft.at("retry_join"), "new servers cannot join while these are down", help_text, subject=manifest
@@ -109,7 +109,7 @@ _PLACEHOLDER = re.compile(r"[${]|HOSTNAME|POD_")
 def check_identity(estate: Estate) -> Iterator[Finding]:
     """Find cluster addresses with the pod's IP address, and node IDs that several servers have."""
     for server in estate.servers:
-        configs = [each for each in server.configurations if each.raft]
+        configs = [configuration for configuration in server.configurations if configuration.raft]
         if not configs or server.replicas < 2:
             continue
         manifest = server.manifest

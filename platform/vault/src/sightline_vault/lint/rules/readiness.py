@@ -129,7 +129,7 @@ def check_health_codes(estate: Estate) -> Iterator[Finding]:
         states = [] if release.is_community else [DR_SECONDARY, PERFORMANCE_STANDBY]
         states += [WITHOUT_LEADER] if server.replicas > 1 and not () < release.version < (1, 19) else []
         for kind in () if server.is_openbao else _RESTARTING:
-            if failing := [each for each in states if _fails(server.container, f"{kind}Probe", each)]:
+            if failing := [state for state in states if _fails(server.container, f"{kind}Probe", state)]:
                 yield Finding(
                     f"the {kind} probe of {server.manifest} restarts {' and '.join(each.name for each in failing)}",
                     server.container.at(f"{kind}Probe"),
@@ -152,7 +152,7 @@ def check_probe_listener(estate: Estate) -> Iterator[Finding]:
         for kind in (*_RESTARTING, "readiness"):
             where = (f"{kind}Probe", "httpGet")
             scheme = str(server.container.get(*where, "scheme") or "HTTP")
-            reasons = [_find_mismatch(each, scheme) for each in _find_listeners(server, where)]
+            reasons = [_find_mismatch(listener, scheme) for listener in _find_listeners(server, where)]
             if reasons and all(reasons):
                 text = f"the {kind} probe of {server.manifest} always fails: {reasons[0]}"
                 help_text = "use the scheme and the port of a listener that the kubelet can connect to"

@@ -61,7 +61,7 @@ def _find_pod_domains(server: Server) -> list[str]:
         addresses += [config.value("cluster_addr")[0], *(join.get("leader_api_addr") for join, _ in config.joins)]
     pod = rf"{re.escape(server.manifest.name)}-\d+|\$[({{]?\w+[)}}]?|HOSTNAME"
     form = re.compile(rf"https?://(?:{pod})\.([a-z0-9-]+)(?:\.[^.:/]+(?:\.svc[^:/]*)?)?(?::\d+)?/?")
-    found = [match for each in addresses if (match := form.fullmatch(str(each)))]
+    found = [match for address in addresses if (match := form.fullmatch(str(address)))]
     own, space = server.manifest.get("spec", "serviceName"), server.pod.namespace
     # `vault-0.example.com` is not a name of Kubernetes.
     inside = re.compile(rf"\.svc\b|\.{re.escape(space)}(:|/|$)|//[^.]+\.[^.]+$")
@@ -126,9 +126,9 @@ def check_public_access(estate: Estate) -> Iterator[Finding]:
 def check_outside_access(estate: Estate) -> Iterator[Finding]:
     """Find all other ways into the cluster."""
     asked = {
-        ("", "Service", each.spec.namespace, Naming(each.spec).external)
-        for each in estate.models
-        if each.spec.load_balancer
+        ("", "Service", model.spec.namespace, Naming(model.spec).external)
+        for model in estate.models
+        if model.spec.load_balancer
     }
     for manifest, span in _find_entrances(estate):
         if not _is_public(manifest):

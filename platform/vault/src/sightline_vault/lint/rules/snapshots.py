@@ -47,7 +47,7 @@ def _is_destructive(action: str) -> bool:
 )
 def check_snapshots_copied(estate: Estate) -> Iterator[Finding]:
     """Check that each bucket has a replica in another region."""
-    single = {each.spec.snapshots.bucket for each in estate.models if not each.spec.snapshots.replica_region}
+    single = {model.spec.snapshots.bucket for model in estate.models if not model.spec.snapshots.replica_region}
     for each in estate.asked:
         for index, bucket in enumerate(each.needs.buckets):
             if not bucket.replica_region:
@@ -105,7 +105,7 @@ def check_recovery_point(estate: Estate) -> Iterator[Finding]:
 def _longest_gap(schedule: str) -> int:
     """Return the longest time between two runs of a cron schedule in minutes; a week if it is not daily."""
     minutes, hours, *days = schedule.replace("?", "*").split()
-    if any(each != "*" for each in days):
+    if any(day != "*" for day in days):
         return 7 * _DAY
     starts = [hour * 60 + minute for hour in _times(hours, 24) for minute in _times(minutes, 60)]
     if not starts:

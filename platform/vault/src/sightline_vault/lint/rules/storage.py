@@ -106,7 +106,7 @@ def check_encrypted_class(estate: Estate) -> Iterator[Finding]:
 def check_data_volume(estate: Estate) -> Iterator[Finding]:
     """Check that a volume claim template provides the Raft volume. All servers would share a named claim."""
     for server in estate.servers:
-        if server.configurations and not any(each.raft for each in server.configurations):
+        if server.configurations and not any(configuration.raft for configuration in server.configurations):
             continue
         if not server.has_claim(server.raft_path):
             shared = [dig(volume, ("persistentVolumeClaim", "claimName")) for _, volume, _ in server.mounts()]

@@ -106,7 +106,7 @@ def check_certificate_reloaded(estate: Estate) -> Iterator[Finding]:
             secret = dig(volume, ("secret",)) or any(
                 dig(each, ("secret",)) for each in items(dig(volume, ("projected", "sources")))
             )
-            if not secret or not any(f"{each}/".startswith(f"{path}/") for each in files):
+            if not secret or not any(f"{file}/".startswith(f"{path}/") for file in files):
                 continue
             text = f"the servers of {server.manifest} do not reload renewed certificates"
             if dig(mount, ("subPath",)):

@@ -41,7 +41,7 @@ class Scrubber:
         """Return the record for an event. If it is not an audit event, the record has the outcome `unknown`."""
         kind = value_formats.one_of("request", "response")(event.get("type"))
         request, time = _mapping(event.get("request")), value_formats.time(event.get("time"))
-        base = {**dict(each.partition(":")[::2] for each in self.tags), "source": SOURCE, "ddsource": SOURCE}
+        base = {**dict(tag.partition(":")[::2] for tag in self.tags), "source": SOURCE, "ddsource": SOURCE}
         if kind is None or not request:
             return {**base, "level": "error", "message": "not an audit event", "outcome": "unknown"}
         scrubbed = self._request(request)

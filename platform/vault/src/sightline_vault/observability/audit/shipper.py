@@ -54,7 +54,7 @@ class Shipper:
         batch = self.follower.read()
         if batch is None:
             return 0
-        records = [self.scrubber.line(each) for each in batch.lines]
+        records = [self.scrubber.line(line) for line in batch.lines]
         try:
             self.sink.send(records)
         except SightlineError:

@@ -36,7 +36,7 @@ class Lines:
 
     def send(self, records: Sequence[Mapping[str, Any]]) -> None:
         """Write the records, and sync the file to disk."""
-        text = "".join(_text(each) + "\n" for each in records)
+        text = "".join(_text(record) + "\n" for record in records)
         if self._path is None:
             self._write(text)
             return
@@ -59,7 +59,7 @@ class Intake:
 
     def send(self, records: Sequence[Mapping[str, Any]]) -> None:
         """Send the records, in as many requests as required."""
-        for part in _split([_text(each) for each in records]):
+        for part in _split([_text(record) for record in records]):
             self._post("/api/v2/logs", f"[{','.join(part)}]".encode())
 
 

@@ -56,7 +56,7 @@ def vocabulary(spec: VaultClusterSpec) -> Vocabulary:
 
 
 def _segments(spec: VaultClusterSpec) -> Iterator[str]:
-    paths = [each.path for each in spec.mounts]
+    paths = [mount.path for mount in spec.mounts]
     paths += [path for policy in spec.policies for path in policy.paths]
     paths += [cluster.auth_mount for cluster in spec.clusters]
     for path in paths:
@@ -67,7 +67,7 @@ def _segments(spec: VaultClusterSpec) -> Iterator[str]:
 
 def _names(spec: VaultClusterSpec) -> Iterator[str]:
     yield from ("root", "default", "token", "response-wrapping")
-    yield from (each.name for each in spec.policies)
+    yield from (policy.name for policy in spec.policies)
     mounts = {cluster.name: cluster.auth_mount for cluster in spec.clusters}
     for role in spec.roles:
         yield role.name
