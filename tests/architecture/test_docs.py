@@ -26,14 +26,14 @@ def test_readme_lists_every_exit_code() -> None:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_links_lead_somewhere(page: Path) -> None:
+def test_link_targets_exist(page: Path) -> None:
     """Every relative link of every page names a file that is there."""
     links = re.findall(r"\]\((?!https?://|#|mailto:)([^)#\s]+)", page.read_text())
     assert [link for link in links if not (page.parent / link).exists()] == []
 
 
 def test_every_adr_says_what_enforces_it() -> None:
-    """A decision that nothing enforces is ceremony; what it names exists."""
+    """The tests and scripts that it names exist."""
     for page in sorted((ROOT / "docs/adr").glob("*.md")):
         enforced = page.read_text().split("## Enforced by")[1]
         for name in re.findall(r"`((?:tests|benchmarks|\.make)/[^`]*)`", enforced):
@@ -58,8 +58,8 @@ def all_codes():
     return find()
 
 
-def test_codes_and_examples_are_one_set(all_codes) -> None:
-    """Every code has its bad and its good example; none has one too many."""
+def test_every_code_has_examples(all_codes) -> None:
+    """And every example has a code."""
     codes = sorted(all_codes)
     assert len(codes) > 200
     assert check_pages.codes() == codes
@@ -74,13 +74,13 @@ def test_no_code_is_declared_twice(all_codes) -> None:
 
 
 def test_every_family_of_examples_is_run() -> None:
-    """A family of codes whose examples no suite runs would be a page that nobody holds to the truth."""
+    """Otherwise, its expected output could be wrong without a failing test."""
     text = "".join(path.read_text() for path in (ROOT / "tests").glob("**/test_check_pages.py"))
     run = set(re.findall(r"examples\(\"([A-Z]+)\"", text))
     assert run == {code[:-3] for code in check_pages.codes()}
 
 
-def test_the_pages_of_codes_are_what_they_say_of_themselves(all_codes) -> None:
+def test_the_pages_of_codes_are_up_to_date(all_codes) -> None:
     """docs/checks is written by `make update`."""
     folder, codes = ROOT / "docs/checks", all_codes.values()
     hold(folder / "README.md", code_pages.index())
@@ -91,7 +91,7 @@ def test_the_pages_of_codes_are_what_they_say_of_themselves(all_codes) -> None:
     assert {code.family for code in codes} == code_pages.FAMILIES.keys()
 
 
-def test_workflows_pin_actions_and_ask_for_nothing() -> None:
+def test_workflows_pin_actions_and_have_no_default_permissions() -> None:
     """Every action is pinned to a commit, and no workflow holds a permission it did not ask for."""
     for path in sorted((ROOT / ".github/workflows").glob("*.yml")):
         text = path.read_text()

@@ -1,4 +1,4 @@
-"""What the documents tell to type can be typed."""
+"""The commands in the documentation exist."""
 
 from __future__ import annotations
 
@@ -16,6 +16,6 @@ if TYPE_CHECKING:
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(ROOT)))
 def test_every_command_of_every_page_exists(page: Path) -> None:
-    """Programs, sub-commands and options of every console block: `sightline …` is held to the commands themselves."""
+    """Programs, sub-commands and options of every console block: `sightline …` is parsed by the real commands."""
     blocks = read_page(page.read_text(encoding="utf-8"), str(page.relative_to(ROOT))).blocks
     assert [f"{each.span} {each.message}" for block in blocks for each in check_script(block)] == []

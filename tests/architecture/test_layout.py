@@ -32,20 +32,20 @@ def test_standard_library_is_not_shadowed() -> None:
     ]
 
 
-def test_platform_is_the_standard_library_s() -> None:
+def test_platform_imports_the_standard_library() -> None:
     """With the root on the path, `import platform` is Python's."""
     script = "import platform, uuid; assert platform.system()"
     subprocess.run([sys.executable, "-c", script], cwd=ROOT, check=True)
 
 
 def test_top_level_is_fixed() -> None:
-    """A newcomer finds the same rooms tomorrow; dot files aside, nothing is added to the root."""
+    """Only dot files may be added to the root."""
     assert {name.split("/")[0] for name in TRACKED if not name.startswith(".")} <= TOP_LEVEL
 
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda path: path.parent.name)
 class TestPackage:
-    def test_is_one_of_the_folder_s_name(self, folder: Path) -> None:
+    def test_is_named_after_its_folder(self, folder: Path) -> None:
         """`src/` holds exactly `sightline_<folder>`, typed, with a README beside it."""
         packages = [each.name for each in folder.iterdir() if not each.name.startswith((".", "__"))]
         assert packages == [f"sightline_{folder.parent.name}"]

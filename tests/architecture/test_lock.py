@@ -45,7 +45,7 @@ def test_every_entry_has_hashes_and_no_address() -> None:
     assert not re.search(r"https?://|file:|--index|--find-links|--extra-index", LOCK)
 
 
-def test_holds_none_of_ours() -> None:
+def test_the_project_itself_is_not_locked() -> None:
     """This project follows as an editable, which hash mode refuses."""
     assert "sightline" not in LOCK
 

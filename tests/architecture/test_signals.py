@@ -69,7 +69,7 @@ ASKED = sorted({(query.metric, key) for query in asked() for key in (*terms(quer
 
 
 @pytest.mark.parametrize(("metric", "term"), ASKED)
-def test_every_tag_that_is_asked_for_is_sent(metric: str, term: str) -> None:
+def test_every_queried_tag_is_sent(metric: str, term: str) -> None:
     """Metric, tag and, where the attribute's values are closed, value exist: a typo here would be an empty chart."""
     instrument = signals.INSTRUMENTS[metric]
     key, _, value = term.partition(":")
@@ -80,7 +80,7 @@ def test_every_tag_that_is_asked_for_is_sent(metric: str, term: str) -> None:
         assert value in values or value in {each.lower() for each in values}
 
 
-def test_something_is_asked_for() -> None:
+def test_queries_are_collected() -> None:
     """The test above looks at SLOs and boards both."""
     assert {metric for metric, _ in ASKED} >= {"http.server.requests", "shop.payments.failed", "sightline.journey.runs"}
     assert len(ASKED) > 30

@@ -102,7 +102,7 @@ def test_builds_each_program_once(checkout: Checkout, go: str) -> None:
 
 
 @pytest.mark.slow
-def test_takes_the_path_s_where_the_version_fits(checkout: Checkout) -> None:
+def test_uses_a_program_on_the_path_if_its_version_matches(checkout: Checkout) -> None:
     """Major and minor must be the module's; the patch may differ. It is asked as programs are: --version or version."""
     checkout.requires("pair.invalid/cmd/first", "v1.21.0")
     made = checkout.program("first", '[ "$1" = version ] && echo "First v1.21.4 (abc)" || exit 1')
@@ -117,7 +117,7 @@ def test_takes_the_path_s_where_the_version_fits(checkout: Checkout) -> None:
         (checkout.bin / "first").symlink_to(made)
 
 
-def test_an_older_go_is_told_and_no_failure(checkout: Checkout) -> None:
+def test_an_older_go_is_only_a_warning(checkout: Checkout) -> None:
     """Outside of CI, the tests that need the program skip."""
     checkout.program("go", "echo go1.20.14")
     done = checkout.run()
@@ -127,8 +127,8 @@ def test_an_older_go_is_told_and_no_failure(checkout: Checkout) -> None:
 
 
 @pytest.mark.extended
-def test_what_does_not_build_fails_after_the_others(checkout: Checkout, go: str) -> None:
-    """The compiler's words are shown, nothing half is kept, and the next program is still built."""
+def test_a_failed_build_does_not_stop_the_others(checkout: Checkout, go: str) -> None:
+    """The compiler's output is shown, no partial file is kept, and the next program is still built."""
     (checkout.module / "cmd/first/main.go").write_text("package main\n\nfunc main() { nonsense() }\n")
     done = checkout.run(go=go)
     assert done.returncode == 2
@@ -139,8 +139,8 @@ def test_what_does_not_build_fails_after_the_others(checkout: Checkout, go: str)
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL])
-def test_a_killed_build_leaves_nothing_that_looks_whole(checkout: Checkout, number: int) -> None:
-    """The run after it builds as if it had not been. The compiler is a script here: it has to be caught half-way."""
+def test_a_killed_build_leaves_no_partial_program(checkout: Checkout, number: int) -> None:
+    """The next run builds it again. The compiler is a script here, so that it can be stopped half-way."""
     checkout.program("go", 'case $1 in env) echo go1.99.0 ;; build) echo half > "$5"; sleep 60 ;; *) echo go ;; esac')
     command = [str(checkout.root / ".make/tools"), "first"]
     with subprocess.Popen(
@@ -229,7 +229,7 @@ def test_every_python_program_is_pinned(lock: Path) -> None:
     assert [entry for entry in entries if not re.match(r"[\w.-]+==\S+ .*--hash=sha256:", entry) or "://" in entry] == []
 
 
-def test_an_unknown_name_is_refused_with_those_there_are(checkout: Checkout) -> None:
+def test_an_unknown_name_is_refused_with_the_valid_names(checkout: Checkout) -> None:
     """A typing error builds nothing."""
     done = checkout.run("fisrt")
     assert done.returncode == 2

@@ -34,7 +34,7 @@ SECRETS = {("datadog.yml", "apply"), ("datadog.yml", "drift")}
 
 
 def calls(script: str) -> list[tuple[str, ...]]:
-    """Return the words of each call of ours in a script of a shell."""
+    """Return the arguments of each `sightline` command in a shell script."""
     found = []
     for block in read_page(f"```console\n{script}\n```\n", "workflow").blocks:
         for each in read_script(block):
@@ -44,7 +44,7 @@ def calls(script: str) -> list[tuple[str, ...]]:
     return found
 
 
-def test_every_call_of_ours_exists() -> None:
+def test_every_sightline_command_exists() -> None:
     """Sub-commands and options of every step."""
     scripts = [step.get("run", "") for job in JOBS for step in job.values[2]["steps"]]  # type: ignore[index]
     ours = [words for script in scripts for words in calls(script)]
@@ -55,8 +55,8 @@ def test_every_call_of_ours_exists() -> None:
 
 
 @pytest.mark.parametrize(("file", "name", "job"), JOBS)
-def test_a_job_may_do_what_it_must(file: str, name: str, job: dict[str, Any]) -> None:
-    """Each names its permissions, ends within a time, runs no text of others, and what writes sees no secret."""
+def test_a_job_has_minimal_permissions(file: str, name: str, job: dict[str, Any]) -> None:
+    """It also has a timeout and runs no untrusted text. A job with write access gets no secret."""
     permissions = job["permissions"]
     assert {each for each, what in permissions.items() if what != "read"} == WRITES.get((file, name), set())
     assert job["timeout-minutes"] <= 90
@@ -69,7 +69,7 @@ def test_a_job_may_do_what_it_must(file: str, name: str, job: dict[str, Any]) ->
             assert step["with"]["persist-credentials"] is False
 
 
-def test_a_fork_needs_nothing_and_gets_nothing() -> None:
+def test_a_fork_needs_no_secrets() -> None:
     """A pull request is planned against a snapshot; what posts is skipped for a fork, and the summary has its plan."""
     jobs = WORKFLOWS["datadog.yml"]["jobs"]
     planning = [step["run"] for step in jobs["plan"]["steps"] if "sightline plan" in step.get("run", "")]
@@ -81,8 +81,8 @@ def test_a_fork_needs_nothing_and_gets_nothing() -> None:
     assert "pull_request_target" not in str(WORKFLOWS)
 
 
-def test_drift_is_looked_for_by_the_clock_and_fails() -> None:
-    """A scheduled job ends with the command's own exit code; the issue is kept where there was an answer, also then."""
+def test_the_scheduled_job_fails_on_drift() -> None:
+    """It has the command's exit code, and updates the issue whenever there is a result."""
     workflow = WORKFLOWS["datadog.yml"]
     (schedule,) = workflow[True]["schedule"]  # YAML reads `on` as a truth value
     assert re.fullmatch(r"\d+ \d+ \* \* \S+", schedule["cron"])

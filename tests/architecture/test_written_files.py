@@ -192,7 +192,7 @@ def writes(call: ast.Call) -> bool:
 
 @pytest.mark.slow
 def test_only_one_module_writes_what_a_user_names() -> None:
-    """Whoever writes by hand writes files of its own; anything else could replace a device or a link."""
+    """Other modules write only their own files directly, because a user's path may be a device or a link."""
     found = set()
     for file in sorted(ROOT.glob("**/src/sightline_*/**/*.py")):
         name = file.as_posix().rpartition("/src/")[2]

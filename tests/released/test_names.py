@@ -35,7 +35,7 @@ def find(words: str) -> tuple[click.Command, click.Context]:
 
 
 @pytest.mark.parametrize(("words", "released"), COMMANDS)
-def test_a_released_command_takes_what_it_took(words: str, released: dict[str, Any]) -> None:
+def test_a_released_command_accepts_its_arguments(words: str, released: dict[str, Any]) -> None:
     """Every option by every name, with as many values, of which each released choice is one; as many arguments."""
     command, context = find(words)
     # click caches the help option of the first call, and other tests call the command without `-h`.
@@ -72,7 +72,7 @@ def test_learnt_is_the_former_name_of_runtime_values() -> None:
 
 
 @pytest.mark.slow
-def test_python_names_take_the_arguments_that_they_took(tmp_path: Path) -> None:
+def test_python_names_accept_their_released_arguments(tmp_path: Path) -> None:
     command = [sys.executable, "-I", HERE / "record_python.py", *HERE.rglob("python.txt")]
     assert subprocess.check_output(command, cwd=tmp_path, text=True).splitlines() == []
 
