@@ -64,7 +64,7 @@ def test_standard_input_is_a_file(monkeypatch: pytest.MonkeyPatch) -> None:
 )
 def test_unreadable_files(tmp_path: Path, content: bytes | None, why: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """A missing, binary, differently encoded or huge file."""
-    monkeypatch.setattr(files, "LARGEST", 2000)
+    monkeypatch.setattr(files, "MAX_FILE_BYTES", 2000)
     if content is not None:
         (tmp_path / "a.yaml").write_bytes(content)
     with pytest.raises(SightlineError) as caught:
@@ -100,9 +100,9 @@ def test_commands_refuse_what_is_too_large(
     """All use the same limit, and name the file."""
     if command.startswith("load") and not find_spec("locust"):
         pytest.skip("the extra `load` is not in this environment")
-    monkeypatch.setattr(files, "LARGEST", 1024**2)
+    monkeypatch.setattr(files, "MAX_FILE_BYTES", 1024**2)
     monkeypatch.chdir(tmp_path)
-    (tmp_path / "big.yaml").write_bytes(b"#" * (files.LARGEST + 1))
+    (tmp_path / "big.yaml").write_bytes(b"#" * (files.MAX_FILE_BYTES + 1))
     assert run(command.split()) == 2
     error = capsys.readouterr().err
     assert "--> big.yaml" in error

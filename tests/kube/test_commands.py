@@ -90,7 +90,7 @@ def test_files_that_cannot_be_read_are_told(
 ) -> None:
     """Too large, no text, and a link to itself: no answer, with the file's name."""
     file = tmp_path / "m.yaml"
-    monkeypatch.setattr("sightline_core.files.LARGEST", 10)
+    monkeypatch.setattr("sightline_core.files.MAX_FILE_BYTES", 10)
     if case == "circle":
         file.symlink_to(file)
     else:

@@ -47,7 +47,7 @@ def test_a_secret_is_named_by_its_line_and_kind_only(line, kind, encoding, shop)
 
 def test_a_secret_across_two_pieces_of_a_large_file_is_found_once(shop, monkeypatch):
     """White box: the pieces are made small."""
-    monkeypatch.setattr(source, "LARGEST", 5000)
+    monkeypatch.setattr(source, "MAX_FILE_BYTES", 5000)
     shop.write({"dump.sql": "--------\n" * 1010 + f"ghp_{MIXED[:36]}\n" + "-\n" * 6000}, source=".")
     assert shop.problems("tracked-secrets") == ["dump.sql:1011: a GitHub token"]
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_core.files import LARGEST
+from sightline_core.files import MAX_FILE_BYTES
 from sightline_signing.registry.evidence import LegacySignature
 from sightline_signing.verification.files import MOST_BUNDLES, MOST_FILES, MOST_LINES, read_claims, verify_file
 from sightline_signing.verification.messages import File
@@ -108,7 +108,7 @@ def test_no_signed_statement_crashes(world):
         lambda text: b'{"mediaType": "", ' + text[1:],
         lambda text: b'{"dsseEnvelope": {}, ' + text[1:],
         lambda text: b'{"a": [' + b"{}," * 20_000 + b"0], " + text[1:],
-        lambda text: text + b" " * LARGEST,
+        lambda text: text + b" " * MAX_FILE_BYTES,
         lambda text: text.decode().encode("utf-16"),
     ],
     ids=["truncated", "empty", "deep", "duplicate", "ambiguous", "many values", "large", "UTF-16"],

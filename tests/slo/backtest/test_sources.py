@@ -318,7 +318,7 @@ def test_a_csv_file_is_read_in_batches_through_a_temporary_file(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """It may be larger than other files. Rows may be in any order, and fractions and large counts stay exact."""
-    monkeypatch.setattr("sightline_core.files.LARGEST", 60)
+    monkeypatch.setattr("sightline_core.files.MAX_FILE_BYTES", 60)
     monkeypatch.setattr("sightline_slo.backtest.sources.csv_file.BATCH_ROWS", 3)
     monkeypatch.setattr("sightline_slo.backtest.sources.spool._MEMORY_BYTES", 8)
     rows = [(120, 1, 300), (0, 2, 10), (60, 0.1, 2**40), (0, 3, 70_000)]

@@ -16,7 +16,7 @@ from sightline_core.quantities import format_size
 STDIN, STDIN_NAME = "-", "<stdin>"
 YAML = frozenset({".yaml", ".yml"})
 YAML_AND_JSON = YAML | {".json"}
-LARGEST = 16 * 1024 * 1024
+MAX_FILE_BYTES = 16 * 1024 * 1024
 """The maximum size in bytes."""
 _PIECE = 64 * 1024
 
@@ -26,20 +26,20 @@ def read_bytes(path: Path) -> bytes:
 
     Raises:
         OSError: it cannot be read.
-        SightlineError: it is larger than `LARGEST`.
+        SightlineError: it is larger than `MAX_FILE_BYTES`.
     """
     with path.open("rb") as file:
         return _read_limited(file, str(path))
 
 
 def stream_lines(file: TextIO) -> Iterator[str]:
-    """Yield the lines of recorded data, which may have any size: `LARGEST` is the limit of each line.
+    """Yield the lines of recorded data, which may have any size: `MAX_FILE_BYTES` is the limit of each line.
 
     Raises:
         SightlineError: a line is longer.
     """
-    for number, line in enumerate(iter(partial(file.readline, LARGEST + 1), ""), 1):
-        if len(line) > LARGEST:
+    for number, line in enumerate(iter(partial(file.readline, MAX_FILE_BYTES + 1), ""), 1):
+        if len(line) > MAX_FILE_BYTES:
             raise SightlineError(
                 "line too long", where=f"{file.name}:{number}", why=_describe_limit(), help="write one record per line"
             )
@@ -47,8 +47,8 @@ def stream_lines(file: TextIO) -> Iterator[str]:
 
 
 def check_size(size: int, name: str) -> None:
-    """Raise a `SightlineError` if a size in bytes is above `LARGEST`."""
-    if size > LARGEST:
+    """Raise a `SightlineError` if a size in bytes is above `MAX_FILE_BYTES`."""
+    if size > MAX_FILE_BYTES:
         raise SightlineError("file too large", where=name, why=_describe_limit(), help="split it")
 
 
@@ -58,7 +58,7 @@ def read_text(path: Path, *, help: str = "") -> str:  # noqa: A002 - as in `Sigh
     `help` is the help of the error if the file cannot be opened.
 
     Raises:
-        SightlineError: it cannot be read, is larger than `LARGEST`, or is not a text file.
+        SightlineError: it cannot be read, is larger than `MAX_FILE_BYTES`, or is not a text file.
     """
     try:
         return _decode(read_bytes(path), str(path))
@@ -116,7 +116,7 @@ def list_below(
 
 
 def _describe_limit() -> str:
-    return f"more than {format_size(LARGEST)}"
+    return f"more than {format_size(MAX_FILE_BYTES)}"
 
 
 def _read_limited(file: BinaryIO, name: str) -> bytes:

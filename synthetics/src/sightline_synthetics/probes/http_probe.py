@@ -16,7 +16,7 @@ from urllib.parse import quote, urlsplit
 from urllib3 import HTTPHeaderDict, HTTPResponse
 from urllib3.exceptions import DecodeError, HTTPError
 
-from sightline_core.files import LARGEST
+from sightline_core.files import MAX_FILE_BYTES
 from sightline_core.http_client import Response
 from sightline_core.quantities import format_size
 from sightline_synthetics.probes.connections import connect, create_context, shake_hands, split_address
@@ -52,8 +52,10 @@ def check_http(probe: HttpProbe, target: str, attempt: Attempt) -> None:
         response = _fetch(probe, first, context, attempt)
     if probe.checks_body:
         with attempt.step("content", "cannot check the body"):
-            if len(response.data) > LARGEST:
-                raise blame_probe(f"the body has more than {format_size(LARGEST)}, too much to check its content")
+            if len(response.data) > MAX_FILE_BYTES:
+                raise blame_probe(
+                    f"the body has more than {format_size(MAX_FILE_BYTES)}, too much to check its content"
+                )
             check_body(probe, response, attempt.quote)
 
 
@@ -134,14 +136,14 @@ def _find_cookie_scope(request: Request) -> urllib.request.Request:
 
 
 def _read_body(probe: HttpProbe, raw: FinalResponse, attempt: Attempt) -> bytes:
-    """Return the body; of one that is larger than `LARGEST`, a little more than that."""
+    """Return the body; of one that is larger than `MAX_FILE_BYTES`, a little more than that."""
     codings = raw.list_codings()
     if probe.checks_body and (lacking := {"br", "zstd"}.intersection(codings) - {*HTTPResponse.CONTENT_DECODERS}):
         raise blame_probe(f"cannot decompress `{min(lacking)}`; install `urllib3[brotli,zstd]`, or accept only gzip")
     # Only for its decompression: urllib3's own connections log URLs and headers, which may have secrets.
     response = HTTPResponse(raw, {"content-encoding": ",".join(codings)}, preload_content=False)
     response.length_remaining, data = raw.length, bytearray()
-    while len(data) <= LARGEST and (piece := response.read1(_PIECE)):
+    while len(data) <= MAX_FILE_BYTES and (piece := response.read1(_PIECE)):
         data += piece
     attempt.deadline.require_time()  # a body without a length ends when it is cut off
     return bytes(data)

@@ -8,7 +8,7 @@ from pathlib import Path
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
-from sightline_core.files import LARGEST, read_text
+from sightline_core.files import MAX_FILE_BYTES, read_text
 from sightline_signing.files import hash_file
 from sightline_signing.release import codes
 from sightline_signing.release.manifest import SUFFIX, File, Manifest, is_plain_file, list_folder, parse_manifest
@@ -34,7 +34,7 @@ def find_manifest(folder: Path) -> Path | Diagnostic:
         return refuse(codes.NO_MANIFEST, f"{folder} has several manifests", _name_some(found))
     if not found or not is_plain_file(found[0]):
         return refuse(codes.NO_MANIFEST, f"{folder} has no file NAME{SUFFIX}")
-    if found[0].stat().st_size > LARGEST:
+    if found[0].stat().st_size > MAX_FILE_BYTES:
         return refuse(codes.NO_MANIFEST, f"`{found[0].name}` is too large for a manifest")
     return found[0]
 

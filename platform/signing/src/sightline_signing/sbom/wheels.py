@@ -16,7 +16,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 from sightline_core.errors import SightlineError
-from sightline_core.files import LARGEST
+from sightline_core.files import MAX_FILE_BYTES
 from sightline_signing.files import hash_file
 from sightline_signing.sbom.normal_form import SPEC_VERSION
 from sightline_signing.sbom.python import Json, identify
@@ -46,7 +46,7 @@ def read_wheel(file: Path) -> Wheel:
         with zipfile.ZipFile(file) as archive:
             found = list(filter(_METADATA.fullmatch, archive.namelist()))
             with archive.open(found[0] if len(found) == 1 else "*.dist-info/METADATA") as member:
-                fields = BytesHeaderParser().parsebytes(member.read(LARGEST))
+                fields = BytesHeaderParser().parsebytes(member.read(MAX_FILE_BYTES))
         requires = tuple(Requirement(str(each)) for each in fields.get_all("Requires-Dist", []))
         name, version = canonicalize_name(str(fields.get("Name", "")), validate=True), str(fields.get("Version", ""))
     except (OSError, ValueError, KeyError, RuntimeError, EOFError, zipfile.BadZipFile, zlib.error) as error:

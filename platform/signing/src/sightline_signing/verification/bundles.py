@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from sightline_core.files import LARGEST
+from sightline_core.files import MAX_FILE_BYTES
 from sightline_core.quantities import format_size
 from sightline_signing import dsse
 from sightline_signing.predicates import SIGNATURE
@@ -116,8 +116,8 @@ def decode_pem(text: str) -> bytes:
 
 
 def _read_json(content: bytes) -> Any:
-    if len(content) > LARGEST:
-        raise _unreadable(f"it has more than {format_size(LARGEST)}")
+    if len(content) > MAX_FILE_BYTES:
+        raise _unreadable(f"it has more than {format_size(MAX_FILE_BYTES)}")
     if sum(map(content.count, (b",", b"[", b"{"))) > _MOST_VALUES:
         raise _unreadable("it has too many values for a bundle")
     try:
@@ -163,7 +163,7 @@ def _read_envelope(value: dict[str, Any]) -> dsse.Envelope:
     if not isinstance(value["payloadType"], str) or not value["payloadType"].isascii():
         raise _unreadable("the type of the payload is not a media type")
     signature = dsse.Signature("", decode(value["signatures"][0]["sig"]))
-    return dsse.Envelope(value["payloadType"], decode(value["payload"], LARGEST), (signature,))
+    return dsse.Envelope(value["payloadType"], decode(value["payload"], MAX_FILE_BYTES), (signature,))
 
 
 def _read_entry(value: dict[str, Any], *, needs_proof: bool) -> LogEntry:

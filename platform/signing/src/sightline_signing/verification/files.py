@@ -11,7 +11,7 @@ from pathlib import Path
 
 from sightline_core.diagnostics import Diagnostic, Severity
 from sightline_core.errors import SightlineError
-from sightline_core.files import LARGEST
+from sightline_core.files import MAX_FILE_BYTES
 from sightline_signing.policy.model import Policy
 from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ, read_bundle
@@ -106,7 +106,7 @@ def _collect(found: Collector, paths: Sequence[Path], *, required: bool) -> None
     left = MOST_BUNDLES
     for path in paths[:MOST_FILES]:
         try:
-            content = _read_start(path, LARGEST)
+            content = _read_start(path, MAX_FILE_BYTES)
         except SightlineError as error:
             if required:
                 raise
@@ -128,7 +128,7 @@ def _split_bundles(content: bytes, where: str) -> Iterator[tuple[str, bytes]]:
     has_lines = (
         first and _LINE.search(content, first.end()) and (first[0].rstrip().endswith(b"}") or where.endswith(".jsonl"))
     )
-    if not has_lines or len(content) > LARGEST:
+    if not has_lines or len(content) > MAX_FILE_BYTES:
         yield where, content
         return
     number, position = 1, 0

@@ -13,7 +13,7 @@ from sightline_compliance.collectors.development.inputs import (
 from sightline_compliance.collectors.development.problems import Problem, conclude
 from sightline_compliance.collectors.development.source import find_source
 from sightline_compliance.project.model import Project
-from sightline_core.files import LARGEST
+from sightline_core.files import MAX_FILE_BYTES
 from sightline_core.quantities import count_of
 
 _OWNER_FILES = (".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS", ".gitlab/CODEOWNERS")
@@ -47,12 +47,12 @@ def check_secrets(project: Project) -> Result:
             if b"\0" in start and not start.startswith((b"\xff\xfe", b"\xfe\xff")):
                 continue
             searched += 1
-            content, before = start + file.read(LARGEST), 0
+            content, before = start + file.read(MAX_FILE_BYTES), 0
             while content:
                 found = find_secrets(decode(content), by_name=name in own)
                 problems += [Problem(f"{name}:{before + line}", kind) for line, kind in found]
                 # The end of a piece is searched again, as a credential may lie across the cut.
-                more = file.read(LARGEST)
+                more = file.read(MAX_FILE_BYTES)
                 before += content.count(b"\n", 0, max(len(content) - _OVERLAP, 0))
                 content = more and content[-_OVERLAP:] + more
     summary = f"{count_of(searched, 'text file')} searched, {len(source.files) - searched} binary"
