@@ -18,7 +18,7 @@ from typing import Any
 from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import evaluate
-from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.replay import replay, same_result, walk
 
 START = 1_700_006_400
@@ -91,7 +91,7 @@ def main() -> None:
         spent[kind] += time.process_time() - began
         began = time.process_time()
         options = {**options, "renotify_interval": 60}
-        moved = [each for _, each in walk(stretches, rules_of(body | {"options": options}), body, sources)]
+        moved = [each for _, each in walk(stretches, read_options(body | {"options": options}), body, sources)]
         moving += time.process_time() - began
         told += sum(len(each.notifications) for each in moved)
         looks = sum(len(each.moments) for each in stretches)

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from sightline_datadog.evaluate.downtimes import Downtime, covers, muting, silenced
 from sightline_datadog.evaluate.group_state import FOREVER, Muting
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.monitor_options import Rules, rules_of
+from sightline_datadog.evaluate.monitor_options import MonitorOptions, read_options
 from sightline_datadog.evaluate.state_machine import advance, unmuted, worst_state
 from sightline_datadog.evaluate.states import Evaluation, GroupState, Notification, Occasion, State, worst
 from sightline_datadog.evaluate.thresholds import Thresholds, judge
@@ -35,8 +35,8 @@ def monitor(query: str = QUERY, kind: str = "query alert", **options: Any) -> di
 class Watched:
     """One monitor, looked at by hand."""
 
-    def __init__(self, rules: Rules | None = None, **options: Any) -> None:
-        self.rules = rules or rules_of(monitor(**options))
+    def __init__(self, rules: MonitorOptions | None = None, **options: Any) -> None:
+        self.rules = rules or read_options(monitor(**options))
         self.group_states: Mapping[Group, GroupState] = {}
         self.told: list[Notification] = []
         self.muted: Callable[[Group], Muting | None] = unmuted
@@ -184,7 +184,7 @@ def test_an_alert_that_ends_after_a_silent_gap_is_told_to_be_over() -> None:
 def test_the_old_option_waits_for_its_timeframe(options: dict[str, Any], after_s: int) -> None:
     """The API's `no_data_timeframe`: twice the window unless set; the window itself has passed at an empty look."""
     query = 'logs("service:web").index("*").rollup("count").by("host").last("5m") > 2'
-    watched = Watched(rules_of(monitor(query, "log alert", **options)))
+    watched = Watched(read_options(monitor(query, "log alert", **options)))
     watched.look(0, {A: OK})
     heard = [at for at in range(60, 40 * MINUTE, 60) if watched.look(at, {}, absent=NO_DATA)]
     assert heard == [60 + after_s]
@@ -194,7 +194,7 @@ def test_metrics_and_checks_have_waited_when_they_ask_for_no_data() -> None:
     """They know when the last point was, so that the looks do not wait once more."""
     check = '"http.can_connect".over("*").by("host").last(2).count_by_status()'
     for body in (monitor(notify_no_data=True), monitor(check, "service check", notify_no_data=True)):
-        assert (rules_of(body).no_data_after_s, rules_of(body).notify_no_data) == (0, True)
+        assert (read_options(body).no_data_after_s, read_options(body).notify_no_data) == (0, True)
 
 
 def test_a_new_group_is_left_alone_for_its_delay() -> None:
@@ -207,9 +207,9 @@ def test_a_new_group_is_left_alone_for_its_delay() -> None:
 def test_the_delay_of_hosts_is_that_of_groups_by_host_unless_the_other_is_set() -> None:
     """The API's `new_host_delay`: "Use new_group_delay instead", and hosts alone."""
     by_service = "avg(last_5m):avg:load{*} by {service} > 5"
-    assert rules_of(monitor(new_host_delay=300)).new_group_delay_s == 300
-    assert rules_of(monitor(by_service, new_host_delay=300)).new_group_delay_s == 0
-    assert rules_of(monitor(new_host_delay=300, new_group_delay=0)).new_group_delay_s == 0
+    assert read_options(monitor(new_host_delay=300)).new_group_delay_s == 300
+    assert read_options(monitor(by_service, new_host_delay=300)).new_group_delay_s == 0
+    assert read_options(monitor(new_host_delay=300, new_group_delay=0)).new_group_delay_s == 0
 
 
 def test_a_group_without_data_is_forgotten_after_a_day_or_as_asked() -> None:
@@ -325,7 +325,7 @@ def test_people_are_told_by_the_tags_that_are_asked_for() -> None:
     groups = [("cluster:c", "pod:1"), ("cluster:c", "pod:2"), ("cluster:d", "pod:3")]
     query = "avg(last_5m):avg:load{*} by {cluster,pod} > 5"
     for by, scopes in ((["cluster"], [("cluster:c",), ("cluster:d",)]), (["*"], [()])):
-        watched = Watched(rules_of(monitor(query, notify_by=by)))
+        watched = Watched(read_options(monitor(query, notify_by=by)))
         watched.look(0, dict.fromkeys(groups, OK))
         watched.look(60, {groups[0]: ALERT, groups[1]: ALERT, groups[2]: ALERT})
         assert [each.group for each in watched.told] == scopes
@@ -370,13 +370,13 @@ def test_the_longest_downtime_counts_and_each_may_mute_the_recovery() -> None:
 @pytest.mark.parametrize(("window", "minutes"), [("last_4h", 1), ("last_24h", 10), ("last_2d", 30), ("last_1mo", 30)])
 def test_it_is_looked_at_less_often_the_longer_it_looks_back(window: str, minutes: int) -> None:
     """https://docs.datadoghq.com/monitors/configuration/#evaluation-frequency, the table."""
-    assert rules_of(monitor(f"avg({window}):avg:load{{*}} > 5")).cadence_s == minutes * 60
+    assert read_options(monitor(f"avg({window}):avg:load{{*}} > 5")).cadence_s == minutes * 60
 
 
 STATES = st.sampled_from([*State, None])
 LOOKS = st.lists(st.tuples(STATES, STATES, st.integers(60, 4000)), min_size=1, max_size=12)
 RULES = st.builds(
-    Rules,
+    MonitorOptions,
     notify_no_data=st.booleans(),
     no_data_after_s=st.sampled_from([0, 600]),
     new_group_delay_s=st.sampled_from([0, 300]),
@@ -403,7 +403,9 @@ def looks(drawn: list[tuple[State | None, State | None, int]], start: int = 0) -
 
 
 @given(LOOKS, RULES)
-def test_the_same_look_again_changes_nothing(drawn: list[tuple[State | None, State | None, int]], rules: Rules) -> None:
+def test_the_same_look_again_changes_nothing(
+    drawn: list[tuple[State | None, State | None, int]], rules: MonitorOptions
+) -> None:
     """Whatever came before, a second look at the same second finds no transition and tells nobody."""
     group_states: Mapping[Group, GroupState] = {}
     for look in looks(drawn):
@@ -416,7 +418,7 @@ def test_the_same_look_again_changes_nothing(drawn: list[tuple[State | None, Sta
 
 @given(LOOKS, RULES)
 def test_nobody_is_told_without_a_transition_or_what_is_due(
-    drawn: list[tuple[State | None, State | None, int]], rules: Rules
+    drawn: list[tuple[State | None, State | None, int]], rules: MonitorOptions
 ) -> None:
     """A notification is of a transition at that look, or said again after the interval."""
     group_states: Mapping[Group, GroupState] = {}
@@ -437,7 +439,7 @@ def test_nobody_is_told_without_a_transition_or_what_is_due(
 
 @given(LOOKS, RULES, st.integers(1, 10**9))
 def test_a_shifted_clock_shifts_everything(
-    drawn: list[tuple[State | None, State | None, int]], rules: Rules, by: int
+    drawn: list[tuple[State | None, State | None, int]], rules: MonitorOptions, by: int
 ) -> None:
     """No rule depends on what time it is, only on how much has passed."""
     plain: Mapping[Group, GroupState] = {}
@@ -453,7 +455,7 @@ def test_a_shifted_clock_shifts_everything(
 
 @given(LOOKS, RULES)
 def test_leaving_out_what_says_nothing_new_loses_nothing(
-    drawn: list[tuple[State | None, State | None, int]], rules: Rules
+    drawn: list[tuple[State | None, State | None, int]], rules: MonitorOptions
 ) -> None:
     """The quick way (`touch=False`) finds the same transitions and notifications as the thorough one."""
     quick: Mapping[Group, GroupState] = {}

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import prepare
-from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.replay import replay_monitor
 from sightline_datadog.evaluate.state_machine import advance
 from sightline_datadog.evaluate.states import Occasion, State
@@ -42,7 +42,7 @@ OPTIONS = st.fixed_dictionaries(
 
 def brute(body: dict[str, Any], sources: Sources, end: int) -> tuple[list[Transition], list[Notification]]:
     """Evaluate the monitor every minute."""
-    monitor, rules = prepare(body), rules_of(body)
+    monitor, rules = prepare(body), read_options(body)
     group_states: Mapping[Group, GroupState] = {}
     transitions: list[Transition] = []
     told: list[Notification] = []

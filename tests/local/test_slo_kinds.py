@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from sightline_datadog.evaluate.state_machine import Moved
+from sightline_datadog.evaluate.state_machine import StateUpdate
 from sightline_datadog.evaluate.states import GroupState, State, Transition
 from tests.local import examples
 
@@ -94,7 +94,7 @@ def test_a_monitor_slo_is_told_from_how_its_monitor_went(backend: Running) -> No
     went = [(first, "NO DATA", "OK"), (first + 600, "OK", "ALERT"), (first + 1200, "ALERT", "OK")]
     changes = tuple(Transition(at, State(before), State(after), "", {}, group) for at, before, after in went)
     group_state = GroupState(State.OK, first + 1200, now, reported=first, last_triggered=first + 600)
-    backend.backend.group_states.record({str(watched): Moved({group: group_state}, changes)}, [])
+    backend.backend.group_states.record({str(watched): StateUpdate({group: group_state}, changes)}, [])
     told = backend.api("GET", f"/api/v1/slo/{made['id']}/history?from_ts={first}&to_ts={now}")["data"]
     assert told["overall"]["history"] == [[first, 0], [first + 600, 1], [first + 1200, 0]]
     assert [each["name"] for each in told["groups"]] == [f"monitor:{watched},host:a"]
@@ -113,7 +113,7 @@ def test_a_monitor_tells_its_groups_where_that_is_asked(backend: Running) -> Non
         ("host:b",): GroupState(State.OK, 10, 30, reported=10),
         ("host:c",): GroupState(State.NO_DATA, 10, 30),
     }
-    backend.backend.group_states.record({str(watched): Moved(group_states)}, [])
+    backend.backend.group_states.record({str(watched): StateUpdate(group_states)}, [])
     path = f"/api/v1/monitor/{watched}"
     assert "state" not in backend.api("GET", path)
     found = backend.api("GET", f"{path}?group_states=all")

@@ -14,7 +14,7 @@ from sightline_core.cli import run
 from sightline_datadog.evaluate.interface import Sources
 from sightline_datadog.evaluate.memory_source import Column, MemorySource
 from sightline_datadog.evaluate.monitor import prepare
-from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.state_machine import advance
 from sightline_datadog.evaluate.states import State
 from sightline_slo.backends.datadog import gates
@@ -60,7 +60,7 @@ def list_alerting(compiled, **routes):
     ]
     monitor, sources = prepare(body), Sources(MemorySource(columns), lambda _: None)
     for minute, _ in enumerate(columns[0].values, 1):
-        states = advance(states, monitor.evaluate(sources, 60 * minute), rules_of(body)).group_states
+        states = advance(states, monitor.evaluate(sources, 60 * minute), read_options(body)).group_states
         yield [group for group, found in states.items() if found.state is State.ALERT]
 
 

@@ -26,7 +26,7 @@ _BAD_BODY = frozenset({400, 413, 422})
 _UNPROCESSED = frozenset({501, 503, 507})
 
 
-class Outcome(Enum):
+class SendResult(Enum):
     """What became of a request."""
 
     TAKEN = auto()
@@ -42,7 +42,7 @@ class Outcome(Enum):
 class Answer:
     """The outcome of a request. `status` is 0 without a response; `wait_s` is the pause that the server asks for."""
 
-    outcome: Outcome
+    outcome: SendResult
     why: str = ""
     status: int = 0
     wait_s: float = 0.0
@@ -77,21 +77,23 @@ class Connection:
         try:
             response = self._client.request(method, url, body=body, headers=headers)
         except SightlineError as error:
-            outcome = Outcome.UNKNOWN if isinstance(error, NoAnswerError) and error.maybe_done else Outcome.AWAY
+            outcome = SendResult.UNKNOWN if isinstance(error, NoAnswerError) and error.maybe_done else SendResult.AWAY
             return Answer(outcome, f"no response from {server}: {error.why or error.message}")
         return self._judge(response, f"{server} answers {response.status}")
 
     def _judge(self, response: Response, why: str) -> Answer:
         status = response.status
         if response.ok:
-            return Answer(Outcome.TAKEN, status=status)
+            return Answer(SendResult.TAKEN, status=status)
         if status in _BAD_BODY:
-            return Answer(Outcome.REFUSED, f"{why}: {flat(response.text.replace(self._target.api_key, '***'))}", status)
+            return Answer(
+                SendResult.REFUSED, f"{why}: {flat(response.text.replace(self._target.api_key, '***'))}", status
+            )
         if status in {401, 403}:
             why += " (check DD_API_KEY and DD_SITE)"
         now, headers = self._clock(), response.headers
         wait_s = asked_wait(headers, now) if status == 429 else asked_wait(headers, now, ("retry-after",))
-        outcome = Outcome.UNKNOWN if status >= 500 and status not in _UNPROCESSED else Outcome.AWAY
+        outcome = SendResult.UNKNOWN if status >= 500 and status not in _UNPROCESSED else SendResult.AWAY
         return Answer(outcome, why, status, wait_s or 0.0)
 
 

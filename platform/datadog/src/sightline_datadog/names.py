@@ -10,11 +10,11 @@ import re
 import unicodedata
 from functools import lru_cache
 
-LONGEST_TAG = 200
-LONGEST_METRIC = 200
-LONGEST_SERVICE = 100
-LONGEST_OPERATION = 100
-LONGEST_RESOURCE = 5000
+MAX_TAG_LENGTH = 200
+MAX_METRIC_LENGTH = 200
+MAX_SERVICE_LENGTH = 100
+MAX_OPERATION_LENGTH = 100
+MAX_RESOURCE_LENGTH = 5000
 UNNAMED_SERVICE = "unnamed-service"
 UNNAMED_OPERATION = "unnamed_operation"
 
@@ -34,7 +34,7 @@ def normalize_tag(tag: str) -> str:
 
     It is empty if the tag has no letter, such as `123`: then it is not stored.
     """
-    if len(tag) <= LONGEST_TAG and _PLAIN_TAG.fullmatch(tag):
+    if len(tag) <= MAX_TAG_LENGTH and _PLAIN_TAG.fullmatch(tag):
         return tag
     return _rewrite(tag, begins_with_letter=True)
 
@@ -42,7 +42,7 @@ def normalize_tag(tag: str) -> str:
 @lru_cache(maxsize=65536)
 def normalize_tag_value(value: str) -> str:
     """Return the value of a tag as it is stored. Unlike a tag, it may begin with a digit."""
-    if len(value) <= LONGEST_TAG and _PLAIN_VALUE.fullmatch(value):
+    if len(value) <= MAX_TAG_LENGTH and _PLAIN_VALUE.fullmatch(value):
         return value
     return _rewrite(value, begins_with_letter=False)
 
@@ -53,19 +53,19 @@ def normalize_metric(name: str) -> str:
 
     It is empty if the name is not stored, because it has no letter or more than 200 characters.
     """
-    return _normalize_name(name) if len(name) <= LONGEST_METRIC else ""
+    return _normalize_name(name) if len(name) <= MAX_METRIC_LENGTH else ""
 
 
 @lru_cache(maxsize=4096)
 def normalize_service(service: str) -> str:
     """Return the service of a span as it is stored."""
-    return normalize_tag_value(_cut(service, LONGEST_SERVICE)) or UNNAMED_SERVICE
+    return normalize_tag_value(_cut(service, MAX_SERVICE_LENGTH)) or UNNAMED_SERVICE
 
 
 @lru_cache(maxsize=4096)
 def normalize_operation(name: str) -> str:
     """Return the operation name of a span as it is stored; its trace metrics have the same name."""
-    return _normalize_name(_cut(name, LONGEST_OPERATION)) or UNNAMED_OPERATION
+    return _normalize_name(_cut(name, MAX_OPERATION_LENGTH)) or UNNAMED_OPERATION
 
 
 def _normalize_name(name: str) -> str:
@@ -96,7 +96,7 @@ def _rewrite(text: str, *, begins_with_letter: bool) -> str:
         elif not made or made[-1] != "_":
             made.append("_")
         length += 1
-        if length >= LONGEST_TAG or read >= 2 * LONGEST_TAG:
+        if length >= MAX_TAG_LENGTH or read >= 2 * MAX_TAG_LENGTH:
             break
     return "".join(made).removesuffix("_")
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.outputs.markdown import code
 from sightline_datadog.reports.comment import comment as planned
-from sightline_datadog.reports.titles import About
+from sightline_datadog.reports.titles import ReportHeader
 from sightline_datadog.reports.truncation import GITHUB, UNLIMITED, Block, Group, Size
 from sightline_slo.backends.support import datadog_windows
 from sightline_slo.model import Backend, Severity
@@ -47,7 +47,7 @@ def comment(
         limit: the maximum number of characters, within GitHub's limit in bytes; 0 for no limit.
         effects: the result of `list_effects`.
     """
-    about = About(_COMMAND, "SLOs", MARK, code(against), f"the output of {code(f'{_COMMAND} --limit 0')}")
+    about = ReportHeader(_COMMAND, "SLOs", MARK, code(against), f"the output of {code(f'{_COMMAND} --limit 0')}")
     lines = tuple(Block(f"{'  ' if line.startswith(' ') else ''}- {code(line, _MAX_LINE)}\n") for line in backtest)
     more = [Group("\n### Backtest\n\n", lines)] if lines else []
     return planned(

@@ -9,9 +9,9 @@ import numpy as np
 
 from sightline_datadog.documents import Kind
 from sightline_datadog.evaluate.interface import MonitorResult
-from sightline_datadog.evaluate.monitor_options import Rules
+from sightline_datadog.evaluate.monitor_options import MonitorOptions
 from sightline_datadog.evaluate.slo import MetricSlo, Target, counts
-from sightline_datadog.evaluate.slo_alert import burn_of, judge_burns
+from sightline_datadog.evaluate.slo_alert import burn_of, evaluate_burn_rates
 from sightline_datadog.evaluate.state_machine import advance, worst_state
 from sightline_datadog.evaluate.states import State
 from sightline_datadog.evaluate.thresholds import Thresholds
@@ -87,12 +87,12 @@ def evaluate(
     windows = (query.long_window_s, query.short_window_s)
     # The monitors of SLOs have no options that depend on time, such as a renotification.
     group_states: Mapping[Group, GroupState] = {}
-    rules, triggered = Rules(alert.cadence_s), False
+    rules, triggered = MonitorOptions(alert.cadence_s), False
     states = np.zeros(len(history.total), dtype=np.bool_)
     for index, now in enumerate(history.clock[first:].tolist(), first):
         if now % alert.cadence_s == 0:
             measured = counts(over, [(now - window, now) for window in windows], source)
-            evaluation = judge_burns(target, [burn_of(target, each) for each in measured], thresholds)
+            evaluation = evaluate_burn_rates(target, [burn_of(target, each) for each in measured], thresholds)
             group_states = advance(group_states, MonitorResult({(): evaluation}, now), rules, touch=False).group_states
             triggered = worst_state(group_states) is State.ALERT and _passes_guard(alert, evaluation)
         states[index] = triggered

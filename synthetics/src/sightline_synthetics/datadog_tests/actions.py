@@ -7,7 +7,7 @@ import math
 import re
 from typing import TYPE_CHECKING
 
-from sightline_datadog.checks.browser_steps import LONGEST_WAIT_S, MODIFIERS
+from sightline_datadog.checks.browser_steps import MAX_WAIT_S, MODIFIERS
 from sightline_synthetics.datadog_tests.model import Json, UnsupportedError
 from sightline_synthetics.datadog_tests.values import VARIABLE
 
@@ -117,9 +117,9 @@ def _scroll(call: Call, draft: Draft) -> None:
 
 def _sleep(call: Call, draft: Draft) -> None:
     seconds = call.arguments["timeout"] / 1000
-    whole = min(math.ceil(seconds), LONGEST_WAIT_S)
+    whole = min(math.ceil(seconds), MAX_WAIT_S)
     if whole != seconds:
-        draft.notes.append(f"Datadog waits whole seconds, at most {LONGEST_WAIT_S}")
+        draft.notes.append(f"Datadog waits whole seconds, at most {MAX_WAIT_S}")
     draft.add("wait", value=whole)
 
 

@@ -6,7 +6,7 @@ import math
 import re
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.checks.browser_steps import LONGEST_WAIT_S
+from sightline_datadog.checks.browser_steps import MAX_WAIT_S
 from sightline_synthetics.datadog_tests.common_fields import complete
 from sightline_synthetics.datadog_tests.model import Compiled, Item, StepReport, approximated, unsupported
 
@@ -64,7 +64,7 @@ def compile_journey(journey: Journey, observed: Mapping[str, Any], destination: 
 
 def _write_browser_test(journey: Journey, observed: Mapping[str, Any], start: Json, variables: list[Json]) -> Json:
     steps, width = observed["steps"], observed["context"].get("viewport", _DEFAULT_VIEWPORT)["width"]
-    timeout = min(math.ceil(journey.budget_s), LONGEST_WAIT_S)
+    timeout = min(math.ceil(journey.budget_s), MAX_WAIT_S)
     device = next(name for limit, name in _DEVICES if width <= limit)
     options = {"device_ids": [f"chrome.{device}"], "initialNavigationTimeout": start.get("timeout", timeout)}
     if observed["context"].get("ignoreHTTPSErrors"):

@@ -8,7 +8,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from sightline_datadog.checks.browser_steps import LONGEST_WAIT_S
+from sightline_datadog.checks.browser_steps import MAX_WAIT_S
 from sightline_synthetics.datadog_tests import requests
 from sightline_synthetics.datadog_tests.actions import ACTIONS, compile_file_name
 from sightline_synthetics.datadog_tests.assertions import compile_assertion, is_assertion
@@ -183,7 +183,7 @@ class _Translator:
         call = entry.event
         if isinstance(call, Call) and call.method != "wait_for_timeout":
             if seconds := call.arguments.get("timeout", 0) / 1000 or call.budget_s:
-                options["timeout"] = min(math.ceil(seconds), LONGEST_WAIT_S)
+                options["timeout"] = min(math.ceil(seconds), MAX_WAIT_S)
             if not self._values.secrets.isdisjoint(VARIABLE.findall(json.dumps(step))):
                 options["noScreenshot"] = True
         return options

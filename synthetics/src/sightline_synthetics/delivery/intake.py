@@ -8,7 +8,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from sightline_core.quantities import format_size
-from sightline_datadog.intake import Answer, Connection, Outcome
+from sightline_datadog.intake import Answer, Connection, SendResult
 from sightline_synthetics.delivery.items import Item, Kind
 
 MAX_EVIDENCE_BYTES = 32 * 2**20
@@ -54,9 +54,9 @@ class Intake(Connection):
             with Path(file["path"]).open("rb") as opened:
                 data = opened.read(MAX_EVIDENCE_BYTES + 1)
         except OSError as error:
-            return Answer(Outcome.REFUSED, f"cannot read {file['path']}: {error.strerror}")
+            return Answer(SendResult.REFUSED, f"cannot read {file['path']}: {error.strerror}")
         if len(data) > MAX_EVIDENCE_BYTES:
-            return Answer(Outcome.REFUSED, f"{file['path']} is larger than {format_size(MAX_EVIDENCE_BYTES)}")
+            return Answer(SendResult.REFUSED, f"{file['path']} is larger than {format_size(MAX_EVIDENCE_BYTES)}")
         url = f"{self.host}/api/local/v1/runs/{quote(item.runs)}/evidence/{quote(file['name'])}"
         answer = self.request("PUT", url, data, "application/octet-stream")
-        return Answer(Outcome.REFUSED, answer.why, answer.status) if answer.status == 404 else answer
+        return Answer(SendResult.REFUSED, answer.why, answer.status) if answer.status == 404 else answer

@@ -8,7 +8,7 @@ from itertools import accumulate
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.http_client import RetryPolicy
-from sightline_datadog.intake import Outcome
+from sightline_datadog.intake import SendResult
 from sightline_synthetics.delivery.items import Kind, State
 
 if TYPE_CHECKING:
@@ -70,10 +70,10 @@ class Sender:
             if not self._is_open(Kind.COUNT):
                 return False
             answer = self._intake.send_series(series[start : start + size])
-            if answer.outcome is Outcome.REFUSED:  # no backoff, which would hold back the counts, too
+            if answer.outcome is SendResult.REFUSED:  # no backoff, which would hold back the counts, too
                 self._gauge_problem = f"the gauges for the monitors are rejected: {answer.why}"
                 return False
-            if answer.outcome is not Outcome.TAKEN:
+            if answer.outcome is not SendResult.TAKEN:
                 self._note_failure(Kind.COUNT, answer)
                 return False
             self._note_success(Kind.COUNT)
@@ -106,18 +106,18 @@ class Sender:
         if not kind.repeatable:
             spool.mark(items, State.SENDING)
         answer = self._intake.send(kind, items)
-        if answer.outcome is Outcome.TAKEN:
+        if answer.outcome is SendResult.TAKEN:
             spool.mark(items, State.SENT)
             self.sent += sum(item.total for item in items)
             self._note_success(kind)
             return True
-        if answer.outcome is Outcome.REFUSED and len(items) == 1:
+        if answer.outcome is SendResult.REFUSED and len(items) == 1:
             spool.mark(items, State.REJECTED, answer.why)
             return True
         if not kind.repeatable:
-            unknown = answer.outcome is Outcome.UNKNOWN
+            unknown = answer.outcome is SendResult.UNKNOWN
             spool.mark(items, State.UNCONFIRMED if unknown else State.WAITING, answer.why if unknown else "")
-        if answer.outcome is Outcome.REFUSED:  # halving finds the item that is to blame, or a size that fits
+        if answer.outcome is SendResult.REFUSED:  # halving finds the item that is to blame, or a size that fits
             half = len(items) // 2
             return self._send(spool, kind, items[:half]) and self._send(spool, kind, items[half:])
         self._note_failure(kind, answer)
@@ -129,7 +129,7 @@ class Sender:
             return True
         answer = self._intake.ping()
         # A proxy for the intake may not know this route.
-        if answer.outcome is Outcome.TAKEN or answer.status in {404, 405, 501}:
+        if answer.outcome is SendResult.TAKEN or answer.status in {404, 405, 501}:
             self._reachable[self._intake.find_host(kind)] = True
             return True
         self._note_failure(kind, answer)

@@ -55,7 +55,7 @@ CHECKS = (
     "greaterEquals", "lowerEquals", "matchRegex", "between", "isEmpty", "notIsEmpty",
 )  # fmt: skip
 MODIFIERS = ("Alt", "Control", "Meta", "Shift")
-LONGEST_WAIT_S = 300
+MAX_WAIT_S = 300
 _WITHOUT_VALUE = ("isEmpty", "notIsEmpty", "between")
 _TYPES: dict[str, tuple[tuple[type, ...], str]] = {
     "a string": ((str,), "attribute check clickType code subtestPublicId"),
@@ -115,8 +115,8 @@ def _check_value(step_type: str, name: str, value: Any, path: Path) -> Iterator[
                 yield Fault(f"unknown modifier `{key}`", f"available: {', '.join(MODIFIERS)}", (*path, index))
     elif name == "variable" and not value.get("name"):
         yield Fault("variable without a name", "add `name`", path)
-    elif step_type == "wait" and not isinstance(value, str) and not 0 <= value <= LONGEST_WAIT_S:
-        yield Fault(f"invalid wait of {value} s", f"use seconds, at most {LONGEST_WAIT_S}", path)
+    elif step_type == "wait" and not isinstance(value, str) and not 0 <= value <= MAX_WAIT_S:
+        yield Fault(f"invalid wait of {value} s", f"use seconds, at most {MAX_WAIT_S}", path)
     elif step_type == "goToUrl" and not str(value).lower().startswith(("http://", "https://", "{{")):
         yield Fault(f"invalid URL `{value}`", "start it with http://, https:// or a variable", path)
 

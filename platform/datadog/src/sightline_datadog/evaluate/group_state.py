@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from sightline_datadog.evaluate.interface import Group
-from sightline_datadog.evaluate.monitor_options import RENOTIFY_ENDS_S, Rules
+from sightline_datadog.evaluate.monitor_options import RENOTIFY_ENDS_S, MonitorOptions
 from sightline_datadog.evaluate.states import Evaluation, GroupState, Notification, Occasion, State, Transition
 
 FOREVER = float("inf")
@@ -39,7 +39,13 @@ class Step:
 
 
 def is_unchanged(
-    before: GroupState, evaluation: Evaluation, group: Group, rules: Rules, now: int, *, muting: Muting | None = None
+    before: GroupState,
+    evaluation: Evaluation,
+    group: Group,
+    rules: MonitorOptions,
+    now: int,
+    *,
+    muting: Muting | None = None,
 ) -> bool:
     """Whether an evaluation changes nothing but the time: it has the same state, and no timer has expired."""
     if muting is not None or before.muted is not None:
@@ -50,7 +56,7 @@ def is_unchanged(
     return _waits(before, evaluation, group, rules, now) if missing else evaluation.state is before.state
 
 
-def _waits(before: GroupState, evaluation: Evaluation, group: Group, rules: Rules, now: int) -> bool:
+def _waits(before: GroupState, evaluation: Evaluation, group: Group, rules: MonitorOptions, now: int) -> bool:
     """Whether a group without data keeps its state."""
     if before.reported is None:
         return evaluation.state is not State.NOT_EVALUATED
@@ -60,7 +66,7 @@ def _waits(before: GroupState, evaluation: Evaluation, group: Group, rules: Rule
     return _gone(before.state, evaluation.state, gone_s, rules) is before.state
 
 
-def _gone(before: State, wanted: State | None, gone_s: int, rules: Rules) -> State:
+def _gone(before: State, wanted: State | None, gone_s: int, rules: MonitorOptions) -> State:
     """Return the state of a group without data for `gone_s` seconds; `wanted` is the result of the evaluation."""
     if wanted is not None and wanted is not State.NO_DATA:
         return wanted
@@ -73,7 +79,7 @@ def update_group(
     before: GroupState | None,
     evaluation: Evaluation,
     group: Group,
-    rules: Rules,
+    rules: MonitorOptions,
     now: int,
     *,
     muting: Muting | None = None,
@@ -96,7 +102,7 @@ class _Case:
     old: GroupState
     evaluation: Evaluation
     group: Group
-    rules: Rules
+    rules: MonitorOptions
     now: int
     muting: Muting | None
 
@@ -202,7 +208,7 @@ def _closed(group_state: GroupState) -> GroupState:
     return group_state
 
 
-def next_timer(group_state: GroupState, rules: Rules, now: int) -> float:
+def next_timer(group_state: GroupState, rules: MonitorOptions, now: int) -> float:
     """Return when the next timer of a group expires after `now`, in Unix seconds; infinity for never."""
     times: list[float] = []
     if group_state.missing is not None:
@@ -221,7 +227,7 @@ def _last_told(group_state: GroupState) -> int:
     return group_state.since if last is None else max(last, group_state.since)
 
 
-def _renotifies(group_state: GroupState, rules: Rules, now: int) -> bool:
+def _renotifies(group_state: GroupState, rules: MonitorOptions, now: int) -> bool:
     if (
         rules.renotify_s is None
         or group_state.told is not group_state.state

@@ -22,7 +22,7 @@ _RETENTION = Form("smhd", "[0-9]{1,6}")
 
 
 @dataclass(frozen=True, slots=True)
-class Rules:
+class MonitorOptions:
     """The options of a monitor. Durations are in seconds; None means never.
 
     Args:
@@ -54,7 +54,7 @@ class Rules:
         return state in {State.ALERT, State.WARN} or (state is State.NO_DATA and self.notify_no_data)
 
 
-def rules_of(body: Mapping[str, Any]) -> Rules:
+def read_options(body: Mapping[str, Any]) -> MonitorOptions:
     """Read the options of a monitor. Missing or invalid ones have Datadog's defaults."""
     options = body.get("options") or {}
     query, _ = read_monitor_query(str(body.get("type")), str(body.get("query", "")))
@@ -68,7 +68,7 @@ def rules_of(body: Mapping[str, Any]) -> Rules:
     statuses = options.get("renotify_statuses")
     times = options.get("renotify_occurrences")
     by = options.get("notify_by")
-    return Rules(
+    return MonitorOptions(
         cadence_s=cadence_of(body),
         notify_no_data=notify,
         no_data_after_s=after,

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_datadog.evaluate.cadence import evaluation_times
 from sightline_datadog.evaluate.group_state import FOREVER, next_timer
 from sightline_datadog.evaluate.monitor import evaluate, prepare
-from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.state_machine import advance, unmuted
 
 if TYPE_CHECKING:
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
 
     from sightline_datadog.evaluate.interface import Group, MonitorResult, Sources
     from sightline_datadog.evaluate.monitor import Monitor
-    from sightline_datadog.evaluate.monitor_options import Rules
-    from sightline_datadog.evaluate.state_machine import Moved, Muted
+    from sightline_datadog.evaluate.monitor_options import MonitorOptions
+    from sightline_datadog.evaluate.state_machine import Muted, StateUpdate
     from sightline_datadog.evaluate.states import Evaluation, GroupState
 
 
@@ -92,7 +92,7 @@ def groups_of(stretches: Sequence[Stretch]) -> set[Group]:
 
 def replay_monitor(
     body: Mapping[str, Any], sources: Sources, start: int, end: int, muted: Muted | None = None
-) -> Iterator[tuple[int, Moved]]:
+) -> Iterator[tuple[int, StateUpdate]]:
     """Evaluate a monitor as often as Datadog does, from `start` up to but not including `end`.
 
     Args:
@@ -105,13 +105,17 @@ def replay_monitor(
     Yields:
         The second and the changes of each evaluation that changed anything, and always the first one.
     """
-    rules = rules_of(body)
+    rules = read_options(body)
     yield from walk(replay(body, sources, start, end), rules, body, sources, muted)
 
 
 def walk(
-    stretches: Iterable[Stretch], rules: Rules, body: Mapping[str, Any], sources: Sources, muted: Muted | None = None
-) -> Iterator[tuple[int, Moved]]:
+    stretches: Iterable[Stretch],
+    rules: MonitorOptions,
+    body: Mapping[str, Any],
+    sources: Sources,
+    muted: Muted | None = None,
+) -> Iterator[tuple[int, StateUpdate]]:
     """Apply evaluations to a monitor's states, and yield the changes as `replay_monitor` does."""
     group_states: Mapping[Group, GroupState] = {}
     for stretch in stretches:

@@ -65,9 +65,9 @@ class SloWatch:
         thresholds = read_thresholds(self.query.comparator, self.query.threshold, self.options)
         if isinstance(self.query, tree.BurnRate):
             burns = burn_rates(slo, target, (self.query.long_window_s, self.query.short_window_s), now, sources)
-            return MonitorResult({(): judge_burns(target, burns, thresholds)}, now)
+            return MonitorResult({(): evaluate_burn_rates(target, burns, thresholds)}, now)
         (count,) = measure([(slo, (now - TIMEFRAMES[self.query.over], now))], sources, now)
-        return MonitorResult({(): judge_budget(target, count, thresholds)}, now)
+        return MonitorResult({(): _evaluate_budget(target, count, thresholds)}, now)
 
 
 def burn_rates(slo: Slo, target: Target, windows: Sequence[int], now: int, sources: Sources) -> list[Burn]:
@@ -86,7 +86,7 @@ def burn_of(target: Target, count: Count) -> Burn:
     return Burn(count.end - count.start, count, None if ratio is None else ratio / target.budget)
 
 
-def judge_burns(target: Target, burns: Sequence[Burn], thresholds: Thresholds) -> Evaluation:
+def evaluate_burn_rates(target: Target, burns: Sequence[Burn], thresholds: Thresholds) -> Evaluation:
     """Evaluate a burn-rate alert from its long and short window."""
     long, short = burns
     critical, comparator = thresholds.critical, thresholds.comparator
@@ -115,7 +115,7 @@ def _reason(long: Burn, short: Burn, comparator: tree.Comparator, critical: floa
     return f"burn rate {describe(long)}; {describe(short)}"
 
 
-def judge_budget(target: Target, count: Count, thresholds: Thresholds) -> Evaluation:
+def _evaluate_budget(target: Target, count: Count, thresholds: Thresholds) -> Evaluation:
     """Evaluate an error-budget alert, which compares the used budget in percent."""
     found = status(target, count)
     values = {

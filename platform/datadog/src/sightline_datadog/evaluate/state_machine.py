@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from sightline_datadog.evaluate.interface import Group, MonitorResult
-    from sightline_datadog.evaluate.monitor_options import Rules
+    from sightline_datadog.evaluate.monitor_options import MonitorOptions
 
     Muted = Callable[[Group], Muting | None]
     GroupStates = Mapping[Group, GroupState]
@@ -38,7 +38,7 @@ def unmuted(_group: Group) -> Muting | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Moved:
+class StateUpdate:
     """The new states of a monitor, and what changed. `forgotten` groups had no data for too long and were removed."""
 
     group_states: GroupStates
@@ -48,8 +48,8 @@ class Moved:
 
 
 def advance(
-    before: GroupStates, result: MonitorResult, rules: Rules, muted: Muted = unmuted, *, touch: bool = True
-) -> Moved:
+    before: GroupStates, result: MonitorResult, rules: MonitorOptions, muted: Muted = unmuted, *, touch: bool = True
+) -> StateUpdate:
     """Update all groups of a monitor after an evaluation.
 
     Args:
@@ -79,14 +79,14 @@ def advance(
     if not before and not result.groups:
         steps[()] = update_group(None, absent, (), rules, now)
     if not steps:
-        return Moved(before)
+        return StateUpdate(before)
     group_states = {group: steps[group].group_state if group in steps else old for group, old in before.items()}
     group_states |= {group: step.group_state for group, step in steps.items() if group not in before}
     if () in group_states and len(group_states) > 1 and () not in result.groups:
         # It was a placeholder until the first group reported.
         del group_states[()]
     kept = {group: group_state for group, group_state in group_states.items() if group_state is not None}
-    return Moved(
+    return StateUpdate(
         kept or {(): GroupState(State.NO_DATA, now, now, absent.reason, absent.values, missing=now)},
         tuple(each.transition for each in steps.values() if each.transition is not None),
         _notifications(before, group_states, steps, rules),
@@ -108,7 +108,7 @@ def worst_group(group_states: GroupStates) -> GroupState | None:
 
 
 def _notifications(
-    before: GroupStates, after: Mapping[Group, GroupState | None], steps: Mapping[Group, Step], rules: Rules
+    before: GroupStates, after: Mapping[Group, GroupState | None], steps: Mapping[Group, Step], rules: MonitorOptions
 ) -> tuple[Notification, ...]:
     found = tuple(step.notification for step in steps.values() if step.notification is not None)
     if rules.notify_by is None or not found:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.reports.titles import About
+    from sightline_datadog.reports.titles import ReportHeader
     from sightline_datadog.sync.plan import Change, Plan
 
 MOST_ERRORS = 20
@@ -41,7 +41,7 @@ WIDTH = 400
 
 def comment(
     plan: Plan | None,
-    about: About,
+    about: ReportHeader,
     findings: Sequence[Diagnostic] = (),
     more: Sequence[Group] = (),
     limit: Size = GITHUB,
@@ -76,7 +76,7 @@ def comment(
     return fitted(head, [group for group in groups if group.blocks], lambda *left: _foot(about, *left), limit)
 
 
-def _headlines(plan: Plan | None, about: About, errors: int, changes: Sequence[Change]) -> list[str]:
+def _headlines(plan: Plan | None, about: ReportHeader, errors: int, changes: Sequence[Change]) -> list[str]:
     error_count = f"**{count_of(errors, 'error')}**"
     if plan is None and not errors:
         return [f"There are no documents, so there is no {about.wording.noun}."]
@@ -94,7 +94,7 @@ def _headlines(plan: Plan | None, about: About, errors: int, changes: Sequence[C
     return [*lines, *([_LEGEND] if changes else [])]
 
 
-def _by_risk(changes: Sequence[Change], about: About) -> list[Group]:
+def _by_risk(changes: Sequence[Change], about: ReportHeader) -> list[Group]:
     found: dict[Risk, list[Change]] = {each: [] for each in about.wording.headings}
     for change in changes:
         found[risk(change)].append(change)
@@ -108,7 +108,7 @@ def _group(title: str, blocks: Sequence[Block]) -> Group:
     return Group(f"\n### {title}\n\n", tuple(blocks))
 
 
-def _change(change: Change, about: About) -> Block:
+def _change(change: Change, about: ReportHeader) -> Block:
     verb = about.wording.verbs[change.action]
     brief = f"- {verb} {change.kind} {code(change.key)}: {code(change.title)}{_reason(change)}\n"
 
@@ -140,7 +140,7 @@ def _finding(finding: Diagnostic) -> Block:
     return Block(brief, lambda: brief + lines if lines else "")
 
 
-def _foot(about: About, left: int, shortened: int) -> str:
+def _foot(about: ReportHeader, left: int, shortened: int) -> str:
     if not left and not shortened:
         return ""
     what = [f"{left} more"] if left else []

@@ -19,7 +19,7 @@ from sightline_core.plan.printer import print_plan
 from sightline_core.quantities import count_of
 from sightline_datadog.documents import Kind
 from sightline_datadog.options import command_path
-from sightline_datadog.reports.titles import DRIFT, PLAN, About
+from sightline_datadog.reports.titles import DRIFT, PLAN, ReportHeader
 from sightline_datadog.sync.plan import NOT_IN_FILES
 from sightline_datadog.sync.printer import as_data, unknown_fields
 
@@ -36,7 +36,7 @@ _RUN = re.compile(r"https?://[\w.:-]+/[\w./-]+")
 
 def describe_report(
     command: str, project: str, wording: Wording = PLAN, against: str = "", environ: Mapping[str, str] | None = None
-) -> About:
+) -> ReportHeader:
     """Return the description of a report.
 
     Its marker has the command and the project, so that each combination has its own comment. In GitHub Actions, the
@@ -47,7 +47,7 @@ def describe_report(
     known = env.get("GITHUB_RUN_ID") and _RUN.fullmatch(run)
     marker = f"<!-- {command}: {project} -->"
     title = f"Datadog {wording.noun} of {code(project)}"
-    return About(command, title, marker, against, f"[the log of this run]({run})" if known else "", wording)
+    return ReportHeader(command, title, marker, against, f"[the log of this run]({run})" if known else "", wording)
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +73,7 @@ class PlanReport:
     new: Sequence[Diagnostic] | None = None
 
 
-def _print_changes(plan: Plan, console: Console, about: About, findings: Sequence[Diagnostic]) -> None:
+def _print_changes(plan: Plan, console: Console, about: ReportHeader, findings: Sequence[Diagnostic]) -> None:
     if plan.empty and any(finding.severity is Severity.ERROR for finding in findings):
         # Counts of 0 would look as if there was nothing to do.
         kept = len(plan.of(Action.KEEP))
@@ -88,7 +88,7 @@ def _print_changes(plan: Plan, console: Console, about: About, findings: Sequenc
         _explain_deletions(plan, console)
 
 
-def print_report(form: str, console: Console, about: About, report: PlanReport) -> None:
+def print_report(form: str, console: Console, about: ReportHeader, report: PlanReport) -> None:
     """Print a report in a format. New findings are printed to stderr as well, except with JSON."""
     if report.error:
         console.error(report.error)
@@ -132,7 +132,7 @@ def reject_documents(
 
 
 @contextmanager
-def reporting_errors(form: str, console: Console, about: About, *, silent: bool) -> Iterator[None]:
+def reporting_errors(form: str, console: Console, about: ReportHeader, *, silent: bool) -> Iterator[None]:
     """If the command fails, print the error in its output format, too; `silent` turns this off."""
     try:
         yield
@@ -143,7 +143,7 @@ def reporting_errors(form: str, console: Console, about: About, *, silent: bool)
         raise
 
 
-def _render(form: str, about: About, report: PlanReport) -> str | None:
+def _render(form: str, about: ReportHeader, report: PlanReport) -> str | None:
     """Return the report as one document; None for formats that are printed line by line."""
     if form == "json":
         data: Any = None if report.plan is None else as_data(report.plan)

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_datadog.reports.titles import About
+    from sightline_datadog.reports.titles import ReportHeader
     from sightline_datadog.sync.plan import Change, Plan
 
 _PROBLEMS = "problems"
@@ -25,7 +25,7 @@ _PROBLEMS = "problems"
 
 def junit(
     plan: Plan | None,
-    about: About,
+    about: ReportHeader,
     findings: Sequence[Diagnostic] = (),
     sources: Mapping[str, str] | None = None,
     code: int = ExitCode.FAILED,
@@ -39,7 +39,7 @@ def junit(
     return dump_junit(about.command, suites.items())
 
 
-def _describe_change(change: Change, about: About, code: int) -> JunitCase:
+def _describe_change(change: Change, about: ReportHeader, code: int) -> JunitCase:
     name = visible(f"{change.key}: {change.title}")
     if not change.action.modifies:
         return JunitCase(change.kind, name)

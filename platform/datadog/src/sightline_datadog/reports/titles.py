@@ -61,7 +61,7 @@ DRIFT = Wording(
 
 
 @dataclass(frozen=True, slots=True)
-class About:
+class ReportHeader:
     """The description of a report.
 
     Args:

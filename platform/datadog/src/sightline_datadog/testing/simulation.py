@@ -16,7 +16,7 @@ from sightline_datadog.evaluate.group_state import Muting
 from sightline_datadog.evaluate.interface import History, Sources
 from sightline_datadog.evaluate.message import message
 from sightline_datadog.evaluate.monitor import prepare, slo_id_of
-from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.replay import Stretch, replay_monitor, walk
 from sightline_datadog.evaluate.states import State, worst
 from sightline_datadog.query import alerts, read_monitor_query
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from sightline_datadog.documents import Document
     from sightline_datadog.evaluate.interface import Group
     from sightline_datadog.evaluate.message import Message
-    from sightline_datadog.evaluate.state_machine import Moved, Muted
+    from sightline_datadog.evaluate.state_machine import Muted, StateUpdate
     from sightline_datadog.evaluate.states import Notification
     from sightline_datadog.testing.model import Case, Fixture
 
@@ -227,7 +227,7 @@ class _Simulation:
         state = worst(each.state for each in found if each.state is not None)
         return next((each.values.get("value") for each in found if each.state is state), None)
 
-    def steps(self, body: Mapping[str, Any], key: str) -> Iterator[tuple[int, Moved]]:
+    def steps(self, body: Mapping[str, Any], key: str) -> Iterator[tuple[int, StateUpdate]]:
         # An evaluation sees the data before its second, so one more second includes the last value.
         start, end = self.case.begins, self.case.begins + self.case.lasts_s + 1
         mutes = self.downtimes(body, key)
@@ -237,7 +237,7 @@ class _Simulation:
         if not mutes and not self.parts(body):
             yield from replay_monitor(body, self.sources, start, end)
             return
-        monitor, rules = prepare(body), rules_of(body)
+        monitor, rules = prepare(body), read_options(body)
         yield from walk(self.evaluate_each_time(monitor.evaluate, body, start, end), rules, body, self.sources, muted)
 
     def evaluate_each_time(self, evaluate: Any, body: Mapping[str, Any], start: int, end: int) -> Iterator[Stretch]:
@@ -260,7 +260,7 @@ class _Simulation:
         )
 
 
-def _record(run: MonitorRun, at: int, moved: Moved) -> None:
+def _record(run: MonitorRun, at: int, moved: StateUpdate) -> None:
     for transition in moved.transitions:
         run.changes.setdefault(transition.group, []).append(Change(at, transition.after, transition.reason))
         if transition.after is State.NOT_EVALUATED and not run.unevaluated:

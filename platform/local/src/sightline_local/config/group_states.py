@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from sightline_datadog.evaluate.interface import Group
-    from sightline_datadog.evaluate.state_machine import Moved
+    from sightline_datadog.evaluate.state_machine import StateUpdate
     from sightline_datadog.evaluate.states import Transition
     from sightline_local.config.database import Database
 
@@ -77,7 +77,7 @@ class GroupStates:
             found.setdefault(row["monitor_id"], {})[_group(row)] = _group_state(row)
         return found
 
-    def record(self, moved: Mapping[str, Moved], events: Sequence[Event]) -> None:
+    def record(self, moved: Mapping[str, StateUpdate], events: Sequence[Event]) -> None:
         """Save the results of one run, by monitor ID, in one transaction."""
         with self._database.transaction() as db:
             for monitor_id, each in moved.items():

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.evaluate.interface import MonitorResult
 from sightline_datadog.evaluate.monitor import evaluate
-from sightline_datadog.evaluate.monitor_options import rules_of
+from sightline_datadog.evaluate.monitor_options import read_options
 from sightline_datadog.evaluate.state_machine import advance, worst_group
 from sightline_datadog.evaluate.states import Evaluation, State
 from sightline_local.config.group_states import Event
@@ -25,9 +25,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from sightline_datadog.evaluate.interface import Group, Sources
-    from sightline_datadog.evaluate.monitor_options import Rules
+    from sightline_datadog.evaluate.monitor_options import MonitorOptions
     from sightline_datadog.evaluate.source import MetricSource
-    from sightline_datadog.evaluate.state_machine import Moved
+    from sightline_datadog.evaluate.state_machine import StateUpdate
     from sightline_datadog.evaluate.states import GroupState, Transition
     from sightline_local.config.group_states import GroupStates
     from sightline_local.config.objects import Objects
@@ -77,7 +77,7 @@ class Evaluator:
     events: StoreEvents | None = None
     _stop: threading.Event = field(default_factory=threading.Event)
     _thread: threading.Thread | None = None
-    _rules: dict[str, tuple[object, Rules]] = field(default_factory=dict)
+    _rules: dict[str, tuple[object, MonitorOptions]] = field(default_factory=dict)
 
     def start(self) -> None:
         """Run every `runs.every_s` seconds until stopped."""
@@ -114,7 +114,7 @@ class Evaluator:
             if self._is_due(snapshot.group_states.get(key, {}), self._rules_of(key, monitor), now)
         )
         sources = replace(snapshot.sources, metrics=batch_queries(snapshot.sources, due, partial(evaluate, now=now)))
-        moved: dict[str, Moved] = {}
+        moved: dict[str, StateUpdate] = {}
         events: list[Event] = []
         notifications = []
         downtimes = ActiveDowntimes(self.objects.all("downtime"), now)
@@ -138,13 +138,13 @@ class Evaluator:
             self.notify(made)
         return [transition for one in moved.values() for transition in one.transitions]
 
-    def _rules_of(self, key: str, monitor: Mapping[str, Any]) -> Rules:
+    def _rules_of(self, key: str, monitor: Mapping[str, Any]) -> MonitorOptions:
         known, body = self._rules.get(key), (monitor["type"], monitor["query"], repr(monitor.get("options")))
         if known is None or known[0] != body:
-            known = self._rules[key] = (body, rules_of(monitor))
+            known = self._rules[key] = (body, read_options(monitor))
         return known[1]
 
-    def _is_due(self, before: Mapping[Group, GroupState], rules: Rules, now: int) -> bool:
+    def _is_due(self, before: Mapping[Group, GroupState], rules: MonitorOptions, now: int) -> bool:
         runs, last = rules.cadence_s // DATADOG_INTERVAL_S, worst_group(before)
         return runs <= 1 or last is None or now - last.at >= runs * self.runs.every_s
 

@@ -11,7 +11,7 @@ import orjson
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
-from sightline_datadog.names import LONGEST_METRIC, normalize_metric, normalize_tag
+from sightline_datadog.names import MAX_METRIC_LENGTH, normalize_metric, normalize_tag
 from sightline_local.intake import log_records
 from sightline_local.intake.bodies import FullError, RefusedError, read_body, wait_for_room
 from sightline_local.intake.item_limits import check_counts, check_json
@@ -228,7 +228,7 @@ def _decode(decoder: Any, body: bytes) -> Any:
 def _check(metric: str, points: Iterable[tuple[float, float]]) -> None:
     if not normalize_metric(metric):
         raise RefusedError(
-            400, f"`{metric[:80]}`: the name of a metric needs a letter, and at most {LONGEST_METRIC} characters"
+            400, f"`{metric[:80]}`: the name of a metric needs a letter, and at most {MAX_METRIC_LENGTH} characters"
         )
     for moment, value in points:
         if not 0 < moment < _LATEST_S:

@@ -15,7 +15,7 @@ from typing import Any
 import msgspec
 from orjson import dumps
 
-from sightline_datadog.names import LONGEST_RESOURCE, normalize_operation, normalize_service, normalize_tag
+from sightline_datadog.names import MAX_RESOURCE_LENGTH, normalize_operation, normalize_service, normalize_tag
 from sightline_local.intake.bodies import RefusedError
 from sightline_local.intake.ids import LATEST_NS, U64, parse_hex_id, parse_status_code
 from sightline_local.intake.item_limits import MAX_SHARED_TEXT, check_counts, check_msgpack
@@ -189,7 +189,7 @@ def _complete(
     """Normalise names, and fill the columns that are derived from tags and chunks, for both versions."""
     columns.service = [normalize_service(service) for service in columns.service]
     columns.name = [normalize_operation(name) for name in columns.name]
-    columns.resource = [resource[:LONGEST_RESOURCE] for resource in columns.resource]
+    columns.resource = [resource[:MAX_RESOURCE_LENGTH] for resource in columns.resource]
     kinds = [kind.lower() if kind else "internal" for kind in tag("span.kind")]
     highs = tag("_dd.p.tid")
     tops = [bool(value) for value in number(TOP)]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from sightline_datadog.names import LONGEST_RESOURCE, normalize_operation
+from sightline_datadog.names import MAX_RESOURCE_LENGTH, normalize_operation
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -24,7 +24,7 @@ def name_span(name: str, kind: str, attributes: Mapping[str, Any]) -> tuple[str,
 
     operation = normalize_operation(get("operation.name") or _name_operation(kind, get))
     resource = get("resource.name") or _name_resource(kind, get) or name or operation
-    return operation, resource[:LONGEST_RESOURCE], get("span.type") or _name_type(kind, get)
+    return operation, resource[:MAX_RESOURCE_LENGTH], get("span.type") or _name_type(kind, get)
 
 
 def _name_operation(kind: str, get: Get) -> str:

@@ -19,7 +19,7 @@ import msgspec
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient
 from sightline_core.loopback import is_loopback
-from sightline_datadog.intake import Answer, Connection, Outcome
+from sightline_datadog.intake import Answer, Connection, SendResult
 from sightline_datadog.settings import Target
 from sightline_secops.model.feedback import Feedback
 from sightline_secops.runtime.feedback_journal import Journal, check_feedback
@@ -100,7 +100,7 @@ class Courier:
         answer = send(*arguments)
         if answer is None:
             return False
-        if answer.outcome is Outcome.TAKEN:
+        if answer.outcome is SendResult.TAKEN:
             self._failures[name], self._due[name] = 0, self._clock() + every_s
             return True
         failures = self._failures[name] = self._failures.get(name, 0) + 1
@@ -120,9 +120,9 @@ class Courier:
         body = msgspec.json.encode(build_event(item.finding, self._to.env, self._clock()))
         self._outbox.remove("events", [item])
         answer = self._datadog.request("POST", f"{self._datadog.host}/api/v1/events", body)
-        if answer.outcome is Outcome.AWAY:
+        if answer.outcome is SendResult.AWAY:
             self._outbox.put_back("events", item)
-        return self._give_up("events", item, answer) if answer.outcome is Outcome.REFUSED else answer
+        return self._give_up("events", item, answer) if answer.outcome is SendResult.REFUSED else answer
 
     def _send_batch(self, channel: Channel, items: list[Item]) -> Answer:
         if channel == "console":
@@ -132,21 +132,21 @@ class Courier:
             connection, url = self._datadog, f"{self._datadog.logs_host}/api/v2/logs"
             body = msgspec.json.encode([build_log(item, self._to.env, self._clock()) for item in items])
         too_large = len(body) > _MOST_BYTES
-        answer = Answer(Outcome.REFUSED, "too large") if too_large else connection.request("POST", url, body)
-        if answer.outcome is Outcome.REFUSED and len(items) > 1:
+        answer = Answer(SendResult.REFUSED, "too large") if too_large else connection.request("POST", url, body)
+        if answer.outcome is SendResult.REFUSED and len(items) > 1:
             return self._send_batch(channel, items[: len(items) // 2])
-        if answer.outcome in {Outcome.TAKEN, Outcome.REFUSED}:
+        if answer.outcome in {SendResult.TAKEN, SendResult.REFUSED}:
             self._outbox.remove(channel, items)
-        return self._give_up(channel, items[0], answer) if answer.outcome is Outcome.REFUSED else answer
+        return self._give_up(channel, items[0], answer) if answer.outcome is SendResult.REFUSED else answer
 
     def _give_up(self, channel: Channel, item: Item, answer: Answer) -> Answer:
         self._warn(f"{channel}: {item.finding.id} was refused and is not sent again: {answer.why}")
-        return Answer(Outcome.TAKEN)
+        return Answer(SendResult.TAKEN)
 
     def _send_health(self, health: Health) -> Answer:
         series = build_series(health, self._sent, self.count_waiting(), self._to.env, self._clock())
         answer = self._datadog.send_series(series)
-        if answer.outcome is not Outcome.AWAY:
+        if answer.outcome is not SendResult.AWAY:
             self._sent = health
         return answer
 
@@ -154,14 +154,14 @@ class Courier:
         try:
             response = self._http.request("GET", f"{self._to.console}{_CONSOLE}/feedback")
             if not response.ok:
-                return Answer(Outcome.AWAY, f"the console answers {response.status}")
+                return Answer(SendResult.AWAY, f"the console answers {response.status}")
             for each in msgspec.json.decode(response.data, type=dict[str, list[dict[str, Any]]])["feedback"]:
                 self._copy_one(msgspec.convert(each, Feedback), revoked=each.get("revoked") is True)
         except SightlineError as error:
-            return Answer(Outcome.AWAY, ": ".join(filter(None, (error.message, error.where, error.why))))
+            return Answer(SendResult.AWAY, ": ".join(filter(None, (error.message, error.where, error.why))))
         except (msgspec.DecodeError, KeyError, UnicodeError, RecursionError) as error:
-            return Answer(Outcome.AWAY, f"invalid response of the console: {error}")
-        return Answer(Outcome.TAKEN)
+            return Answer(SendResult.AWAY, f"invalid response of the console: {error}")
+        return Answer(SendResult.TAKEN)
 
     def _copy_one(self, feedback: Feedback, *, revoked: bool) -> None:
         now, known = self._clock(), self._journal.read().get(feedback.id)
