@@ -9,12 +9,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_signing.canonical import LARGEST, canonical
+from sightline_signing.canonical import MAX_SAFE_INTEGER, canonical
 
 VALUES = st.recursive(
     st.none()
     | st.booleans()
-    | st.integers(-LARGEST, LARGEST)
+    | st.integers(-MAX_SAFE_INTEGER, MAX_SAFE_INTEGER)
     | st.floats(allow_nan=False, allow_infinity=False)
     | st.text(),
     lambda inner: st.lists(inner, max_size=4) | st.dictionaries(st.text(), inner, max_size=4),
@@ -83,7 +83,9 @@ def test_canonical_json_is_read_back(value: object) -> None:
     assert canonical(json.loads(text, parse_int=float)) == text
 
 
-@pytest.mark.parametrize("value", [float("nan"), float("inf"), LARGEST + 1, {1: 2}, "\ud800", b"x", {"a": object()}])
+@pytest.mark.parametrize(
+    "value", [float("nan"), float("inf"), MAX_SAFE_INTEGER + 1, {1: 2}, "\ud800", b"x", {"a": object()}]
+)
 def test_values_that_json_cannot_represent_are_refused(value: object) -> None:
     """They raise ValueError."""
     with pytest.raises(ValueError, match=r"."):

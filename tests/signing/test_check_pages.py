@@ -7,8 +7,8 @@ import pytest
 import yaml
 
 from sightline_core.diagnostic_printer import render
-from sightline_signing.admission.limits import WEAKER
 from sightline_signing.admission.policies import render_policies
+from sightline_signing.admission.unsupported_fields import WEAKER
 from sightline_signing.instance.renderer import render_file
 from sightline_signing.intoto import Statement
 from sightline_signing.policy.loader import read_policy

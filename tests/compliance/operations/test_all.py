@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from sightline_compliance.checking import NotConfiguredError
-from sightline_compliance.collectors.operations import finding_routes, vault
+from sightline_compliance.collectors.operations import clusters, vault
 from sightline_compliance.collectors.operations.access import read_review
 from sightline_compliance.project import operations
 from sightline_compliance.project.model import Project
@@ -29,11 +29,13 @@ def test_nothing_named_is_no_evidence(name, tmp_path):
 def test_each_finding_has_one_check():
     """The codes exist, no code is in two subjects, and no point of Vault's checklist is left out."""
     codes = [code for page in ("eks", "kube", "pss", "flow") for code in _list_codes(page)]
-    starts = [start for subject in finding_routes.SUBJECTS.values() for start in subject]
+    starts = [start for subject in clusters.CODES_BY_CHECK.values() for start in subject]
     assert [start for start in starts if not any(code.startswith(start) for code in codes)] == []
     assert [code for code in codes if sum(map(code.startswith, starts)) > 1] == []
-    assert sorted(number for each in vault.SUBJECTS.values() for number in each) == [point.number for point in POINTS]
-    assert {*finding_routes.SUBJECTS, finding_routes.OTHERS, *vault.SUBJECTS} <= set(CHECKS)
+    assert sorted(number for each in vault.POINTS_BY_CHECK.values() for number in each) == [
+        point.number for point in POINTS
+    ]
+    assert {*clusters.CODES_BY_CHECK, clusters.BASELINE_CHECK, *vault.POINTS_BY_CHECK} <= set(CHECKS)
 
 
 def test_the_page_names_every_field_and_check_and_its_examples_are_valid(tmp_path):

@@ -14,7 +14,7 @@ from tests.signing.forgeries.parties import PAYLOAD, alter, encode
 from tests.signing.forgeries.scene import Forgery, Scene, dump, signed
 from tests.signing.registry.memory import MANIFEST, MISSING, OK, describe, endless, write_index
 
-MOST_MEMORY = 320 * MIB
+MAX_MEMORY_BYTES = 320 * MIB
 MEASURE = """
 import sys
 from sightline_core.cli import run
@@ -126,4 +126,4 @@ def test_a_flood_is_refused_in_bounded_memory(forgery, scene, record_property):
     forgery.check_refusal(done.returncode, json.loads(done.stdout))
     peak = int(done.stderr.split()[-1]) * 1024
     record_property("peak_mib", peak // MIB)
-    assert peak < MOST_MEMORY
+    assert peak < MAX_MEMORY_BYTES

@@ -3,8 +3,8 @@
 import pytest
 
 from sightline_core.errors import SightlineError
-from sightline_signing.registry.allowed_addresses import resolve_target
 from sightline_signing.registry.references import parse_image
+from sightline_signing.registry.transport import resolve_target
 
 DIGEST = "sha256:" + "ab" * 32
 

@@ -10,11 +10,10 @@ from pathlib import Path
 import pytest
 
 from sightline_signing.cosign.arguments import plan_legacy
-from sightline_signing.cosign.artifacts import Artifact
-from sightline_signing.cosign.bundle_files import name_bundle
-from sightline_signing.cosign.jobs import Job
+from sightline_signing.cosign.jobs import Artifact, Job
 from sightline_signing.cosign.program import explain_failure
 from sightline_signing.cosign.self_check import find_upload
+from sightline_signing.cosign.workflow import name_bundle
 from sightline_signing.policy.model import IdentitySigner, Trust
 from tests.signing.policies import write_public_key
 from tests.signing.sign.conftest import SBOM

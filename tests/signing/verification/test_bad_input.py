@@ -14,7 +14,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_core.files import MAX_FILE_BYTES
 from sightline_signing.registry.evidence import LegacySignature
-from sightline_signing.verification.files import MOST_BUNDLES, MOST_FILES, MOST_LINES, read_claims, verify_file
+from sightline_signing.verification.files import MAX_BUNDLES, MAX_FILES, MAX_LINES, read_claims, verify_file
 from sightline_signing.verification.messages import File
 from tests.signing.verification.authorities import NOW, encode
 from tests.signing.verification.world import CI, CONTENT, DIGEST, list_errors, make_statement
@@ -132,8 +132,8 @@ def test_bundles_are_found_in_lines_and_under_the_digest(world):
 def test_the_number_of_bundles_is_limited(world):
     """The refusal says that some were not read."""
     policy, good = world.make_policy("alice"), json.dumps(world.sign("alice")).encode()
-    spread = [b"{}\n{}"] * (MOST_BUNDLES // 2)
-    for bundles in ([b"{}\n" * MOST_LINES + good], [*[b"{}"] * MOST_FILES, good], [*spread, good]):
+    spread = [b"{}\n{}"] * (MAX_BUNDLES // 2)
+    for bundles in ([b"{}\n" * MAX_LINES + good], [*[b"{}"] * MAX_FILES, good], [*spread, good]):
         verdict = world.verify_file(policy, *bundles)
         assert not verdict.verified
         assert any("only the first" in finding.note for finding in verdict.findings)

@@ -14,16 +14,13 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from sightline_compliance.project.model import NotConfiguredError, Project
 from sightline_core.errors import SightlineError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from sightline_compliance.project.model import Project
-
-
-class NotConfiguredError(SightlineError):
-    """The project does not name what a check needs. The check gives no evidence, for or against."""
+__all__ = ["Check", "NotConfiguredError", "Project", "Result", "SightlineError", "check"]
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ import json
 import math
 from typing import Any
 
-LARGEST = 2**53 - 1
+MAX_SAFE_INTEGER = 2**53 - 1
 """The largest integer that all JSON parsers read exactly (RFC 7493)."""
 
 
@@ -14,8 +14,8 @@ def canonical(value: Any) -> bytes:
     """Return the canonical JSON of a value, in UTF-8.
 
     Raises:
-        ValueError: the value has NaN, an integer above `LARGEST`, a key that is not a string, a lone surrogate, or an
-            object of another type.
+        ValueError: the value has NaN, an integer above `MAX_SAFE_INTEGER`, a key that is not a string, a lone
+            surrogate, or an object of another type.
     """
     try:
         return _text(value).encode()
@@ -29,7 +29,7 @@ def _text(value: Any) -> str:
     if isinstance(value, str):
         return json.dumps(value, ensure_ascii=False)
     if isinstance(value, int):
-        if abs(value) > LARGEST:
+        if abs(value) > MAX_SAFE_INTEGER:
             raise ValueError(f"{value} is too large for JSON")
         return str(value)
     if isinstance(value, float):

@@ -10,7 +10,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import read_text
 from sightline_signing import dsse
 
-_MOST_CONTAINERS = 1_000_000
+_MAX_CONTAINERS = 1_000_000
 """More than the largest SBOM has. Parsed, empty objects take thirty times their size."""
 
 
@@ -37,8 +37,8 @@ def parse_json(text: str, where: str) -> Any:
     Raises:
         SightlineError: It is something else, or has too many values.
     """
-    if text.count("{") + text.count("[") > _MOST_CONTAINERS:
-        raise SightlineError("invalid JSON", where=where, why=f"more than {_MOST_CONTAINERS:,} objects and lists")
+    if text.count("{") + text.count("[") > _MAX_CONTAINERS:
+        raise SightlineError("invalid JSON", where=where, why=f"more than {_MAX_CONTAINERS:,} objects and lists")
     try:
         return dsse.strict_json(text.encode(errors="replace"), where)
     except dsse.VerificationError as error:

@@ -1,8 +1,6 @@
-"""Finds the latest evidence of each check in the history, and assesses all controls with it.
+"""Finds the latest evidence of each check in the history, and decides the status of each control.
 
-@@What the records of all runs say about the audited period. No observation is read for it.
-
-@@Decides the status of a control.
+The history of the audited period comes from the records of the runs alone, without reading their observations.
 """
 
 from __future__ import annotations
@@ -15,16 +13,16 @@ from sightline_compliance.assessment.model import (
     ADVERSE,
     Assessment,
     Chain,
+    CheckHistory,
     Evidence,
     State,
     Status,
-    Track,
     Verdict,
     spell,
 )
 from sightline_compliance.discovery import find_checks
 from sightline_compliance.evidence.history import CLOCK_SKEW, find_problems, load_observation
-from sightline_compliance.evidence.model import Outcome, Scope
+from sightline_compliance.evidence.model import CheckOutcome, Scope
 from sightline_compliance.evidence.writer import define_checks
 from sightline_compliance.frameworks import load_controls, load_frameworks
 from sightline_core.durations import format_duration
@@ -41,7 +39,7 @@ if TYPE_CHECKING:
     from sightline_compliance.frameworks import Control
     from sightline_compliance.project.loader import Configuration
 
-_MOST_WARNINGS = 5
+_MAX_WARNINGS = 5
 
 
 def assess(
@@ -73,14 +71,14 @@ def assess(
         if not controls.keys().isdisjoint(each.check.controls)
     }
     problems = list(find_problems(configuration, history) if thorough else filter(None, (e.problem for e in history)))
-    warnings, altered = problems.copy(), find_altered(runs)
-    if len(warnings) > _MOST_WARNINGS:
-        warnings[_MOST_WARNINGS:] = ["there are more problems: `sightline compliance verify` lists all"]
+    warnings, altered = problems.copy(), _find_altered(runs)
+    if len(warnings) > _MAX_WARNINGS:
+        warnings[_MAX_WARNINGS:] = ["there are more problems: `sightline compliance verify` lists all"]
     present = configuration.digests if current else {}
     changed = [(declaration, name) for declaration in scope.declarations for name in declaration.list_changed(present)]
-    told = {name for _, name in changed}
+    reported = {name for _, name in changed}
     if run and latest is history[0]:
-        warnings += _find_changes(configuration, run, evidence.values(), told)
+        warnings += _find_changes(configuration, run, evidence.values(), reported)
     warnings += [
         f"the declaration of {each.owner} for {', '.join(each.controls)} does not count: it is about another version "
         f"of {name}"
@@ -89,21 +87,22 @@ def assess(
     warnings += [
         f"{name} has changed since it was declared (run {number} signed the original); the owner must renew `date`"
         for name, number in altered.items()
-        if name not in told
+        if name not in reported
     ]
     return Assessment(
         system=spec.system,
         time=time,
         frameworks=tuple(each for each in load_frameworks().values() if each.id in spec.frameworks),
         verdicts={
-            name: judge(control, evidence.values(), scope, time.date(), present) for name, control in controls.items()
+            name: _assess_control(control, evidence.values(), scope, time.date(), present)
+            for name, control in controls.items()
         },
         evidence=evidence,
         scope=scope,
         run=run,
         record=latest.file if latest else None,
         warnings=tuple(warnings),
-        chain=describe_chain(entries, runs, problems, thorough=thorough),
+        chain=_describe_chain(entries, runs, problems, thorough=thorough),
         altered=altered,
         present=present,
     )
@@ -113,8 +112,8 @@ def _list_evidence(
     configuration: Configuration, entries: Sequence[Entry], runs: Sequence[Run], scope: Scope, time: datetime
 ) -> Iterator[Evidence]:
     present = {check.id: check for check in _list_checks(configuration, entries)}
-    for check in (*present.values(), *list_removed(runs)):
-        track = track_check(runs, check.id)
+    for check in (*present.values(), *_list_removed(runs)):
+        track = _track_check(runs, check.id)
         if check.id not in present and not track.failing:
             continue
         if why := scope.switched_off.get(check.id):
@@ -163,7 +162,7 @@ def _check_age(evidence: Evidence, time: datetime) -> Evidence:
 
 
 def _find_changes(
-    configuration: Configuration, run: Run, evidence: Iterable[Evidence], told: Collection[str]
+    configuration: Configuration, run: Run, evidence: Iterable[Evidence], reported: Collection[str]
 ) -> Iterator[str]:
     if older := sum(each.observation.configuration != run.configuration for each in evidence if each.observation):
         yield f"{count_of(older, 'check')} last ran with another compliance.yaml than run {run.number}"
@@ -172,20 +171,24 @@ def _find_changes(
     signed = {name: digest for declaration in run.scope.declarations for name, digest in declaration.documents.items()}
     present = configuration.digests
     for name, digest in signed.items():
-        if present.get(name, digest) != digest and name not in told:
+        if present.get(name, digest) != digest and name not in reported:
             yield f"{name} is no longer the document that run {run.number} signed"
 
 
-def track_check(runs: Sequence[Run], check: str) -> Track:
+def _track_check(runs: Sequence[Run], check: str) -> CheckHistory:
     """Return the history of a check. Here and below, the newest run is the first."""
-    judged = [run for run in runs if run.outcomes.get(check, Outcome.NOT_CONFIGURED) is not Outcome.NOT_CONFIGURED]
-    failed = [run for run in judged if run.outcomes[check] is not Outcome.PASSED]
+    configured = [
+        run for run in runs if run.outcomes.get(check, CheckOutcome.NOT_CONFIGURED) is not CheckOutcome.NOT_CONFIGURED
+    ]
+    failed = [run for run in configured if run.outcomes[check] is not CheckOutcome.PASSED]
     if not failed:
-        return Track(len(judged))
-    return Track(len(judged), len(failed), failed[0].number, failed[0].time, failing=failed[0] is judged[0])
+        return CheckHistory(len(configured))
+    return CheckHistory(
+        len(configured), len(failed), failed[0].number, failed[0].time, failing=failed[0] is configured[0]
+    )
 
 
-def list_removed(runs: Sequence[Run]) -> Iterator[Definition]:
+def _list_removed(runs: Sequence[Run]) -> Iterator[Definition]:
     """Yield the checks that earlier runs had, and the latest does not."""
     known = {check.id for run in runs[:1] for check in run.checks}
     for run in runs[1:]:
@@ -193,14 +196,14 @@ def list_removed(runs: Sequence[Run]) -> Iterator[Definition]:
         known.update(check.id for check in run.checks)
 
 
-def describe_chain(entries: Sequence[Entry], runs: Sequence[Run], problems: Sequence[str], *, thorough: bool) -> Chain:
+def _describe_chain(entries: Sequence[Entry], runs: Sequence[Run], problems: Sequence[str], *, thorough: bool) -> Chain:
     """Return the state of the history, of which `runs` are trusted."""
     pause = max(((later.time - earlier.time).total_seconds() for later, earlier in pairwise(runs)), default=0)
     removed = max(entries[-1].number - 1, 0) if entries else 0
     return Chain(len(runs), runs[-1].time if runs else None, int(pause), removed, tuple(problems), thorough)
 
 
-def find_altered(runs: Sequence[Run]) -> dict[str, int]:
+def _find_altered(runs: Sequence[Run]) -> dict[str, int]:
     """Return the documents that changed after their declaration, each with a run that signed the original."""
     altered = {}
     for declared in runs[0].scope.declarations if runs else ():
@@ -217,7 +220,7 @@ def find_altered(runs: Sequence[Run]) -> dict[str, int]:
     return altered
 
 
-def judge(
+def _assess_control(
     control: Control, evidence: Iterable[Evidence], scope: Scope, day: date, present: Mapping[str, str]
 ) -> Verdict:
     """Return the verdict on a day, from the evidence of all checks and the `present` digests of documents."""

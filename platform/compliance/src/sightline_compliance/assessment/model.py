@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import timedelta
 from enum import StrEnum
@@ -16,6 +17,9 @@ if TYPE_CHECKING:
 
     from sightline_compliance.evidence.model import Declared, Definition, Observation, Run, Scope, SignedFile
     from sightline_compliance.frameworks import Control, Framework
+
+
+_NOTICE_DAYS = 30
 
 
 class Status(StrEnum):
@@ -54,7 +58,7 @@ def spell(value: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Track:
+class CheckHistory:
     """The history of a check over the trusted runs.
 
     Attributes:
@@ -108,7 +112,7 @@ class Evidence:
     detail: str
     observation: Observation | None = None
     file: SignedFile | None = None
-    track: Track = field(default_factory=Track)
+    track: CheckHistory = field(default_factory=CheckHistory)
 
     @property
     def withdrawn(self) -> bool:
@@ -171,7 +175,7 @@ class Assessment:
 
     Attributes:
         system: Its name.
-        time: The time for which the evidence was judged.
+        time: The time for which the evidence was assessed.
         frameworks: Those in scope.
         verdicts: By control, in the order of the catalogues.
         evidence: By check.
@@ -218,3 +222,28 @@ class Assessment:
     def list_adverse(self) -> list[Evidence]:
         """Return the evidence that makes controls not satisfied."""
         return [each for name, each in self.evidence.items() if each.state in ADVERSE and self.list_affected(name)]
+
+
+def list_notices(assessment: Assessment) -> Iterator[str]:
+    """Yield what a reader should know, although it changes no status and no exit code."""
+    for each in assessment.list_withdrawn():
+        yield f"{each.check.id} failed in run {each.track.last_failed_run}, and is now {spell(each.state)}"
+    if removed := assessment.chain.removed:
+        yield f"the history begins with run {removed + 1}: earlier runs were removed"
+    yield from _list_by_date(assessment)
+    if number := sum(not each.justification for each in assessment.select("iso27001")) if assessment.run else 0:
+        yield f"`inclusions` gives no reason for {count_of(number, 'control')} of ISO/IEC 27001 (clause 6.1.3 d)"
+
+
+def _list_by_date(assessment: Assessment) -> Iterator[str]:
+    today, declarations = assessment.time.date(), assessment.scope.declarations
+    for declared in declarations:
+        renewed = {name for each in declarations if each.expires > declared.expires for name in each.controls}
+        verdicts = (assessment.verdicts.get(name) for name in declared.controls if name not in renewed)
+        names = [verdict.control.id for verdict in verdicts if verdict and verdict.status is not Status.NOT_APPLICABLE]
+        if declared.date > today:
+            controls = ", ".join(declared.controls)
+            yield f"counts only from {declared.date}: the declaration of {declared.owner} for {controls}"
+        elif names and (declared.expires - today).days <= _NOTICE_DAYS:
+            verb = "expired" if declared.expires < today else "expires"
+            yield f"{verb} on {declared.expires}: the declaration of {declared.owner} for {', '.join(names)}"

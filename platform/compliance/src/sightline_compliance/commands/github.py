@@ -24,7 +24,7 @@ from sightline_core.quantities import count_of
 @_options.config_option
 @_options.json_option
 def command(out: Path, file: Path, *, as_json: bool) -> int:
-    """Run the checks that read GitHub, and write what they were told."""
+    """Run the checks that read GitHub, and write its responses."""
     from contextlib import closing
 
     from sightline_compliance.checking import NotConfiguredError

@@ -34,9 +34,8 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
     """Print each outcome as it arrives, then the totals and the digest of the run."""
     from sightline_compliance.assessment.model import spell
     from sightline_compliance.evidence.check_runner import observe
-    from sightline_compliance.evidence.model import Outcome
-    from sightline_compliance.evidence.signers import open_signer
-    from sightline_compliance.evidence.writer import record_run
+    from sightline_compliance.evidence.model import CheckOutcome
+    from sightline_compliance.evidence.writer import open_signer, record_run
     from sightline_compliance.reports import json_report, terminal
 
     console, clock = Console.detect(), _options.read_clock
@@ -48,11 +47,11 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
     for observation in observe(configuration, checks, clock, os.environ):
         frameworks = {name.partition(":")[0] for name in configuration.checks[observation.check].controls}
         if frameworks.isdisjoint(configuration.spec.frameworks):
-            if observation.outcome is not Outcome.NOT_CONFIGURED:
+            if observation.outcome is not CheckOutcome.NOT_CONFIGURED:
                 ignored.append(observation)
             continue
         observations.append(observation)
-        if not as_json and observation.outcome is not Outcome.NOT_CONFIGURED:
+        if not as_json and observation.outcome is not CheckOutcome.NOT_CONFIGURED:
             console.out(terminal.describe_observation(observation, console))
     if ignored:
         listed = ", ".join(f"{each.check} ({spell(each.outcome)})" for each in ignored)
@@ -66,9 +65,9 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
     else:
         lines = [*terminal.describe_unconfigured(observations, console), "", *terminal.describe_summary(assessment)]
         console.out_lines("\n".join([*lines, "", f"run {run.number}: {digest}"]))
-    if {Outcome.FAILED, Outcome.ERROR} & set(outcomes.values()):
+    if {CheckOutcome.FAILED, CheckOutcome.ERROR} & set(outcomes.values()):
         return ExitCode.FAILED
-    return ExitCode.OK if Outcome.PASSED in outcomes.values() else ExitCode.NOTHING
+    return ExitCode.OK if CheckOutcome.PASSED in outcomes.values() else ExitCode.NOTHING
 
 
 def _choose(configuration: Configuration, names: tuple[str, ...]) -> list[Check]:

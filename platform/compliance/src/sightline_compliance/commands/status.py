@@ -61,7 +61,7 @@ def command(
 
 
 def _choose(assessment: Assessment, patterns: tuple[str, ...]) -> list[Verdict]:
-    from sightline_compliance.project.control_selection import select_controls, suggest_control
+    from sightline_compliance.frameworks import select_controls, suggest_control
 
     chosen: dict[str, Verdict] = {}
     for pattern in patterns:

@@ -15,7 +15,7 @@ from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import NotConfiguredError, Result
-from sightline_compliance.evidence.model import Observation, Outcome
+from sightline_compliance.evidence.model import CheckOutcome, Observation
 from sightline_compliance.project.model import Project
 from sightline_core.errors import SightlineError
 from sightline_core.installation import extra_of
@@ -30,14 +30,15 @@ if TYPE_CHECKING:
     from sightline_compliance.project.loader import Configuration
 
 # With these limits, a signed observation is always smaller than the largest file that is read.
-_MOST_PROBLEMS = 200
-_MOST_INPUTS = 2000
-_LONGEST_TEXT = 2000
-_LONGEST_NAME = 300
-_LARGEST_FACTS = 256 * 1024
+_MAX_PROBLEMS = 200
+_MAX_INPUTS = 2000
+_MAX_TEXT_LENGTH = 2000
+_MAX_NAME_LENGTH = 300
+_MAX_FACTS_BYTES = 256 * 1024
 
 _SECRET_NAME = re.compile("TOKEN|SECRET|PASSW(?:OR)?D|PASSPHRASE|APIKEY|_(?:KEY|PASS|PAT)$", re.IGNORECASE)
-"""Up to the last `@`, since a password can have one."""
+_MIN_SECRET_LENGTH = 8
+"""Shorter values, such as `true`, also occur in ordinary text."""
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
 
@@ -47,22 +48,24 @@ def observe(
     """Run the checks. The values of secret environment variables and logins in URLs are removed from what they say."""
     spec = configuration.spec
     shared = Project(configuration.root, clock(), environ, spec.development, spec.operations, evidence=spec.evidence)
-    secrets = [value for name, value in environ.items() if _SECRET_NAME.search(name) and len(value) >= 8]
+    secrets = [
+        value for name, value in environ.items() if _SECRET_NAME.search(name) and len(value) >= _MIN_SECRET_LENGTH
+    ]
     # If one secret is a part of another, the rest of the longer one must not remain.
     secrets.sort(key=len, reverse=True)
     for check in checks:
         project, time = replace(shared, inputs={}), clock()
         outcome, result = _run(check, project, secrets)
-        problems = [_shorten(problem, _LONGEST_TEXT) for problem in result.problems[:_MOST_PROBLEMS]]
-        if len(result.problems) > _MOST_PROBLEMS:
-            problems.append(f"and {len(result.problems) - _MOST_PROBLEMS} more")
+        problems = [_shorten(problem, _MAX_TEXT_LENGTH) for problem in result.problems[:_MAX_PROBLEMS]]
+        if len(result.problems) > _MAX_PROBLEMS:
+            problems.append(f"and {len(result.problems) - _MAX_PROBLEMS} more")
         yield Observation(
             system=spec.system,
             check=check.id,
             title=check.title,
             time=time,
             outcome=outcome,
-            summary=_shorten(result.summary, _LONGEST_TEXT),
+            summary=_shorten(result.summary, _MAX_TEXT_LENGTH),
             problems=tuple(problems),
             facts=result.facts,
             inputs=_limit_inputs(project.inputs, secrets),
@@ -70,17 +73,17 @@ def observe(
         )
 
 
-def _run(check: Check, project: Project, secrets: Sequence[str]) -> tuple[Outcome, Result]:
-    outcome = Outcome.ERROR
+def _run(check: Check, project: Project, secrets: Sequence[str]) -> tuple[CheckOutcome, Result]:
+    outcome = CheckOutcome.ERROR
     try:
         with redirect_stdout(sys.stderr):
             result = _clean_result(check.run(project), secrets)
     except NotConfiguredError as error:
-        outcome, why = Outcome.NOT_CONFIGURED, error.message
+        outcome, why = CheckOutcome.NOT_CONFIGURED, error.message
     except (Exception, SystemExit) as error:  # noqa: BLE001 - a crash is this check's outcome, and harms no other
         why = _explain(error)
     else:
-        return Outcome.FAILED if result.problems else Outcome.PASSED, result
+        return CheckOutcome.FAILED if result.problems else CheckOutcome.PASSED, result
     return outcome, Result(_clean(why.replace(f"{project.root}/", ""), secrets))
 
 
@@ -105,7 +108,7 @@ def _clean_result(result: object, secrets: Sequence[str]) -> Result:
         content = canonical(facts)
     except ValueError as error:
         raise SightlineError("the facts of the check are not JSON", why=str(error)) from error
-    if len(content) > _LARGEST_FACTS:
+    if len(content) > _MAX_FACTS_BYTES:
         facts = {"left_out": f"{len(content)} bytes", "sha256": hashlib.sha256(content).hexdigest()}
     return Result(_clean(str(result.summary), secrets), [_clean(str(problem), secrets) for problem in problems], facts)
 
@@ -124,12 +127,12 @@ def _clean(value: Any, secrets: Sequence[str]) -> Any:
 
 
 def _limit_inputs(inputs: Mapping[str, str], secrets: Sequence[str]) -> dict[str, str]:
-    pairs = sorted((_shorten(_clean(str(name), secrets), _LONGEST_NAME), digest) for name, digest in inputs.items())
-    kept, rest = dict(pairs[:_MOST_INPUTS]), pairs[_MOST_INPUTS:]
+    pairs = sorted((_shorten(_clean(str(name), secrets), _MAX_NAME_LENGTH), digest) for name, digest in inputs.items())
+    kept, rest = dict(pairs[:_MAX_INPUTS]), pairs[_MAX_INPUTS:]
     if rest:
         kept[f"({len(rest)} more inputs)"] = hashlib.sha256(json.dumps(rest).encode()).hexdigest()
     return kept
 
 
-def _shorten(text: str, longest: int) -> str:
-    return text if len(text) <= longest else f"{text[: longest // 2]}…{text[1 - longest // 2 :]}"
+def _shorten(text: str, max_length: int) -> str:
+    return text if len(text) <= max_length else f"{text[: max_length // 2]}…{text[1 - max_length // 2 :]}"

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, TypeVar
 
-from sightline_compliance.evidence import folder, statements
+from sightline_compliance.evidence import folder, model
 from sightline_compliance.evidence.model import Observation, Run, SignedFile
 from sightline_core.errors import SightlineError
 from sightline_core.outputs.times import format_timestamp
@@ -76,7 +76,7 @@ def load_observation(configuration: Configuration, run: Run, check: str) -> tupl
         SightlineError: It is missing, changed, or not the one that the run lists. The message says which.
     """
     path = f"{folder.name_run(run.number)}/{folder.name_observation(check)}"
-    observation, file = _verify(configuration, path, statements.OBSERVATION, statements.read_observation)
+    observation, file = _verify(configuration, path, model.OBSERVATION, model.read_observation)
     if file.digest != run.observations[check]:
         seen = f"{observation.check} at {format_timestamp(observation.time)}"
         raise SightlineError(f"{path}: replaced by another observation ({seen})")
@@ -117,7 +117,7 @@ def _is_intact(file: Path, digest: str, verifier: Verifier) -> bool:
 def _read_entry(configuration: Configuration, number: int, following: Run | None, now: datetime) -> Entry:
     path = f"{folder.name_run(number)}/{folder.RECORD}"
     try:
-        run, file = _verify(configuration, path, statements.RUN, statements.read_run)
+        run, file = _verify(configuration, path, model.RUN, model.read_run)
     except SightlineError as error:
         return Entry(number, problem=error.message)
     if run.number != number:

@@ -1,23 +1,32 @@
-"""Signs a run, and appends it to the evidence folder completely or not at all."""
+"""Signs a run with a key file or AWS KMS, and appends it to the evidence folder completely or not at all."""
 
 from __future__ import annotations
 
 import errno
+import hashlib
+import os
 import shutil
 import uuid
 from typing import TYPE_CHECKING
 
 from sightline_compliance.evidence import folder
-from sightline_compliance.evidence.model import Declared, Definition, Run, Scope
-from sightline_compliance.evidence.statements import state_observation, state_run
-from sightline_compliance.project.control_selection import select_controls
+from sightline_compliance.evidence.model import (
+    Declared,
+    Definition,
+    Run,
+    Scope,
+    build_observation_statement,
+    build_run_statement,
+)
+from sightline_compliance.frameworks import select_controls
 from sightline_compliance.project.plugins import CHECK_ID
 from sightline_compliance.project.values import parse_age
 from sightline_core.errors import SightlineError
 from sightline_core.installation import version
-from sightline_signing.canonical import LARGEST
+from sightline_signing.canonical import MAX_SAFE_INTEGER
 from sightline_signing.files import write_file
 from sightline_signing.intoto import attest
+from sightline_signing.key_files import load_signer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
@@ -25,10 +34,13 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from sightline_compliance.checking import Check
-    from sightline_compliance.evidence.model import Observation, Outcome
+    from sightline_compliance.evidence.model import CheckOutcome, Observation
     from sightline_compliance.project.loader import Configuration
     from sightline_compliance.project.spec import ComplianceSpec, Declaration, Justification
     from sightline_signing.signer import Signer
+
+
+_KMS = "awskms:///"
 
 
 def record_run(
@@ -43,13 +55,13 @@ def record_run(
     try:
         digests, outcomes = {}, {}
         for observation in observations:
-            envelope = attest(state_observation(observation), [signer])
+            envelope = attest(build_observation_statement(observation), [signer])
             write_file(unfinished / folder.name_observation(observation.check), envelope.dump())
             digests[observation.check] = folder.hash_statement(envelope)
             outcomes[observation.check] = observation.outcome
         while True:
             run = _describe_run(configuration, digests, outcomes, clock)
-            envelope = attest(state_run(run), [signer])
+            envelope = attest(build_run_statement(run), [signer])
             write_file(unfinished / folder.RECORD, envelope.dump())
             if _publish(unfinished, configuration.evidence / folder.name_run(run.number)):
                 return run, folder.hash_statement(envelope)
@@ -75,11 +87,11 @@ def define_checks(checks: Iterable[Check], spec: ComplianceSpec) -> tuple[Defini
 def _describe_run(
     configuration: Configuration,
     digests: Mapping[str, str],
-    outcomes: Mapping[str, Outcome],
+    outcomes: Mapping[str, CheckOutcome],
     clock: Callable[[], datetime],
 ) -> Run:
     spec, last = configuration.spec, max(folder.list_runs(configuration.evidence), default=0)
-    if last >= LARGEST:
+    if last >= MAX_SAFE_INTEGER:
         where = str(configuration.evidence / folder.name_run(last))
         raise SightlineError("the run number is too large", where=where, help="move it out of the evidence folder")
     try:
@@ -121,3 +133,53 @@ def _publish(unfinished: Path, target: Path) -> bool:
             return False
         raise SightlineError("cannot write the evidence", where=str(target), why=error.strerror or "") from error
     return True
+
+
+class _KmsSigner:
+    """A key with the spec ECC_NIST_P256, by its ID, alias or ARN."""
+
+    def __init__(self, key: str, keyid: str) -> None:
+        from sightline_vault.snapshots import aws
+
+        self.keyid, self._key = keyid, key
+        self._client = aws.client("kms", key.split(":")[3] if key.count(":") >= 5 else None)  # type: ignore[arg-type]  # None is the default region
+
+    def sign(self, message: bytes) -> bytes:
+        from botocore.exceptions import BotoCoreError, ClientError  # type: ignore[import-untyped]  # botocore ships none
+
+        from sightline_vault.snapshots import aws
+
+        # KMS takes messages of at most 4 KB.
+        request = {"Message": hashlib.sha256(message).digest(), "MessageType": "DIGEST"}
+        try:
+            return bytes(self._client.sign(KeyId=self._key, SigningAlgorithm="ECDSA_SHA_256", **request)["Signature"])
+        except (BotoCoreError, ClientError) as error:
+            raise aws.failed(error, "cannot sign with KMS", self._key, "use a role that has kms:Sign") from error
+
+
+def open_signer(configuration: Configuration, now: datetime) -> Signer:
+    """Return the last key that has `private` and is not retired.
+
+    Raises:
+        SightlineError: There is none, it cannot be used, or it does not belong to its public key.
+    """
+    usable = [key for key in configuration.keys if key.entry.private and now <= (key.entry.not_after or now)]
+    if not usable:
+        why = "no entry of `keys` has `private`, or its `not_after` has passed"
+        raise SightlineError("no key to sign with", why=why, help="add a key to compliance.yaml")
+    key, private = usable[-1], usable[-1].entry.private
+    signer: Signer
+    if private.startswith(_KMS):
+        signer = _KmsSigner(private.removeprefix(_KMS), key.verifier.keyid)
+    elif "://" in private:
+        raise SightlineError("unsupported key", where=private, help=f"use a file, or {_KMS}alias/NAME")
+    elif not os.path.lexists(configuration.root / private):
+        fix = "restore it from where you keep secrets, or add a new key to `keys`; only `run` needs it"
+        raise SightlineError("the private key is missing", where=private, help=fix)
+    else:
+        signer = load_signer(configuration.root / private)
+    probe = b"sightline compliance: key check"
+    if not key.verifier.verify(probe, signer.sign(probe)):
+        why = f"it does not belong to {key.entry.public}"
+        raise SightlineError("wrong private key", where=private, why=why, help="correct `keys` in compliance.yaml")
+    return signer

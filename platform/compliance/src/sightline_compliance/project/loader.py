@@ -9,8 +9,8 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from sightline_compliance.discovery import find_checks
+from sightline_compliance.frameworks import select_controls, suggest_control
 from sightline_compliance.project import codes
-from sightline_compliance.project.control_selection import select_controls, suggest_control
 from sightline_compliance.project.declarations import check_dates, read_documents
 from sightline_compliance.project.plugins import CHECK_ID, add_plugins
 from sightline_compliance.project.spec import VERSION, ComplianceSpec
@@ -76,7 +76,7 @@ class Configuration:
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class LoadResult:
     """The configuration, which is None if there are errors, with the findings and the texts that they refer to."""
 
     configuration: Configuration | None
@@ -84,7 +84,7 @@ class Reading:
     sources: Mapping[str, str]
 
 
-def load_configuration(file: Path, *, for_run: bool = False, today: date | None = None) -> Reading:
+def load_configuration(file: Path, *, for_run: bool = False, today: date | None = None) -> LoadResult:
     """Read the file. Only `for_run` imports plug-ins and requires documents: to verify evidence runs no user's code.
 
     With `today`, each declaration of a later day gets a warning.
@@ -96,7 +96,7 @@ def load_configuration(file: Path, *, for_run: bool = False, today: date | None 
     sources = {str(file): text}
     spec, findings = read_spec_text(ComplianceSpec, text, str(file), Codes(codes.INVALID), version=VERSION, nulls=True)
     if spec is None:
-        return Reading(None, ordered([_explain_comma(finding, text) for finding in findings]), sources)
+        return LoadResult(None, ordered([_explain_comma(finding, text) for finding in findings]), sources)
     root = file.parent.resolve()
     _check_statements(spec)
     if today:
@@ -107,7 +107,7 @@ def load_configuration(file: Path, *, for_run: bool = False, today: date | None 
         _check_settings(spec, checks, root)
     digest = hashlib.sha256(text.replace("\r\n", "\n").encode(errors="replace")).hexdigest()
     configuration = Configuration(spec.value, root, digest, keys, checks, documents)
-    return Reading(None if has_errors(findings) else configuration, ordered(findings), sources)
+    return LoadResult(None if has_errors(findings) else configuration, ordered(findings), sources)
 
 
 def _explain_comma(finding: Diagnostic, text: str) -> Diagnostic:

@@ -9,12 +9,16 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, TypeVar
 
-from sightline_compliance.checking import NotConfiguredError
 from sightline_compliance.project.development import Development
 from sightline_compliance.project.operations import Operations
+from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
 
 T = TypeVar("T")
+
+
+class NotConfiguredError(SightlineError):
+    """The project does not name what a check needs. The check gives no evidence, for or against."""
 
 
 @dataclass(frozen=True, slots=True)

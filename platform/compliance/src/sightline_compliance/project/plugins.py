@@ -8,9 +8,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sightline_compliance.discovery import list_checks
-from sightline_compliance.frameworks import load_controls
+from sightline_compliance.frameworks import load_controls, suggest_control
 from sightline_compliance.project import codes
-from sightline_compliance.project.control_selection import suggest_control
 from sightline_core.durations import parse_seconds
 from sightline_core.python_files import PythonFiles
 

@@ -11,8 +11,7 @@ from typing import TYPE_CHECKING
 import jinja2
 from markupsafe import Markup
 
-from sightline_compliance.assessment.model import ADVERSE, SILENT, State, Status, spell
-from sightline_compliance.assessment.notices import list_notices
+from sightline_compliance.assessment.model import ADVERSE, SILENT, State, Status, list_notices, spell
 from sightline_core.durations import format_duration
 from sightline_core.outputs.log import lines
 from sightline_core.outputs.times import format_elapsed, format_time

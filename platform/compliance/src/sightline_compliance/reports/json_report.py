@@ -6,9 +6,8 @@ from collections.abc import Iterable
 from dataclasses import asdict
 from typing import Any
 
-from sightline_compliance.assessment.model import Assessment, Evidence, Verdict
-from sightline_compliance.assessment.notices import list_notices
-from sightline_compliance.evidence.statements import describe_declaration
+from sightline_compliance.assessment.model import Assessment, Evidence, Verdict, list_notices
+from sightline_compliance.evidence.model import describe_declaration
 from sightline_core.outputs.times import format_timestamp
 
 

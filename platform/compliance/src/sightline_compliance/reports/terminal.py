@@ -7,9 +7,8 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from sightline_compliance.assessment.diff import Direction
-from sightline_compliance.assessment.model import ADVERSE, SILENT, State, Status, spell
-from sightline_compliance.assessment.notices import list_notices
-from sightline_compliance.evidence.model import Outcome
+from sightline_compliance.assessment.model import ADVERSE, SILENT, State, Status, list_notices, spell
+from sightline_compliance.evidence.model import CheckOutcome
 from sightline_compliance.project.declarations import format_binding
 from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import format_table
@@ -24,7 +23,7 @@ if TYPE_CHECKING:
     from sightline_compliance.evidence.model import Observation
     from sightline_core.console import Console
 
-_SHOWN = 5
+_MAX_PROBLEMS_SHOWN = 5
 _FIELD = re.compile(r"`(development|operations)\.([a-z_.]+)`")
 _STYLES: dict[str, str] = {
     **dict.fromkeys((*ADVERSE, Status.NOT_SATISFIED, Direction.REGRESSION), "red"),
@@ -46,11 +45,11 @@ def describe_unconfigured(observations: Iterable[Observation], console: Console)
     fields: dict[str, Counter[str]] = {}
     others: dict[str, list[str]] = {}
     for observation in observations:
-        if observation.outcome is Outcome.NOT_CONFIGURED and (found := _FIELD.search(observation.summary)):
+        if observation.outcome is CheckOutcome.NOT_CONFIGURED and (found := _FIELD.search(observation.summary)):
             fields.setdefault(found[1], Counter())[found[2]] += 1
-        elif observation.outcome is Outcome.NOT_CONFIGURED:
+        elif observation.outcome is CheckOutcome.NOT_CONFIGURED:
             others.setdefault(observation.summary, []).append(observation.check)
-    label = _label(Outcome.NOT_CONFIGURED, console)
+    label = _label(CheckOutcome.NOT_CONFIGURED, console)
     for section, counts in sorted(fields.items()):
         listed = ", ".join(
             name + (f" (for {number} checks)" if number > 1 else "") for name, number in sorted(counts.items())
@@ -87,7 +86,7 @@ def describe_status(assessment: Assessment, console: Console) -> Iterator[str]:
             yield f"  they passed, but too long ago; the first became stale at {format_timestamp(since)}"
             yield "  fix: Run `sightline compliance run`."
         else:
-            yield from (f"  {line}" for line in _describe_finding(first, _SHOWN))
+            yield from (f"  {line}" for line in _describe_finding(first, _MAX_PROBLEMS_SHOWN))
         if not others:
             yield f"  not satisfied: {', '.join(assessment.list_affected(first.check.id))}"
         yield ""
@@ -143,11 +142,11 @@ def describe_changes(changes: Sequence[Change], console: Console) -> Iterator[st
     yield ", ".join(counts) if changes else "No changes."
 
 
-def _describe_finding(evidence: Evidence, most: int) -> Iterator[str]:
+def _describe_finding(evidence: Evidence, max_problems: int) -> Iterator[str]:
     yield visible(evidence.detail)
-    yield from (f"- {visible(problem)}" for problem in evidence.problems[:most])
-    if len(evidence.problems) > most:
-        yield f"- and {len(evidence.problems) - most} more"
+    yield from (f"- {visible(problem)}" for problem in evidence.problems[:max_problems])
+    if len(evidence.problems) > max_problems:
+        yield f"- and {len(evidence.problems) - max_problems} more"
     if evidence.state in ADVERSE:
         yield f"fix: {visible(evidence.remedy)}"
 

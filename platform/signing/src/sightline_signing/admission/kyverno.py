@@ -15,8 +15,8 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sightline_signing.admission.requirements import Format, Requirement
-    from sightline_signing.policy.admission import Admission
     from sightline_signing.policy.model import TrustedSigner
+    from sightline_signing.policy.spec import Admission
 
 TIMEOUT_S = 15
 VERDICTS = "kyverno.io/verify-images"

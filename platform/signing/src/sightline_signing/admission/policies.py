@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.diagnostics import has_errors, ordered
 from sightline_core.files import read_text
 from sightline_signing.admission import kubernetes, kyverno
-from sightline_signing.admission.limits import find_limits
 from sightline_signing.admission.requirements import list_requirements
+from sightline_signing.admission.unsupported_fields import find_unsupported_fields
 from sightline_signing.policy.patterns import matches
 
 if TYPE_CHECKING:
@@ -18,9 +18,8 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Diagnostic
     from sightline_signing.admission.requirements import Requirement
-    from sightline_signing.policy.admission import Admission
     from sightline_signing.policy.model import Policy
-    from sightline_signing.policy.spec import PolicySpec
+    from sightline_signing.policy.spec import Admission, PolicySpec
 
 PREFIX = "sightline-images"
 """The beginning of the name of each object."""
@@ -42,7 +41,7 @@ def render_policies(policy: Policy) -> Rendered:
     if not policy.spec.admission.namespaces:
         return Rendered((), ())
     requirements = tuple(list_requirements(policy))
-    findings = tuple(ordered(find_limits(policy, requirements)))
+    findings = tuple(ordered(find_unsupported_fields(policy, requirements)))
     objects = () if has_errors(findings) else tuple(_build_objects(policy.spec, requirements))
     for each in objects:
         each["metadata"]["labels"] = dict(LABELS)

@@ -1,6 +1,6 @@
 """Splits the rules of a policy into what Kyverno verifies one by one, and chooses the format of each.
 
-@@What each kind of Kyverno's policies verifies, as measured by tests/signing/admission/test_support.py.
+`support.json` has what each kind of Kyverno policy verifies, as measured by tests/signing/admission/test_support.py.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ class Requirement:
         evidence = "signature" if self.type == SIGNATURE else "attestation"
         forms: tuple[Format, ...] = ("bundle", "legacy") if self.type == SIGNATURE and self.rule.legacy else ("bundle",)
         for form in forms:
-            if all(is_supported(version, f"{_classify(signer)} {evidence}, {form}") for signer in self.signers):
+            if all(_is_supported(version, f"{_classify(signer)} {evidence}, {form}") for signer in self.signers):
                 return form
         return None
 
@@ -84,6 +84,6 @@ def read_table() -> dict[str, dict[str, dict[str, str]]]:
     return table
 
 
-def is_supported(version: str, case: str) -> bool:
+def _is_supported(version: str, case: str) -> bool:
     """Whether a measured version admits the good image of a case, and refuses the bad ones."""
     return read_table()[version][KIND].get(case) == "yes"

@@ -1,15 +1,16 @@
-"""The options and the prompt that the commands share."""
+"""The options that the commands share, and the steps behind them."""
 
 from __future__ import annotations
 
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import click
 
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
+from sightline_signing.files import write_file
 
 if TYPE_CHECKING:
     from sightline_core.console import Console
@@ -31,6 +32,10 @@ offline_option = click.option(
     "--offline",
     is_flag=True,
     help="Do not update the trusted root of public Sigstore: use the cached one, or that of sigstore-python.",
+)
+
+out_option = click.option(
+    "-o", "--out", type=click.Path(dir_okay=False, path_type=Path), help="The file to write; default: standard output."
 )
 
 
@@ -59,3 +64,15 @@ def make_password_prompt(*, confirm: bool = False) -> AskPassword | None:
         return str(click.prompt(f"Password of {key}", hide_input=True, confirmation_prompt=confirm, err=True))
 
     return ask if sys.stdin and sys.stdin.isatty() else None
+
+
+def write_document(document: Any, out: Path | None, console: Console) -> None:
+    """Write JSON to a file, or to standard output.
+
+    Raises:
+        SightlineError: The file cannot be written.
+    """
+    if out is None or str(out) == "-":
+        console.out(dumps(document), end="")
+    else:
+        write_file(out, dumps(document).encode())

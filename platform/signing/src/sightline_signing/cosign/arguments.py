@@ -19,9 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from sightline_signing.cosign.artifacts import Artifact
-    from sightline_signing.cosign.jobs import Job
-    from sightline_signing.cosign.predicate_files import Predicate
+    from sightline_signing.cosign.jobs import Artifact, Job, Predicate
     from sightline_signing.policy.model import Trust, TrustedSigner
 
 BUNDLE = "bundle.sigstore.json"

@@ -1,7 +1,4 @@
-"""Finds and runs cosign.
-
-@@Turns the output of a failed cosign into an error with a next step, and without secrets.
-"""
+"""Finds and runs cosign. A failure becomes an error with a next step, and without secrets."""
 
 from __future__ import annotations
 
@@ -20,9 +17,9 @@ _INSTALL = (
 _OVERRIDING = re.compile(r"COSIGN_(?!PKCS11_|DOCKER_MEDIA_TYPES$).*")
 """cosign reads each of its options from a variable too, which would sign otherwise than the policy says."""
 
-HIDDEN = "***"
-_LONGEST = 1200
-_SHORTEST_SECRET = 4
+_HIDDEN = "***"
+_MAX_REASON_LENGTH = 1200
+_MIN_SECRET_LENGTH = 4
 """Hiding a shorter one would garble the text, and the gaps would give it away."""
 _SECRET_NAME = re.compile(r"TOKEN|SECRET|PASSWORD|PRIVATE_KEY|_PIN$", re.IGNORECASE)
 _SECRET_FORMS = re.compile(
@@ -120,7 +117,7 @@ class Cosign:
         fix = "check that cosign runs, and that the registry and the servers of the signer can be reached"
         result = run_program([self.path, *arguments], {**kept, **given.variables}, stdin=given.token, fix=fix)
         if result.returncode:
-            secrets = [given.token, *given.variables.values(), *find_secrets(self.environ)]
+            secrets = [given.token, *given.variables.values(), *_find_secrets(self.environ)]
             raise explain_failure(arguments[0], result.stderr, secrets, where=where)
         return result.text
 
@@ -141,7 +138,7 @@ def find_cosign(environ: Mapping[str, str]) -> Cosign:
     return cosign
 
 
-def find_secrets(environ: Mapping[str, str]) -> list[str]:
+def _find_secrets(environ: Mapping[str, str]) -> list[str]:
     """Return the values of the variables whose names say that they are secret."""
     return [value for name, value in environ.items() if _SECRET_NAME.search(name) and not name.endswith("_FILE")]
 
@@ -149,9 +146,9 @@ def find_secrets(environ: Mapping[str, str]) -> list[str]:
 def scrub(text: str, secrets: Iterable[str] = ()) -> str:
     """Return the text without these secrets, and without whatever looks like a token, a key or a certificate."""
     for secret in sorted((each.strip() for each in secrets), key=len, reverse=True):
-        if len(secret) >= _SHORTEST_SECRET:
-            text = text.replace(secret, HIDDEN)
-    return _SECRET_FORMS.sub(HIDDEN, mask_logins(text, HIDDEN))
+        if len(secret) >= _MIN_SECRET_LENGTH:
+            text = text.replace(secret, _HIDDEN)
+    return _SECRET_FORMS.sub(_HIDDEN, mask_logins(text, _HIDDEN))
 
 
 def explain_failure(subcommand: str, output: str, secrets: Iterable[str], *, where: str) -> SightlineError:
@@ -160,5 +157,5 @@ def explain_failure(subcommand: str, output: str, secrets: Iterable[str], *, whe
     reason = output.rpartition("error during command execution: ")[2]
     step = next((step for pattern, step in _NEXT_STEPS if re.search(pattern, reason[:10_000], re.DOTALL)), "")
     why = " ".join(scrub(reason, secrets).split())
-    why = why if len(why) <= _LONGEST else f"{why[:_LONGEST]}…"
+    why = why if len(why) <= _MAX_REASON_LENGTH else f"{why[:_MAX_REASON_LENGTH]}…"
     return SightlineError(f"`cosign {subcommand}` failed", where=where, why=why or "it gave no reason", help=step)

@@ -1,4 +1,4 @@
-"""Chooses the signer of the policy that this job can be."""
+"""Chooses the signer of the policy that matches this job's token or key."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from datetime import datetime
 
-    from sightline_signing.cosign.artifacts import Artifact
+    from sightline_signing.cosign.jobs import Artifact
     from sightline_signing.cosign.tokens import Token, TokenSource
     from sightline_signing.policy.model import Policy, TrustedSigner
 
@@ -65,7 +65,7 @@ def choose_signer(
     if token and (fitting := next((identity for identity in identities if token.fits(identity)), None)):
         return fitting
     keys = [signer for signer in signers if isinstance(signer, KeySigner) and signer.private]
-    # A job on the wrong branch must hear that, and not go on to the key for emergencies.
+    # A job on the wrong branch must fail, and not fall back to the emergency key.
     if token and (tokens.file or not keys or any(token.issuer == identity.issuer for identity in identities)):
         raise _refuse_token(token, identities, keys)
     at_hand = [key for key in keys if not is_file(key.private) or Path(key.private).is_file()]

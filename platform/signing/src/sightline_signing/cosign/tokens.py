@@ -25,7 +25,7 @@ from sightline_signing.unverified_json import pick_text
 AUDIENCE = "sigstore"
 _VARIABLE = "SIGSTORE_ID_TOKEN"
 _GITHUB_URL, _GITHUB_BEARER = "ACTIONS_ID_TOKEN_REQUEST_URL", "ACTIONS_ID_TOKEN_REQUEST_TOKEN"
-_RENEWAL = timedelta(minutes=1)
+_RENEWAL_MARGIN = timedelta(minutes=1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +62,7 @@ class TokenSource:
         Raises:
             SightlineError: It cannot be read, has expired, or is not meant for Sigstore.
         """
-        if self._token is None or (self._token.expires and self._token.expires - now < _RENEWAL):
+        if self._token is None or (self._token.expires and self._token.expires - now < _RENEWAL_MARGIN):
             found = self._read()
             self._token = decode_token(*found, now=now) if found else None
         return self._token
@@ -140,8 +140,8 @@ def _ask_github(url: str, bearer: str) -> str:
     fix = "run the job again; it needs `permissions: {id-token: write}`"
     with closing(HttpClient("GitHub", help=fix, retry=RetryPolicy(), environment_proxy=True)) as client:
         address = f"{url}{'&' if '?' in url else '?'}audience={AUDIENCE}"
-        answer = client.request("GET", address, headers={"Authorization": f"Bearer {bearer}"})
+        response = client.request("GET", address, headers={"Authorization": f"Bearer {bearer}"})
     with suppress(ValueError):
-        if answer.ok and (text := pick_text(answer.json(), "value")):
+        if response.ok and (text := pick_text(response.json(), "value")):
             return text
-    raise SightlineError("GitHub gave no token", where=_GITHUB_URL, why=f"status {answer.status}", help=fix)
+    raise SightlineError("GitHub gave no token", where=_GITHUB_URL, why=f"status {response.status}", help=fix)

@@ -1,20 +1,25 @@
-"""Signs an artifact, verifies the new bundle against the policy, and only then stores it."""
+"""Signs an artifact, verifies the new bundle against the policy, and only then stores it.
+
+The bundle of a file is stored beside it, and never replaces that of another signer.
+"""
 
 from __future__ import annotations
 
+import base64
 import json
+import re
 import tempfile
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.errors import SightlineError
+from sightline_core.files import read_bytes
 from sightline_signing.cosign import codes
 from sightline_signing.cosign.arguments import BUNDLE, NO_LOG, plan_bundle, plan_legacy
-from sightline_signing.cosign.artifacts import require_plain_file
-from sightline_signing.cosign.bundle_files import store_bundle
 from sightline_signing.cosign.codes import RefusalError
-from sightline_signing.cosign.jobs import Job, Signed
+from sightline_signing.cosign.jobs import Job, Signed, require_plain_file
 from sightline_signing.cosign.keys import export_public_key, require_name, unlock_key
 from sightline_signing.cosign.program import Credentials
 from sightline_signing.cosign.self_check import find_upload, list_missing, verify_bundle
@@ -22,7 +27,7 @@ from sightline_signing.cosign.signer_selection import choose_signer, list_signer
 from sightline_signing.files import write_file
 from sightline_signing.policy.model import KeySigner
 from sightline_signing.policy.public_keys import read_public_key
-from sightline_signing.predicates import SIGNATURE
+from sightline_signing.predicates import SIGNATURE, name_predicate_type
 from sightline_signing.registry.evidence import list_platforms
 from sightline_signing.registry.references import parse_image
 from sightline_signing.verification.files import verify_file
@@ -32,9 +37,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from datetime import datetime
 
-    from sightline_signing.cosign.artifacts import Artifact
+    from sightline_signing.cosign.jobs import Artifact, Predicate
     from sightline_signing.cosign.keys import AskPassword
-    from sightline_signing.cosign.predicate_files import Predicate
     from sightline_signing.cosign.program import Cosign
     from sightline_signing.cosign.tokens import TokenSource
     from sightline_signing.policy.model import Policy, TrustedSigner
@@ -102,7 +106,7 @@ class Signing:
                 bundle = self._sign(job, steps.sign, folder / BUNDLE)
             claim = verify_bundle(job, folder / BUNDLE, policy, self.clock())
             if artifact.file:
-                stored = store_bundle(bundle, artifact.file, job, policy, self.clock())
+                stored = _store_bundle(bundle, artifact.file, job, policy, self.clock())
                 verdict = verify_file(artifact.file, policy, now=self.clock(), offline=job.offline)
                 return Signed(job, claim.identity, str(stored), list_missing(job, verdict))
             self.cosign.run(steps.upload, where=where)
@@ -161,3 +165,38 @@ def _is_first_entry(bundle: bytes) -> bool:
         return any("logIndex" not in entry for entry in entries)
     except (ValueError, KeyError, TypeError, AttributeError):
         return False
+
+
+def name_bundle(file: Path, kind: str, signer: str = "") -> Path:
+    """Return `FILE[.TYPE][.SIGNER].sigstore.json`. A type without a short name is its URI in letters and digits."""
+    short = re.sub(r"[^A-Za-z0-9]+", "-", name_predicate_type(kind).rpartition("://")[2]).strip("-")
+    parts = (file.name, "" if kind == SIGNATURE else short, signer, "sigstore.json")
+    return file.with_name(".".join(filter(None, parts)))
+
+
+def _store_bundle(content: bytes, file: Path, job: Job, policy: Policy, now: datetime) -> Path:
+    """Write the bundle, and return its path. It replaces the signer's own, or one of the file's earlier content.
+
+    Raises:
+        SightlineError: It cannot be written; an older bundle is unchanged.
+    """
+    target = name_bundle(file, job.kind)
+    # The signers of a threshold work on different machines, and their bundles are then copied into one folder.
+    shared = job.kind == SIGNATURE and any(rule.threshold > 1 for rule in job.artifact.rules)
+    if not shared and target.is_file():
+        claims = verify_file(file, policy, now=now, bundles=[target], offline=True).claims
+        shared = not any(map(job.is_done_by, claims)) and (bool(claims) or _names_digest(target, job.artifact.digest))
+    target = name_bundle(file, job.kind, job.signer.name) if shared else target
+    write_file(target, content)
+    return target
+
+
+def _names_digest(bundle: Path, digest: str) -> bool:
+    """Whether a bundle is about this content, even if it is by somebody whom the policy does not know."""
+    value = digest.removeprefix("sha256:")
+    with suppress(SightlineError, OSError, ValueError, KeyError, TypeError, RecursionError):
+        content = json.loads(read_bytes(bundle))
+        if "dsseEnvelope" in content:
+            return value.encode() in base64.b64decode(content["dsseEnvelope"]["payload"])
+        return base64.b64decode(content["messageSignature"]["messageDigest"]["digest"]).hex() == value
+    return False

@@ -12,7 +12,7 @@ from sightline_signing.instance.servers import AUTHORITIES, BACKUP, FULCIO, REST
 
 if TYPE_CHECKING:
     from sightline_signing.instance.servers import Json
-    from sightline_signing.policy.instance import Instance
+    from sightline_signing.policy.spec import Instance
 
 TUF_ROOT_KEY, TUF_ONLINE_KEY = "sigstore-tuf-root", "sigstore-tuf-online"
 SIGN = ("kms:DescribeKey", "kms:GetPublicKey", "kms:Sign")

@@ -17,7 +17,7 @@ from sightline_signing.instance.servers import BACKUP, CTLOG, FULCIO, NAME_LABEL
 
 if TYPE_CHECKING:
     from sightline_signing.instance.servers import Json
-    from sightline_signing.policy.instance import Instance
+    from sightline_signing.policy.spec import Instance
 
 _POD_IDENTITY = "169.254.170.23/32"
 _INTERNET = [str(network) for network in list_public_networks()]

@@ -1,7 +1,4 @@
-"""Renders all files of a policy.
-
-@@The files of a private Sigstore.
-"""
+"""Renders all files of a policy: for CI, admission, monitoring and a private Sigstore."""
 
 from __future__ import annotations
 
@@ -15,21 +12,21 @@ from sightline_core.yaml_writer import dump
 from sightline_signing.admission.policies import render_policies, render_values
 from sightline_signing.instance import codes, manifests
 from sightline_signing.instance.aws import make_template
-from sightline_signing.instance.backup import make_backup, make_restore
 from sightline_signing.instance.ci import render_ci
 from sightline_signing.instance.issuers import Issuers, derive_issuers
+from sightline_signing.instance.manifests import make_backup, make_restore
 from sightline_signing.instance.network import declare_flows, make_policies
 from sightline_signing.instance.scripts import render_scripts
 from sightline_signing.instance.servers import LOGS
 from sightline_signing.instance.values import make_values
 from sightline_signing.monitoring.files import render_monitoring
-from sightline_signing.policy.instance import Instance
 from sightline_signing.policy.loader import load_policy
 from sightline_signing.policy.model import Policy
+from sightline_signing.policy.spec import Instance
 
 
 @dataclass(frozen=True, slots=True)
-class Rendering:
+class RenderResult:
     """The text of each file by its path, which must not be written if a finding is an error.
 
     `only` has the folders that were rendered, if not all were: the others must be left as they are.
@@ -41,7 +38,7 @@ class Rendering:
     only: tuple[str, ...] = ()
 
 
-def render_file(file: Path, clusters: Sequence[str]) -> Rendering:
+def render_file(file: Path, clusters: Sequence[str]) -> RenderResult:
     """Render a policy file. If it lacks only the trust file of its instance, render the instance alone.
 
     Raises:
@@ -49,7 +46,7 @@ def render_file(file: Path, clusters: Sequence[str]) -> Rendering:
     """
     reading = load_policy(file)
     if policy := reading.policy:
-        files, findings = _render_instance(policy)
+        files, findings = _render_private_sigstore(policy)
         files |= _prefix("ci", render_ci(policy)) | _prefix("monitoring", render_monitoring(policy, clusters))
         if policy.spec.admission.namespaces:
             rendered = render_policies(policy)
@@ -57,18 +54,18 @@ def render_file(file: Path, clusters: Sequence[str]) -> Rendering:
             findings += rendered.findings
             if values := render_values(policy):
                 files["admission/values/kyverno.yaml"] = dump(values)
-        return Rendering(ordered([*reading.findings, *findings]), reading.sources, files)
+        return RenderResult(ordered([*reading.findings, *findings]), reading.sources, files)
     early = load_policy(file, without_trust=True)
     if early.policy is None:
         # The trust file of a new instance is not among the mistakes.
-        return Rendering(early.findings, early.sources)
+        return RenderResult(early.findings, early.sources)
     if not early.policy.spec.instance or (file.parent / early.policy.spec.sigstore).exists():
-        return Rendering(reading.findings, reading.sources)
-    files, findings = _render_instance(early.policy)
-    return Rendering(ordered([*early.findings, *findings]), early.sources, files, ("instance",))
+        return RenderResult(reading.findings, reading.sources)
+    files, findings = _render_private_sigstore(early.policy)
+    return RenderResult(ordered([*early.findings, *findings]), early.sources, files, ("instance",))
 
 
-def _render_instance(policy: Policy) -> tuple[dict[str, str], list[Diagnostic]]:
+def _render_private_sigstore(policy: Policy) -> tuple[dict[str, str], list[Diagnostic]]:
     if policy.spec.instance is None:
         return {}, []
     issuers, findings = derive_issuers(policy)

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_kube.builders import HOSTNAME, build_pod_security
 
 if TYPE_CHECKING:
-    from sightline_signing.policy.instance import Instance
+    from sightline_signing.policy.spec import Instance
 
 Json = dict[str, Any]
 

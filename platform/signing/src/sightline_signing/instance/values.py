@@ -19,7 +19,7 @@ from sightline_signing.instance.servers import (
 if TYPE_CHECKING:
     from sightline_signing.instance.issuers import Issuers
     from sightline_signing.instance.servers import Json, Server
-    from sightline_signing.policy.instance import Instance
+    from sightline_signing.policy.spec import Instance
 
 
 def make_values(instance: Instance, generation: int, issuers: Issuers) -> dict[Server, Json]:

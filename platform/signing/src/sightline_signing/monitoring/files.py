@@ -16,8 +16,7 @@ from sightline_core import yaml_writer
 from sightline_datadog.document_files import file_name, to_json
 from sightline_signing.monitoring.metrics import API_SERVER_OPTIONS
 from sightline_signing.monitoring.monitor_tests import list_tests
-from sightline_signing.monitoring.monitors import Routing, build_document, list_monitors
-from sightline_signing.monitoring.slos import build_slos
+from sightline_signing.monitoring.monitors import Routing, build_document, build_slos, list_monitors
 from sightline_signing.policy.model import Policy
 
 TESTS, SLOS, AGENT = "admission/monitors.test.yaml", "admission/slos.yaml", "admission/agent.yaml"

@@ -12,7 +12,7 @@ from sightline_signing.monitoring.monitors import choose_policy, list_monitors, 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_signing.policy.admission import Admission
+    from sightline_signing.policy.spec import Admission
 
 _WEBHOOK = "name:mutate.kyverno.svc-ignore"
 _RESULT = "rule_execution_cause:admission_request"
@@ -20,7 +20,7 @@ _ALWAYS, _IN_TROUBLE, _IN_HEALTH = "5x179", "_x60 5x29 _x90", "5x59 _x30 5x89"
 
 
 @dataclass(frozen=True, slots=True)
-class _Trouble:
+class _Scenario:
     """The values by metric and tags that differ from health, and the one monitor that they trigger."""
 
     name: str
@@ -39,7 +39,7 @@ def list_tests(admission: Admission, cluster: str) -> Iterator[dict[str, Any]]:
         (RESULTS, f"policy_name:{policy} {_RESULT} rule_result:pass"): _ALWAYS,
         (RULES, f"policy_name:{policy}"): "1x179",
     }
-    for trouble in _list_troubles(policy):
+    for trouble in _list_scenarios(policy):
         if trouble.monitor in {"", *(monitor.key for monitor in monitors)}:
             triggers = {"states": {"15m..59m": "OK", "75m..89m": trouble.state, "155m..179m": "OK"}}
             quiet = {"states": {"15m..179m": "OK"}}
@@ -54,18 +54,18 @@ def list_tests(admission: Admission, cluster: str) -> Iterator[dict[str, Any]]:
             }
 
 
-def _list_troubles(policy: str) -> Iterator[_Trouble]:
-    def add(name: str, monitor: str, metric: str, tags: str) -> _Trouble:
-        return _Trouble(name, monitor, {(metric, tags): _IN_TROUBLE})
+def _list_scenarios(policy: str) -> Iterator[_Scenario]:
+    def add(name: str, monitor: str, metric: str, tags: str) -> _Scenario:
+        return _Scenario(name, monitor, {(metric, tags): _IN_TROUBLE})
 
     gate, known = f"name:mutate.kyverno.svc-fail-finegrained-{PREFIX}-gate", f"policy:{PREFIX}-known"
     yield add("another webhook is away", "", CALLS, "name:vault.hashicorp.com code:503")
     yield add("Kyverno refuses a policy", "", CALLS, "name:validate-policy.kyverno.svc code:400")
     yield add("a call fails open", "unanswered", CALLS, f"{_WEBHOOK} code:503 rejected:false")
     yield add("a call fails closed", "unanswered", CALLS, f"{gate} code:503 rejected:true")
-    yield _Trouble("Kyverno is down", "silent", {(RULES, f"policy_name:{policy}"): "1x59 _x30 1x89"}, "NO DATA")
+    yield _Scenario("Kyverno is down", "silent", {(RULES, f"policy_name:{policy}"): "1x59 _x30 1x89"}, "NO DATA")
     yield add("a registry is away", "errors", RESULTS, f"policy_name:{policy} {_RESULT} rule_result:error")
-    yield _Trouble("a registry is slow", "slow", {(DURATIONS, f"{_WEBHOOK} upper_bound:{SLOW_S}"): _IN_HEALTH})
+    yield _Scenario("a registry is slow", "slow", {(DURATIONS, f"{_WEBHOOK} upper_bound:{SLOW_S}"): _IN_HEALTH})
     yield add("an image is not signed", "refused", CALLS, f"{_WEBHOOK} code:400 rejected:true")
     yield add("an image is revoked", "refused", CHECKS, f"{known} enforcement_action:deny")
     failed = f"policy_name:{PREFIX}-audit {_RESULT} rule_result:fail"

@@ -1,9 +1,9 @@
-"""The monitors of admission in a cluster."""
+"""The monitors of admission in a cluster, and its SLOs in the native format of `sightline slo`."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sightline_datadog.documents import Document, Kind
 from sightline_datadog.monitors import RunbookMonitor
@@ -11,18 +11,23 @@ from sightline_signing.admission.policies import PREFIX, TIMEOUT_S, list_namespa
 from sightline_signing.monitoring.metrics import DURATIONS, RULES, SLOW_S, WEBHOOKS, Counts
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
 
-    from sightline_signing.policy.admission import Admission
+    from sightline_signing.policy.spec import Admission
 
 SERVICE = "admission"
 UNAVAILABLE, REFUSED = "admission-unavailable", "pod-refused"
 """Runbooks."""
 
+_TESTS = (
+    {"name": "away for an hour", "traffic": "10/m", "errors": "100%x1h 0x3h", "expect": {"ticket": "1m..1h"}},
+    {"name": "one failure", "traffic": "10/m", "errors": "10%x1m 0x3h", "expect": {"ticket": "none"}},
+)
+
 
 @dataclass(frozen=True, slots=True)
 class Routing:
-    """Who is told, and how.
+    """Who is notified, and how.
 
     Args:
         notify: the handles of the recipients.
@@ -69,7 +74,7 @@ def choose_policy(admission: Admission) -> str:
     return f"{PREFIX}-{'enforce' if _list_names(admission, 'enforce') else 'audit'}"
 
 
-def describe_failure(admission: Admission) -> str:
+def _describe_failure(admission: Admission) -> str:
     """Return what happens to pods that cannot be checked."""
     enforced = _list_names(admission, "enforce")
     if not enforced:
@@ -80,7 +85,7 @@ def describe_failure(admission: Admission) -> str:
 
 
 def _watch_kyverno(admission: Admission, counts: Counts) -> Iterator[RunbookMonitor]:
-    effect, urgent = describe_failure(admission), bool(_list_names(admission, "enforce"))
+    effect, urgent = _describe_failure(admission), bool(_list_names(admission, "enforce"))
     yield RunbookMonitor(
         "unanswered",
         "Kyverno does not answer",
@@ -149,3 +154,32 @@ def _add(*queries: str) -> str:
 
 def _list_names(admission: Admission, mode: str) -> str:
     return ", ".join(list_namespaces(admission, mode))
+
+
+def build_slos(admission: Admission, clusters: Sequence[str], routing: Routing) -> dict[str, Any]:
+    """Return the SLO file, with two SLOs for each cluster."""
+    slos = [each for cluster in clusters for each in _build_pair(admission, Counts(cluster), routing)]
+    return {"version": "sightline/v1", "service": SERVICE, "labels": {"team": routing.team}, "slos": slos}
+
+
+def _build_pair(admission: Admission, counts: Counts, routing: Routing) -> Iterator[dict[str, Any]]:
+    subjects = (
+        ("availability", "Calls of the API server that Kyverno answered", counts.unanswered, counts.count_calls()),
+        ("verification", "Rules that Kyverno could evaluate", counts.errors, counts.count_results()),
+    )
+    for name, good, errors, total in subjects:
+        yield {
+            "name": f"{name}-{counts.cluster}",
+            "description": f"{good}, whatever the verdict. Otherwise: {_describe_failure(admission)}",
+            "objective": 99.5,
+            "labels": {"env": counts.cluster},
+            "runbook": routing.link(UNAVAILABLE),
+            "sli": {"events": {"datadog": {"error_query": errors, "total_query": total}}},
+            "alerting": {
+                "name": f"Admission{name.title()}",
+                # Pods start too seldom for short windows, in which one failure burns fast. The monitors page instead.
+                "page_alert": {"disable": True},
+                "ticket_alert": {"notify": list(routing.notify)} if routing.notify else {},
+            },
+            "tests": list(_TESTS),
+        }

@@ -23,7 +23,7 @@ _URI = re.compile(r"[a-z0-9]+://")
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class LoadResult:
     """The policy, which is None if there are errors, with the findings and the text that they refer to."""
 
     policy: Policy | None
@@ -31,7 +31,7 @@ class Reading:
     sources: Mapping[str, str]
 
 
-def load_policy(file: Path, *, without_trust: bool = False) -> Reading:
+def load_policy(file: Path, *, without_trust: bool = False) -> LoadResult:
     """Read a policy file.
 
     `without_trust` ignores `sigstore`, for an instance that does not exist yet. Never verify with such a policy.
@@ -45,7 +45,7 @@ def load_policy(file: Path, *, without_trust: bool = False) -> Reading:
     return read_policy(read_text(file), file, without_trust=without_trust)
 
 
-def read_policy(text: str, file: Path, *, without_trust: bool = False) -> Reading:
+def read_policy(text: str, file: Path, *, without_trust: bool = False) -> LoadResult:
     """Read the text of a policy; the files that it names are relative to `file`."""
     spec, findings = read_spec_text(PolicySpec, text, str(file), Codes(validation.INVALID), version=VERSION)
     policy = None
@@ -55,7 +55,7 @@ def read_policy(text: str, file: Path, *, without_trust: bool = False) -> Readin
         trust = None if without_trust else _read_trust(spec, file.parent)
         policy = Policy(spec.value, file, spec.document, signers, trust)
         validate(spec, signers)
-    return Reading(None if has_errors(findings) else policy, ordered(findings), {str(file): text})
+    return LoadResult(None if has_errors(findings) else policy, ordered(findings), {str(file): text})
 
 
 def _resolve_signer(name: str, signer: SignerSpec, spec: Spec[PolicySpec], folder: Path) -> TrustedSigner | None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 from collections.abc import Mapping
 from dataclasses import field
 from datetime import UTC, datetime
@@ -9,12 +10,18 @@ from typing import Annotated, Literal
 
 from sightline_core.durations import parse_seconds
 from sightline_core.spec import Doc, Parsed, ParseError, Pattern, Range, spec_class
-from sightline_signing.policy.admission import Admission
-from sightline_signing.policy.instance import Instance
 from sightline_signing.policy.patterns import parse_repositories
 from sightline_signing.predicates import parse_predicate_type
 
+_LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 VERSION = "sightline/signing/v1"
+
+
+def _parse_cidr(text: str) -> str:
+    try:
+        return str(ipaddress.IPv4Network(text))
+    except ValueError:
+        raise ParseError("not an IPv4 network", help="write its first address and a prefix: 10.0.0.0/24") from None
 
 
 def _parse_age(text: str) -> int:
@@ -40,6 +47,7 @@ Word = Annotated[str, Pattern(r"[!-~]+", help="use ASCII without spaces")]
 Age = Annotated[int | None, Parsed(_parse_age, help="write it like 12h or 90d")]
 Time = Annotated[datetime | None, Parsed(_parse_time)]
 Repositories = Annotated[str, Parsed(parse_repositories)]
+Cidrs = Annotated[tuple[Annotated[str, Parsed(_parse_cidr)], ...], Range(least=1)]
 Digest = Annotated[str, Pattern("sha256:[0-9a-f]{64}", help="write sha256: and 64 hexadecimal digits")]
 
 
@@ -142,6 +150,79 @@ class Builder:
     id: Annotated[Word, Doc("`builder.id` of its provenance, or `verifier.id` of its summaries; a pattern.")]
     signers: Annotated[tuple[Name, ...], Range(least=1)]
     max_level: Literal[1, 2, 3, 4]
+
+
+@spec_class
+class Tuf:
+    """The TUF repository from which Kyverno reads the trusted root of a private Sigstore."""
+
+    mirror: Annotated[str, Pattern(r"https?://[!-~]+", help="write a URL"), Doc("The URL that Kyverno connects to.")]
+    root: Annotated[str, Doc("The file with its first `root.json`.")]
+
+
+@spec_class
+class Admission:
+    """What a cluster admits. Namespaces that are not named are not checked."""
+
+    namespaces: Annotated[Mapping[str, Literal["audit", "enforce"]], Doc("The mode of each namespace.")] = field(
+        default_factory=dict
+    )
+    on_failure: Annotated[
+        Literal["deny", "allow"], Doc("What happens to a pod in an enforced namespace if it cannot be checked.")
+    ] = "deny"
+    kyverno: Annotated[str, Doc("The version of Kyverno in the cluster.")] = "1.18.2"
+    exempt: Annotated[
+        tuple[Repositories, ...],
+        Doc("Patterns for repositories that need no rule. A rule that matches them still applies."),
+    ] = ()
+    pull_secrets: Annotated[
+        tuple[Annotated[str, Pattern("[a-z0-9]([a-z0-9.-]*[a-z0-9])?", help="use the name of a secret")], ...],
+        Doc("Secrets in Kyverno's namespace with which it reads private registries."),
+    ] = ()
+    tuf: Tuf | None = None
+
+
+@spec_class
+class Instance:
+    """A private Sigstore on EKS."""
+
+    domain: Annotated[
+        str,
+        Pattern(
+            rf"(?=.{{1,200}}$){_LABEL}(\.{_LABEL})+", help="write a domain in lower case, such as sigstore.acme.com"
+        ),
+        Doc("The servers are fulcio-N, rekor-N and tsa-N in this domain."),
+    ]
+    region: Annotated[
+        str,
+        Pattern("(?!cn-)[a-z]{2}-[a-z]+-[0-9]", help="write a commercial region of AWS, such as eu-central-1"),
+        Doc("The region of the cluster."),
+    ]
+    bucket: Annotated[
+        str,
+        Pattern("[a-z][a-z0-9-]{1,56}[a-z0-9]", help="use 3 to 58 lower-case letters, digits and -"),
+        Doc("The buckets BUCKET-logs and BUCKET-tuf are created."),
+    ]
+    aws_cli_image: Annotated[
+        str,
+        Pattern(
+            r"[a-z0-9][\w./:-]*@sha256:[0-9a-f]{64}",
+            help="use the output of `crane digest --full-ref public.ecr.aws/aws-cli/aws-cli:latest`",
+        ),
+        Doc("The image that copies the logs to S3 and back, with its digest."),
+    ]
+    load_balancer_cidrs: Annotated[Cidrs, Doc("The subnets of the internal load balancer.")]
+    endpoint_cidrs: Annotated[Cidrs, Doc("The addresses of the VPC endpoints of KMS and S3.")]
+    issuer_cidrs: Annotated[Cidrs, Doc("Where Fulcio fetches the keys of issuers. Default: all public addresses.")] = ()
+    generations: Annotated[
+        tuple[Annotated[int, Range(least=1)], ...],
+        Range(least=1),
+        Doc("The sets of keys and servers that run: one, and two during a rotation."),
+    ] = (1,)
+    namespace: Annotated[str, Pattern(_LABEL, help="use the name of a namespace"), Doc("It is created.")] = "sigstore"
+    storage_class: Annotated[
+        str, Pattern("[a-z0-9][a-z0-9.-]*", help="use the name of a storage class"), Doc("For the logs' volumes.")
+    ] = "gp3"
 
 
 @spec_class

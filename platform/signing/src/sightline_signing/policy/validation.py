@@ -1,7 +1,4 @@
-"""Checks what concerns several fields of a policy.
-
-@@The codes of mistakes in a policy file.
-"""
+"""The codes of mistakes in a policy file, and the checks that span several fields."""
 
 from __future__ import annotations
 

@@ -9,10 +9,21 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_signing.policy.model import GITHUB_ISSUER, KeySigner
-from sightline_signing.provenance import codes
 from sightline_signing.provenance.platforms import GITHUB_BUILD, GITLAB_BUILD, OTHER_BUILD, UNNAMED_BUILDER
 from sightline_signing.provenance.reader import split_source
-from sightline_signing.provenance.requirements import UNCHECKED, Requirement, Track, find_cap, find_named
+from sightline_signing.provenance.requirements import (
+    BUILDER,
+    CONTRADICTED,
+    NO_PROVENANCE,
+    NOT_AUTHENTIC,
+    NOT_HOSTED,
+    NOT_ISOLATED,
+    UNCHECKED,
+    Requirement,
+    Track,
+    find_max_level,
+    find_named,
+)
 from sightline_signing.verification.refusals import quote
 
 if TYPE_CHECKING:
@@ -20,13 +31,13 @@ if TYPE_CHECKING:
 
     from sightline_signing.policy.model import Policy
     from sightline_signing.provenance.reader import Provenance
-    from sightline_signing.provenance.requirements import Outcome
+    from sightline_signing.provenance.requirements import RequirementResult
     from sightline_signing.verification.results import Claim
 
 _WORKFLOWS = "/.github/workflows/"
 _DELEGATORS = f"https://github.com/slsa-framework/slsa-github-generator{_WORKFLOWS}delegator_"
 """They sign for the builder that called them."""
-_BY_POLICY: Outcome = ("met", "by the policy alone; no certificate shows it")
+_BY_POLICY: RequirementResult = ("met", "by the policy alone; no certificate shows it")
 
 
 def assess_build(
@@ -47,18 +58,18 @@ def assess_build(
             hosted = UNCHECKED if hosted == _BY_POLICY and trusted[0] != "met" else hosted
             isolated = UNCHECKED if isolated == _BY_POLICY and trusted_more[0] != "met" else isolated
     requirements = (
-        Requirement(1, "provenance exists", codes.NO_PROVENANCE, *exists),
-        Requirement(2, "provenance is authentic", codes.NOT_AUTHENTIC, *authentic),
-        Requirement(2, "builder is trusted", codes.BUILDER, *trusted),
-        Requirement(2, "certificate agrees", codes.CONTRADICTED, *agrees),
-        Requirement(2, "build is hosted", codes.NOT_HOSTED, *hosted),
-        Requirement(3, "builder is trusted for L3", codes.BUILDER, *trusted_more),
-        Requirement(3, "build is isolated from signing", codes.NOT_ISOLATED, *isolated),
+        Requirement(1, "provenance exists", NO_PROVENANCE, *exists),
+        Requirement(2, "provenance is authentic", NOT_AUTHENTIC, *authentic),
+        Requirement(2, "builder is trusted", BUILDER, *trusted),
+        Requirement(2, "certificate agrees", CONTRADICTED, *agrees),
+        Requirement(2, "build is hosted", NOT_HOSTED, *hosted),
+        Requirement(3, "builder is trusted for L3", BUILDER, *trusted_more),
+        Requirement(3, "build is isolated from signing", NOT_ISOLATED, *isolated),
     )
     return Track("Build", requirements)
 
 
-def _check_exists(provenance: Provenance | None, why_none: str) -> Outcome:
+def _check_exists(provenance: Provenance | None, why_none: str) -> RequirementResult:
     if provenance is None:
         return "missing", why_none or "the evidence has none about this digest"
     if not (provenance.builder and provenance.build_type):
@@ -66,13 +77,13 @@ def _check_exists(provenance: Provenance | None, why_none: str) -> Outcome:
     return "met", provenance.where
 
 
-def _check_builder(provenance: Provenance, policy: Policy, level: int) -> Outcome:
+def _check_builder(provenance: Provenance, policy: Policy, level: int) -> RequirementResult:
     builder, claim = quote(provenance.builder), provenance.claim
     if not find_named(policy.spec.builders, provenance.builder):
         return "missing", f"{builder} is not in `builders`"
     if claim is None:
         return UNCHECKED
-    cap = find_cap(policy.spec.builders, provenance.builder, claim)
+    cap = find_max_level(policy.spec.builders, provenance.builder, claim)
     if not cap:
         return "missing", f"`{claim.signers[0]}` is not a signer of {builder} in `builders`"
     if cap < level:
@@ -80,7 +91,7 @@ def _check_builder(provenance: Provenance, policy: Policy, level: int) -> Outcom
     return "met", builder if level == 2 else f"`max_level` is {cap}"
 
 
-def _check_agreement(provenance: Provenance, certificate: Mapping[str, str]) -> Outcome:
+def _check_agreement(provenance: Provenance, certificate: Mapping[str, str]) -> RequirementResult:
     certified, started = split_source(certificate.get("source_repository_uri", ""))[0], _name_caller(certificate)
     signer, run = certificate.get("build_signer_uri", ""), certificate.get("run_invocation_uri", "")
     required = [
@@ -110,7 +121,7 @@ def _check_agreement(provenance: Provenance, certificate: Mapping[str, str]) -> 
     return "met", ", ".join(dict.fromkeys(each[0] for each in compared)) or "no certificate describes the build"
 
 
-def _check_hosted(provenance: Provenance, claim: Claim) -> Outcome:
+def _check_hosted(provenance: Provenance, claim: Claim) -> RequirementResult:
     if _is_of_job(claim.certificate):
         runner = claim.certificate.get("runner_environment", "")
         hosted = runner.endswith("-hosted") and runner != "self-hosted"
@@ -122,7 +133,7 @@ def _check_hosted(provenance: Provenance, claim: Claim) -> Outcome:
     return _BY_POLICY
 
 
-def _check_isolated(provenance: Provenance, claim: Claim, policy: Policy) -> Outcome:
+def _check_isolated(provenance: Provenance, claim: Claim, policy: Policy) -> RequirementResult:
     if _is_of_job(claim.certificate):
         signer, caller = (
             claim.certificate.get("build_signer_uri", "").partition("@")[0],

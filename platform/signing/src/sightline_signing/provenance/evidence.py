@@ -18,17 +18,17 @@ from sightline_signing.predicates import SUMMARY
 from sightline_signing.provenance.reader import TYPES, Provenance, read_provenance
 from sightline_signing.unverified_json import parse_json, pick, pick_list, pick_text, split_documents, unwrap
 from sightline_signing.verification.bundles import read_bundle
-from sightline_signing.verification.claims import Collector
+from sightline_signing.verification.claims import ClaimCollector
 from sightline_signing.verification.conditions import check_repository
 from sightline_signing.verification.refusals import RefusalError
 from sightline_signing.verification.results import Claim
 
 _SUFFIXES = frozenset({".json", ".jsonl", ".sigstore", ".bundle", ".slsa", ".intoto"})
-_MOST_FILES = 1000
+_MAX_FILES = 1000
 
 
 @dataclass(frozen=True, slots=True)
-class _Piece:
+class _UnverifiedStatement:
     """A statement that is not verified, and the bundle that it came in, if any."""
 
     where: str
@@ -42,15 +42,15 @@ class _Piece:
 
 
 @dataclass
-class Dossier:
+class SlsaEvidence:
     """The provenance and the verification summaries among some evidence. `problems` name what could not be read."""
 
     policy: Policy
     now: datetime
     offline: bool = False
     problems: list[str] = field(default_factory=list)
-    _provenance: list[_Piece] = field(default_factory=list)
-    _summaries: list[_Piece] = field(default_factory=list)
+    _provenance: list[_UnverifiedStatement] = field(default_factory=list)
+    _summaries: list[_UnverifiedStatement] = field(default_factory=list)
     _predicates: list[str] = field(default_factory=list)
 
     def add_files(self, files: Iterable[Path]) -> None:
@@ -73,7 +73,7 @@ class Dossier:
             kind = pick_text(statement, "predicateType")
             if kind in {*TYPES, SUMMARY}:
                 bundle = json.dumps(value).encode() if pick(value, "dsseEnvelope") else b""
-                piece = _Piece(where, statement, bundle, statement is not value)
+                piece = _UnverifiedStatement(where, statement, bundle, statement is not value)
                 (self._summaries if kind == SUMMARY else self._provenance).append(piece)
             elif pick(statement, "buildDefinition"):
                 self._predicates.append(where)
@@ -113,22 +113,22 @@ class Dossier:
         reasons += [f"{summary.where} is not about this commit" for summary in self._summaries[:1]]
         return claims, next(iter(reasons), "")
 
-    def _verify(self, piece: _Piece, subject: str, repository: str = "") -> tuple[Claim | None, str]:
+    def _verify(self, piece: _UnverifiedStatement, subject: str, repository: str = "") -> tuple[Claim | None, str]:
         if not piece.bundle:
             return None, "it is an envelope without a Sigstore bundle" if piece.enveloped else "it is not signed"
         updating = () if self.offline else self.policy.signers.keys()
-        found = Collector(subject, None, "any", self.policy, self.now, updating)
+        found = ClaimCollector(subject, None, "any", self.policy, self.now, updating)
         found.add(piece.where, partial(read_bundle, piece.bundle))
         try:
             for claim in found.claims if repository else ():
                 for rule in self.policy.find_image_rules(repository) or (Rule(name="", signers=()),):
                     check_repository(claim, repository, rule)
         except RefusalError as error:
-            found.rejections.append(error.reject(piece.where))
-        if not found.rejections:
+            found.problems.append(error.to_problem(piece.where))
+        if not found.problems:
             return found.claims[0], ""
-        rejection = found.rejections[0]
-        return None, ": ".join(filter(None, [f"its signature {rejection.problem} ({rejection.code})", rejection.why]))
+        problem = found.problems[0]
+        return None, ": ".join(filter(None, [f"its signature {problem.text} ({problem.code})", problem.why]))
 
 
 def list_evidence(folder: Path) -> list[Path]:
@@ -141,7 +141,7 @@ def list_evidence(folder: Path) -> list[Path]:
     for file in folder.rglob("*"):
         if file.suffix.lower() in _SUFFIXES and file.is_file():
             found.append(file)
-            if len(found) > _MOST_FILES:
+            if len(found) > _MAX_FILES:
                 fix = "name the folder that has only the evidence"
-                raise SightlineError(f"more than {_MOST_FILES} JSON files", where=str(folder), help=fix)
+                raise SightlineError(f"more than {_MAX_FILES} JSON files", where=str(folder), help=fix)
     return sorted(found)

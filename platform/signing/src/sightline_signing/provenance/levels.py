@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_signing.provenance.evidence import Dossier
+    from sightline_signing.provenance.evidence import SlsaEvidence
     from sightline_signing.provenance.requirements import Track
 
 
@@ -26,18 +26,18 @@ class Levels:
     source: Track
 
 
-def find_levels(digest: str, dossier: Dossier, repository: str = "") -> Levels:
+def find_levels(digest: str, slsa: SlsaEvidence, repository: str = "") -> Levels:
     """Return the levels by the best provenance. Pieces of different provenance never add up.
 
     Raises:
         SightlineError: The trusted root cannot be read.
     """
-    policy, found = dossier.policy, []
-    for provenance, why in dossier.find_provenance(digest, repository):
+    policy, found = slsa.policy, []
+    for provenance, why in slsa.find_provenance(digest, repository):
         build = assess_build(provenance, policy, why_unverified=why)
-        summaries, why_none = dossier.find_summaries(provenance.commit) if provenance.claim else ([], "")
+        summaries, why_none = slsa.find_summaries(provenance.commit) if provenance.claim else ([], "")
         found.append(Levels(build, assess_source(provenance, build, summaries, policy, why_none=why_none)))
-    nothing = assess_build(None, policy, why_none=dossier.explain_no_provenance())
+    nothing = assess_build(None, policy, why_none=slsa.explain_no_provenance())
     return max(found, key=_rank, default=Levels(nothing, assess_source(None, nothing, (), policy)))
 
 
@@ -45,14 +45,14 @@ def _rank(levels: Levels) -> tuple[int, int, int]:
     return levels.build.level, levels.source.level, sum(each.state == "met" for each in levels.build.requirements)
 
 
-def report_missing(track: Track, least: int = 0) -> list[Diagnostic]:
-    """Return a finding for each missing requirement; it is an error if the level `least` needs it."""
+def report_missing(track: Track, min_level: int = 0) -> list[Diagnostic]:
+    """Return a finding for each missing requirement; it is an error if the level `min_level` needs it."""
     return [
         make_finding(
             requirement.code,
             f"{track.name} L{requirement.level} needs: {requirement.name}",
             requirement.why,
-            severity=Severity.ERROR if requirement.level <= least else Severity.INFO,
+            severity=Severity.ERROR if requirement.level <= min_level else Severity.INFO,
         )
         for requirement in track.requirements
         if requirement.state == "missing"

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 TYPES = (PROVENANCE, "https://slsa.dev/provenance/v0.2")
 """The generic and the Go builder of slsa-github-generator write version 0.2."""
 _SOURCE = re.compile(r"(?:git\+)?([a-z]+://[^/]*/[^@]*)(?:@(.*))?", re.DOTALL)
-_LONGEST = 1024
+_MAX_BUILDER_ID_LENGTH = 1024
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ def read_provenance(predicate: Any, where: str, claim: Claim | None = None) -> P
     return Provenance(
         where,
         claim,
-        builder if len(builder) <= _LONGEST else "",
+        builder if len(builder) <= _MAX_BUILDER_ID_LENGTH else "",
         pick_text(definition, "buildType"),
         *split_source(pick_text(source, "uri")),
         commit=next(filter(COMMIT.fullmatch, digests), ""),

@@ -5,9 +5,17 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from sightline_signing.provenance import codes
 from sightline_signing.provenance.reader import split_source
-from sightline_signing.provenance.requirements import UNCHECKED, Requirement, Track, find_cap
+from sightline_signing.provenance.requirements import (
+    CONTRADICTED,
+    NO_REVISION,
+    NO_SUMMARY,
+    SOURCE_LEVEL,
+    UNCHECKED,
+    Requirement,
+    Track,
+    find_max_level,
+)
 from sightline_signing.unverified_json import pick_list, pick_text
 from sightline_signing.verification.refusals import quote
 
@@ -16,7 +24,7 @@ if TYPE_CHECKING:
 
     from sightline_signing.policy.model import Policy
     from sightline_signing.provenance.reader import Provenance
-    from sightline_signing.provenance.requirements import Outcome
+    from sightline_signing.provenance.requirements import RequirementResult
     from sightline_signing.verification.results import Claim
 
 _LEVELS = {
@@ -39,18 +47,18 @@ def assess_source(
         if summary[0] == "met":
             levels = {level: _check_level(level, stated, cap) for level in _LEVELS}
     requirements = (
-        Requirement(1, "revision is established", codes.NO_REVISION, *revision),
-        Requirement(1, "summary is trusted", codes.NO_SUMMARY, *summary),
-        *(Requirement(level, name, codes.SOURCE_LEVEL, *levels[level]) for level, name in _LEVELS.items()),
+        Requirement(1, "revision is established", NO_REVISION, *revision),
+        Requirement(1, "summary is trusted", NO_SUMMARY, *summary),
+        *(Requirement(level, name, SOURCE_LEVEL, *levels[level]) for level, name in _LEVELS.items()),
     )
     return Track("Source", requirements)
 
 
-def _check_revision(provenance: Provenance | None, build: Track, policy: Policy) -> Outcome:
-    agrees = any(each.code == codes.CONTRADICTED and each.state == "met" for each in build.requirements)
+def _check_revision(provenance: Provenance | None, build: Track, policy: Policy) -> RequirementResult:
+    agrees = any(each.code == CONTRADICTED and each.state == "met" for each in build.requirements)
     if not (provenance and provenance.claim and agrees):
         return "missing", "there is no authentic provenance that agrees with its certificate"
-    if not find_cap(policy.spec.builders, provenance.builder, provenance.claim):
+    if not find_max_level(policy.spec.builders, provenance.builder, provenance.claim):
         return "missing", "the builder is not trusted"
     if not (provenance.repository and provenance.commit):
         return "missing", "the provenance names no repository or no commit"
@@ -61,14 +69,14 @@ def _check_revision(provenance: Provenance | None, build: Track, policy: Policy)
 
 def _choose_summary(
     summaries: Sequence[Claim], provenance: Provenance, policy: Policy, why_none: str
-) -> tuple[Outcome, int, int]:
+) -> tuple[RequirementResult, int, int]:
     """Return the best summary with its level and its cap. A trusted one that failed outweighs all that passed."""
     passed, reasons = [], []
     for claim in summaries:
         predicate = claim.statement.predicate if claim.statement else {}
         verifier, resource = pick_text(predicate, "verifier", "id"), pick_text(predicate, "resourceUri")
         found = [_LEVEL.fullmatch(each) for each in pick_list(predicate, "verifiedLevels") if isinstance(each, str)]
-        if not (cap := find_cap(policy.spec.source_systems, verifier, claim)):
+        if not (cap := find_max_level(policy.spec.source_systems, verifier, claim)):
             reasons.append(f"{quote(verifier)} with the signer `{claim.signers[0]}` is not in `source_systems`")
         elif split_source(resource)[0] != provenance.repository:
             reasons.append(f"{claim.where} is about the repository {quote(resource)}")
@@ -83,7 +91,7 @@ def _choose_summary(
     return ("met", where), stated, cap
 
 
-def _check_level(level: int, stated: int, cap: int) -> Outcome:
+def _check_level(level: int, stated: int, cap: int) -> RequirementResult:
     reasons = [f"the summary says L{stated}"] if stated < level else []
     if cap < level:
         reasons.append(f"`max_level` of its issuer is {cap}")

@@ -1,10 +1,7 @@
-"""Finds the login that `docker login` stored for a registry.
-
-https://docs.docker.com/reference/cli/docker/login/#credential-stores
-
-@@Answers the challenge of a registry.
+"""Answers the challenge of a registry, with the login that `docker login` stored.
 
 https://distribution.github.io/distribution/spec/auth/token/
+https://docs.docker.com/reference/cli/docker/login/#credential-stores
 """
 
 from __future__ import annotations
@@ -30,7 +27,7 @@ _TOKEN_USER = "<token>"  # noqa: S105 - the user name that marks an identity tok
 _HELPER_TIMEOUT_S = 30
 
 _PARAMETER = re.compile(r'\b(\w+)=(?:"([^"]*)"|([^\s,]*))')
-_LONGEST = 4096
+_MAX_CHALLENGE_LENGTH = 4096
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +46,16 @@ class Login:
     def basic(self) -> str:
         """The header `Authorization`."""
         return "Basic " + base64.b64encode(f"{self.user}:{self.secret}".encode(errors="replace")).decode()
+
+
+@dataclass(frozen=True, slots=True)
+class Challenge:
+    """The header `WWW-Authenticate`; `scheme` is in lower case."""
+
+    scheme: str
+    realm: str
+    service: str
+    scope: str
 
 
 def find_login(host: str, environ: Mapping[str, str]) -> Login | None:
@@ -106,19 +113,9 @@ def _ask_helper(name: str, host: str, environ: Mapping[str, str]) -> Login | Non
         raise SightlineError(f"{program} printed no login", help=fix) from None
 
 
-@dataclass(frozen=True, slots=True)
-class Challenge:
-    """The header `WWW-Authenticate`; `scheme` is in lower case."""
-
-    scheme: str
-    realm: str
-    service: str
-    scope: str
-
-
 def parse_challenge(refusal: Response, path: str) -> Challenge:
     """Return the challenge of a refusal. Without a scope of its own, it is for pulling from the repository `path`."""
-    scheme, _, rest = refusal.headers.get("www-authenticate", "")[:_LONGEST].partition(" ")
+    scheme, _, rest = refusal.headers.get("www-authenticate", "")[:_MAX_CHALLENGE_LENGTH].partition(" ")
     found = {name.lower(): quoted or plain for name, quoted, plain in _PARAMETER.findall(rest)}
     scope = found.get("scope") or f"repository:{path}:pull"
     return Challenge(scheme.lower(), found.get("realm", ""), found.get("service", ""), scope)

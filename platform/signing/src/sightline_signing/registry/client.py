@@ -1,4 +1,4 @@
-"""Reads manifests and blobs from a registry, and believes nothing that does not have its digest.
+"""Reads manifests and blobs from a registry, and verifies their digests.
 
 https://github.com/opencontainers/distribution-spec/blob/main/spec.md#pull
 """
@@ -12,7 +12,6 @@ from http import HTTPStatus
 
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError, Response, find_origin
-from sightline_signing.registry.allowed_addresses import resolve_target
 from sightline_signing.registry.authentication import (
     Login,
     build_token_request,
@@ -20,7 +19,7 @@ from sightline_signing.registry.authentication import (
     parse_challenge,
     read_token,
 )
-from sightline_signing.registry.limits import LIMITS, BadAnswerError, Limits
+from sightline_signing.registry.limits import LIMITS, BadResponseError, Limits
 from sightline_signing.registry.manifests import (
     TYPES,
     Descriptor,
@@ -30,7 +29,7 @@ from sightline_signing.registry.manifests import (
     parse_manifest,
 )
 from sightline_signing.registry.references import Image
-from sightline_signing.registry.transport import Transport
+from sightline_signing.registry.transport import Transport, resolve_target
 
 _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
 
@@ -49,7 +48,7 @@ class Request:
 class Registry:
     """A client for one host. After `look_up` of an image, several threads can read from its repository.
 
-    All methods raise `SightlineError` if the registry cannot be asked, and `BadAnswerError` if its answer is wrong.
+    All methods raise `SightlineError` if the registry cannot be asked, and `BadResponseError` if its answer is wrong.
     """
 
     def __init__(self, host: str, environ: Mapping[str, str], limits: Limits = LIMITS) -> None:
@@ -96,7 +95,7 @@ class Registry:
         """Return a layer from the repository of an image. No more than its stated size is read."""
         answer = self.get(Request(image, f"{image.api}/blobs/{layer.digest}", "*/*", layer.size))
         if answer.status == HTTPStatus.NOT_FOUND:
-            raise BadAnswerError("the blob is missing", why="HTTP 404")
+            raise BadResponseError("the blob is missing", why="HTTP 404")
         if answer.status != HTTPStatus.OK:
             raise self.explain(answer)
         check_digest(layer.digest, compute_digest(answer.data))
@@ -151,7 +150,7 @@ class Registry:
             if answer.status // 100 != 3 or not target or request.keeps not in target:
                 return answer
             url = resolve_target(self._host, url, target)
-        raise BadAnswerError(f"{self._host} redirects more than {self.limits.redirects} times")
+        raise BadResponseError(f"{self._host} redirects more than {self.limits.redirects} times")
 
     def _ask(self, request: Request, url: str, login: Login | None, known: dict[str, str]) -> Response:
         """Ask with the repository's authorization in `known`; after a challenge, replace it and ask again."""

@@ -37,7 +37,7 @@ class Limits:
 LIMITS = Limits()
 
 
-class BadAnswerError(SightlineError):
+class BadResponseError(SightlineError):
     """The registry answered, but what it has stored is too large, invalid or missing. Asking again will not help."""
 
     def __init__(self, message: str, *, where: str = "", why: str = "", help: str = "") -> None:  # noqa: A002 - as in `SightlineError`

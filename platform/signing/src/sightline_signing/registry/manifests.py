@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from sightline_signing.registry.limits import BadAnswerError
+from sightline_signing.registry.limits import BadResponseError
 from sightline_signing.registry.references import DIGEST
 
 INDEX = "application/vnd.oci.image.index.v1+json"
@@ -22,7 +22,7 @@ TYPES = (
     "application/vnd.docker.distribution.manifest.v2+json",
 )
 """Without the first two, a registry answers with the image of one platform."""
-_MOST_CONTAINERS = 100_000
+_MAX_CONTAINERS = 100_000
 """A parsed `{}` takes thirty times its size. A real descriptor has over 100 bytes, so no manifest has this many."""
 
 
@@ -57,11 +57,11 @@ def parse_manifest(content: bytes) -> Manifest:
     """Return a manifest or an index, with the digest of `content`.
 
     Raises:
-        BadAnswerError: It is neither.
+        BadResponseError: It is neither.
     """
     body = read_object(content)
     if body.get("schemaVersion") != 2 or not ("manifests" in body or "layers" in body):
-        raise BadAnswerError("the answer is not the manifest of an image")
+        raise BadResponseError("the answer is not the manifest of an image")
     return Manifest(compute_digest(content), read_descriptors(body, "layers"), read_descriptors(body, "manifests"))
 
 
@@ -73,7 +73,7 @@ def read_descriptors(body: Mapping[str, Any], key: str) -> tuple[Descriptor, ...
 
 def read_object(content: bytes) -> dict[str, Any]:
     """Return a JSON object; empty if the content is anything else."""
-    if content.count(b"{") + content.count(b"[") > _MOST_CONTAINERS:
+    if content.count(b"{") + content.count(b"[") > _MAX_CONTAINERS:
         return {}
     try:
         body = json.loads(content)
@@ -91,11 +91,11 @@ def check_digest(expected: str, actual: str) -> None:
     """Check that content has the digest by which it was named.
 
     Raises:
-        BadAnswerError: It has another.
+        BadResponseError: It has another.
     """
     if expected != actual:
         why = f"expected {expected[:80]}, and the content has {actual}"
-        raise BadAnswerError("the digest does not match", why=why, help="check whether a proxy changes the answer")
+        raise BadResponseError("the digest does not match", why=why, help="check whether a proxy changes the answer")
 
 
 def _read_descriptor(entry: Mapping[str, Any]) -> Descriptor:

@@ -14,7 +14,7 @@ from sightline_core.loopback import is_loopback
 DOCKER_HUB = "registry-1.docker.io"
 DIGEST = re.compile("sha256:[0-9a-f]{64}")
 _DOCKER_HUB_NAMES = frozenset({"docker.io", "index.docker.io", DOCKER_HUB})
-_LONGEST = 512
+_MAX_NAME_LENGTH = 512
 _PART = r"[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*"
 _NAME = re.compile(
     rf"(?:(?P<host>localhost|\w[\w-]*(?:\.[\w-]+)+|(?:\w[\w.-]*|\[[0-9a-f:]+\]):[0-9]{{1,5}})/)?"
@@ -67,9 +67,9 @@ def parse_image(name: str) -> Image:
     Raises:
         SightlineError: It is not the name of an image.
     """
-    found = _NAME.fullmatch(name) if len(name) <= _LONGEST else None
+    found = _NAME.fullmatch(name) if len(name) <= _MAX_NAME_LENGTH else None
     if found is None:
-        raise SightlineError("invalid name of an image", where=name[:_LONGEST], help=_suggest_form(name))
+        raise SightlineError("invalid name of an image", where=name[:_MAX_NAME_LENGTH], help=_suggest_form(name))
     host, path, digest = normalise_host(found["host"] or DOCKER_HUB), found["path"], found["digest"] or ""
     path = f"library/{path}" if host == DOCKER_HUB and "/" not in path else path
     return Image(host, path, found["tag"] or ("" if digest else "latest"), digest)

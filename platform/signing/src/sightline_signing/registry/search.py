@@ -1,6 +1,4 @@
-"""Finds and downloads the layers that hold signatures. What is broken is noted, and hides nothing else.
-
-@@Lists the manifests that refer to an image.
+"""Finds and downloads the layers that hold signatures. A broken one is reported, and the others are still read.
 
 https://github.com/opencontainers/distribution-spec/blob/main/spec.md#listing-referrers
 """
@@ -17,11 +15,11 @@ from sightline_core import parallel
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import Response
 from sightline_core.quantities import format_size
-from sightline_signing.registry.allowed_addresses import resolve_target
 from sightline_signing.registry.client import Registry, Request
-from sightline_signing.registry.limits import BadAnswerError
+from sightline_signing.registry.limits import BadResponseError
 from sightline_signing.registry.manifests import INDEX, Descriptor, read_descriptors, read_object
 from sightline_signing.registry.references import Image
+from sightline_signing.registry.transport import resolve_target
 
 _BUNDLE = "application/vnd.dev.sigstore.bundle"
 """The start of the media type of each version."""
@@ -29,7 +27,7 @@ _LEGACY = "application/vnd.dev.cosign.simplesigning.v1+json"
 _UNTYPED = frozenset({"", "application/vnd.oci.empty.v1+json"})
 """What a list says about a bundle if its writer took the type of the configuration, as cosign does in the fallback."""
 _WORKERS = 8
-_MOST_PROBLEMS = 20
+_MAX_PROBLEMS = 20
 
 _WITHOUT_API = frozenset(
     {
@@ -91,15 +89,15 @@ class Search:
         """Return what was left out, each with its place and its reason."""
         # What concerns a whole list comes before what concerns one referrer.
         problems = sorted(set(self._problems), key=lambda each: (each.startswith(f"{self._image.repository}@"), each))
-        more = len(problems) - _MOST_PROBLEMS
-        return (*problems[:_MOST_PROBLEMS], *([f"{self._image}: and {more} more problems"] if more > 0 else []))
+        more = len(problems) - _MAX_PROBLEMS
+        return (*problems[:_MAX_PROBLEMS], *([f"{self._image}: and {more} more problems"] if more > 0 else []))
 
     def _find_bundles(self) -> list[Layer]:
         # The fallback is always read: a registry that gained the API, or a mirror, lists only what was pushed since.
         digests: dict[str, None] = {}
-        fallback = name_fallback(self._image)
+        fallback = _name_fallback(self._image)
         for where, entries in (
-            (f"referrers of {self._image}", list_referrers(self._registry, self._image)),
+            (f"referrers of {self._image}", _list_referrers(self._registry, self._image)),
             (str(fallback), self._read_index(fallback)),
         ):
             with self._noting(where):
@@ -120,20 +118,20 @@ class Search:
             elif entry.digest in digests or len(digests) < self._limits.referrers:
                 digests[entry.digest] = None
             else:
-                raise BadAnswerError("too many referrers", why=f"only the first {len(digests)} are read")
+                raise BadResponseError("too many referrers", why=f"only the first {len(digests)} are read")
 
     def _read_referrer(self, digest: str) -> list[Layer]:
         referrer, layers = self._image.pin(digest), []
         with self._noting(str(referrer)):
             manifest = self._registry.find_manifest(referrer, self._limits.small)
             if manifest is None:
-                raise BadAnswerError("the referrer is listed, but missing", why="HTTP 404")
+                raise BadResponseError("the referrer is listed, but missing", why="HTTP 404")
             layers = [Layer(str(referrer), layer) for layer in manifest.layers if layer.media_type.startswith(_BUNDLE)]
         # The specification of bundles has one in each manifest.
         return self._keep_valid(self._keep_last(str(referrer), layers, 1), self._limits.bundle)
 
     def _find_legacy(self) -> list[Layer]:
-        tag, layers = name_fallback(self._image, ".sig"), []
+        tag, layers = _name_fallback(self._image, ".sig"), []
         with self._noting(str(tag)):
             manifest = self._registry.find_manifest(tag, self._limits.manifest)
             numbered = enumerate(manifest.layers if manifest else (), 1)
@@ -151,11 +149,11 @@ class Search:
                 valid.append(layer)
         return valid
 
-    def _keep_last(self, where: str, layers: Sequence[Layer], most: int) -> Sequence[Layer]:
+    def _keep_last(self, where: str, layers: Sequence[Layer], max_layers: int) -> Sequence[Layer]:
         """Keep the newest: cosign appends."""
-        if len(layers) > most:
-            self._note(where, f"too many layers: read the last {most} of {len(layers)}")
-        return layers[-most:]
+        if len(layers) > max_layers:
+            self._note(where, f"too many layers: read the last {max_layers} of {len(layers)}")
+        return layers[-max_layers:]
 
     def _read_blob(self, layer: Layer) -> bytes | None:
         try:
@@ -173,14 +171,14 @@ class Search:
 
     def _note_error(self, where: str, error: SightlineError) -> None:
         self._note(where, f"{error.message}: {error.why}" if error.why else error.message)
-        if not isinstance(error, BadAnswerError):
+        if not isinstance(error, BadResponseError):
             self.outage = self.outage or error
 
     def _note(self, where: str, reason: str) -> None:
         self._problems.append(f"{where}: {reason}")
 
 
-def list_referrers(registry: Registry, image: Image) -> Iterator[Descriptor]:
+def _list_referrers(registry: Registry, image: Image) -> Iterator[Descriptor]:
     """Yield what the referrers API lists for the digest of an image; nothing if the registry has no such API.
 
     Raises:
@@ -196,14 +194,14 @@ def list_referrers(registry: Registry, image: Image) -> Iterator[Descriptor]:
             raise registry.explain(answer)
         page = read_object(answer.data)
         if not page.keys() & {"manifests", "schemaVersion"}:
-            raise BadAnswerError("the answer is not a list of referrers")
+            raise BadResponseError("the answer is not a list of referrers")
         yield from read_descriptors(page, "manifests")
         link = _NEXT.search(answer.headers.get("link", ""))
         if link is None:
             return
         seen.add(url)
         url = resolve_target(image.host, url, link[1])
-    raise BadAnswerError("the pages do not end", why="they form a loop" if url in seen else f"more than {len(seen)}")
+    raise BadResponseError("the pages do not end", why="they form a loop" if url in seen else f"more than {len(seen)}")
 
 
 def _lacks_api(answer: Response) -> bool:
@@ -211,6 +209,6 @@ def _lacks_api(answer: Response) -> bool:
     return answer.status in _WITHOUT_API or answer.status // 100 == 3 or is_page
 
 
-def name_fallback(image: Image, suffix: str = "") -> Image:
+def _name_fallback(image: Image, suffix: str = "") -> Image:
     """Return the tag `sha256-HEX`, under which clients keep the list of referrers if the registry does not."""
     return image.retag(image.digest.replace(":", "-") + suffix)

@@ -1,20 +1,23 @@
-"""Sends requests to a registry and its storage, within the limits of size and time."""
+"""Sends requests to a registry within the limits of size and time, and checks the URLs that it refers to."""
 
 from __future__ import annotations
 
 import io
+import ipaddress
+import socket
 import threading
 import time
 from collections.abc import Mapping
 from concurrent.futures import Future, wait
 from contextlib import closing
 from dataclasses import dataclass, field, replace
+from urllib.parse import urljoin, urlsplit
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client import HttpClient, NoAnswerError, Response, RetryPolicy
+from sightline_core.http_client import HttpClient, NoAnswerError, Response, RetryPolicy, find_origin, is_http_url
 from sightline_core.loopback import is_loopback
 from sightline_core.quantities import format_size
-from sightline_signing.registry.limits import BadAnswerError, Limits
+from sightline_signing.registry.limits import BadResponseError, Limits
 
 _RETRY = RetryPolicy(attempts=2, first_s=0.2, longest_s=3)
 _NETWORK_HELP = "check the network, and HTTPS_PROXY if you need a proxy"
@@ -66,7 +69,7 @@ class Transport:
 
         Raises:
             NoAnswerError: There was no complete answer in time.
-            BadAnswerError: It is larger than `limit`, or compressed.
+            BadResponseError: It is larger than `limit`, or compressed.
             SightlineError: The total time or size is spent.
         """
         method, attempt = "POST" if form else "GET", 0
@@ -128,13 +131,13 @@ class Transport:
             compressed = answer.headers.get("content-encoding", "").lower() not in {"", "identity"}
             if compressed and answer.ok:
                 fix = "check whether a proxy changes the answer"
-                raise BadAnswerError("the answer is compressed", where=exchange.where, help=fix)
+                raise BadResponseError("the answer is compressed", where=exchange.where, help=fix)
             for piece in () if compressed else pieces:
                 body.write(piece)
                 self._count(exchange, len(piece))
                 if answer.ok and body.tell() > exchange.limit:
                     why = f"more than {format_size(exchange.limit)}"
-                    raise BadAnswerError("the answer is too large", where=exchange.where, why=why)
+                    raise BadResponseError("the answer is too large", where=exchange.where, why=why)
                 # The body of a failure is only read so that the connection can be used again.
                 if exchange.abandoned or (not answer.ok and body.tell() > self._limits.small):
                     break
@@ -153,3 +156,40 @@ class Transport:
         if self._received > self._limits.total:
             why = f"more than {format_size(self._limits.total)} for one image"
             raise SightlineError(f"{self._host} sends too much", why=why, help="delete referrers that are not needed")
+
+
+def resolve_target(host: str, url: str, target: str) -> str:
+    """Return the absolute form of a URL that the answer to `url` named, on behalf of the registry `host`.
+
+    Names are not resolved. One that leads to this machine gets no request, because nothing here has its certificate.
+
+    Raises:
+        BadResponseError: It is invalid, gives up TLS, or leads from another machine to this one or the reverse.
+    """
+    try:
+        target = urljoin(url, target)
+    except ValueError:
+        target = ""
+    origin = find_origin(target)
+    # Parsers disagree about the host of a URL with a user, a backslash or an escape.
+    if not origin or not is_http_url(target) or set(urlsplit(target).netloc) & set("@\\%"):
+        raise BadResponseError(f"{host} refers to an invalid URL")
+    if url.startswith("https://") and not target.startswith("https://"):
+        raise BadResponseError(f"{host} refers to a server without TLS", why=origin)
+    if is_loopback(host) and not is_loopback(target):
+        fix = "name the registry by its public host; one on this machine is read without TLS"
+        raise BadResponseError(f"{host} refers to another machine", why=origin, help=fix)
+    if not is_loopback(host) and _is_local(urlsplit(origin).hostname or ""):
+        raise BadResponseError(f"{host} refers to a loopback or link-local address", why=origin)
+    return target
+
+
+def _is_local(host: str) -> bool:
+    host = host.rstrip(".")
+    try:
+        # As the resolver reads it: 127.1, 0x7f000001 and 2130706433 are addresses too.
+        address = ipaddress.ip_address(host if ":" in host else socket.inet_aton(host))
+    except (OSError, ValueError):
+        return host.rpartition(".")[2] == "localhost"
+    address = getattr(address, "ipv4_mapped", None) or address
+    return address.is_loopback or address.is_link_local or address.is_unspecified

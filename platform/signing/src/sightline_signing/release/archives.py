@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import IO, Any, cast
 
 _MIB = 1024**2
-_LIST = 32 * _MIB
+_MAX_LISTING_BYTES = 32 * _MIB
 """The limit for the names of all members, each with 150 bytes more: about 150,000 members."""
-_RATIO = 200
+_MAX_EXPANSION_RATIO = 200
 """How many times larger than the archive its content may be."""
 
 
@@ -55,7 +55,7 @@ class _Hasher:
     """Hashes the members of one archive, up to a total size."""
 
     def __init__(self, path: Path) -> None:
-        self._left = path.stat().st_size * _RATIO + 64 * _MIB
+        self._left = path.stat().st_size * _MAX_EXPANSION_RATIO + 64 * _MIB
 
     def describe(self, file: IO[bytes]) -> str:
         digest, size = hashlib.sha256(), 0
@@ -68,7 +68,7 @@ class _Hasher:
     def spend(self, size: int) -> None:
         self._left -= size
         if self._left < 0:
-            raise UnlistableError(f"it expands more than {_RATIO} times")
+            raise UnlistableError(f"it expands more than {_MAX_EXPANSION_RATIO} times")
 
 
 def list_members(path: Path) -> dict[str, Member] | None:
@@ -94,7 +94,7 @@ def _collect(members: Iterator[tuple[str, Member]]) -> dict[str, Member]:
     try:
         for name, member in members:
             size += 150 + len(name) + len(member.content) + len(member.owner)
-            if size > _LIST:
+            if size > _MAX_LISTING_BYTES:
                 raise UnlistableError("it has too many members")
             listed[f"{name} (member {len(listed) + 1})" if name in listed else name] = member
     # RuntimeError: an encrypted member, a newer zip format, or an endless chain of headers.
@@ -104,7 +104,7 @@ def _collect(members: Iterator[tuple[str, Member]]) -> dict[str, Member]:
 
 
 def _read_zip(file: IO[bytes], hasher: _Hasher) -> Iterator[tuple[str, Member]]:
-    with zipfile.ZipFile(cast("IO[bytes]", _ShortReads(file, _LIST // 4))) as archive:
+    with zipfile.ZipFile(cast("IO[bytes]", _ShortReads(file, _MAX_LISTING_BYTES // 4))) as archive:
         for each in archive.infolist():
             # zipfile limits how much one read expands only for these methods.
             if each.compress_type in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED}:

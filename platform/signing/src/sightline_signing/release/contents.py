@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.errors import SightlineError
 from sightline_core.files import MAX_FILE_BYTES, read_text
@@ -15,12 +14,7 @@ from sightline_signing.release.manifest import SUFFIX, File, Manifest, is_plain_
 from sightline_signing.verification.refusals import make_finding
 
 _BUNDLE = re.compile(r"(.+)\.sigstore\.jsonl?", re.DOTALL)
-_SHOWN = 10
-
-
-def refuse(code: Code, message: str, why: str = "") -> Diagnostic:
-    """Return a reason for the refusal of a release, with the next step of its code."""
-    return make_finding(code, message, why)
+_MAX_NAMES_SHOWN = 10
 
 
 def find_manifest(folder: Path) -> Path | Diagnostic:
@@ -31,11 +25,11 @@ def find_manifest(folder: Path) -> Path | Diagnostic:
     """
     found = [path for path in list_folder(folder) if path.name.endswith(SUFFIX)]
     if len(found) > 1:
-        return refuse(codes.NO_MANIFEST, f"{folder} has several manifests", _name_some(found))
+        return make_finding(codes.NO_MANIFEST, f"{folder} has several manifests", _name_some(found))
     if not found or not is_plain_file(found[0]):
-        return refuse(codes.NO_MANIFEST, f"{folder} has no file NAME{SUFFIX}")
+        return make_finding(codes.NO_MANIFEST, f"{folder} has no file NAME{SUFFIX}")
     if found[0].stat().st_size > MAX_FILE_BYTES:
-        return refuse(codes.NO_MANIFEST, f"`{found[0].name}` is too large for a manifest")
+        return make_finding(codes.NO_MANIFEST, f"`{found[0].name}` is too large for a manifest")
     return found[0]
 
 
@@ -48,16 +42,16 @@ def check_file(folder: Path, file: File, manifest: Manifest) -> Diagnostic | Non
     path = folder / file.name
     if not is_plain_file(path):
         there = path.is_symlink() or path.exists()
-        return refuse(codes.MISSING, f"`{file.name}` is {'a link, a folder or a device' if there else 'missing'}")
+        return make_finding(codes.MISSING, f"`{file.name}` is {'a link, a folder or a device' if there else 'missing'}")
     size = path.stat().st_size
     # A file of no listed size is not read: it may be huge.
     digest = hash_file(path) if any(each.size == size for each in manifest.files) else ""
     if digest == file.digest:
         return None
     if other := next((each for each in manifest.files if each.digest == digest), None):
-        return refuse(codes.ALTERED, f"`{file.name}` has the content of `{other.name}`")
+        return make_finding(codes.ALTERED, f"`{file.name}` has the content of `{other.name}`")
     why = f"it has {size} bytes, not {file.size}" if size != file.size else "it has the same size, but another digest"
-    return refuse(codes.ALTERED, f"`{file.name}` is not the file of {manifest.name} {manifest.release}", why)
+    return make_finding(codes.ALTERED, f"`{file.name}` is not the file of {manifest.name} {manifest.release}", why)
 
 
 def check_unlisted(listing: Path, manifest: Manifest) -> list[Diagnostic]:
@@ -66,7 +60,7 @@ def check_unlisted(listing: Path, manifest: Manifest) -> list[Diagnostic]:
     extra = [path for path in list_folder(listing.parent) if path.name not in names and not _is_bundle(path, names)]
     if not extra:
         return []
-    return [refuse(codes.UNLISTED, f"not part of {manifest.name} {manifest.release}: {_name_some(extra)}")]
+    return [make_finding(codes.UNLISTED, f"not part of {manifest.name} {manifest.release}: {_name_some(extra)}")]
 
 
 def require_complete(folder: Path) -> tuple[Path, Manifest]:
@@ -93,5 +87,5 @@ def _is_bundle(path: Path, names: set[str]) -> bool:
 
 
 def _name_some(paths: list[Path]) -> str:
-    more = f" and {len(paths) - _SHOWN} more" if len(paths) > _SHOWN else ""
-    return ", ".join(f"`{path.name}`" for path in paths[:_SHOWN]) + more
+    more = f" and {len(paths) - _MAX_NAMES_SHOWN} more" if len(paths) > _MAX_NAMES_SHOWN else ""
+    return ", ".join(f"`{path.name}`" for path in paths[:_MAX_NAMES_SHOWN]) + more

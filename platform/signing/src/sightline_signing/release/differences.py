@@ -13,8 +13,9 @@ from sightline_signing.release.archives import Member, UnlistableError, list_mem
 
 KINDS = ("missing", "content", "mode", "owner", "attributes", "order", "time", "packing")
 """In the order of the output: first the kinds that say most about the cause."""
-_LARGEST_JSON = 4 * 1024**2
-_PIECE = 256 * 1024
+_MAX_JSON_BYTES = 4 * 1024**2
+_CHUNK_BYTES = 256 * 1024
+_MAX_JSON_DEPTH = 20
 _ABSENT = object()
 
 Place = tuple[str, ...]
@@ -60,11 +61,11 @@ def compare_values(first: Any, second: Any, place: Place, path: str = "", depth:
     """Yield the values that differ between two JSON documents; nothing if one is None."""
     if depth == 0 and (first is None or second is None):
         return
-    if depth < 20 and isinstance(first, dict) and isinstance(second, dict):
+    if depth < _MAX_JSON_DEPTH and isinstance(first, dict) and isinstance(second, dict):
         for key in sorted(first.keys() | second.keys()):
             pair = first.get(key, _ABSENT), second.get(key, _ABSENT)
             yield from compare_values(*pair, place, f"{path}.{key[:100]}", depth + 1)
-    elif depth < 20 and isinstance(first, list) and isinstance(second, list):
+    elif depth < _MAX_JSON_DEPTH and isinstance(first, list) and isinstance(second, list):
         for index, pair in enumerate(zip_longest(first, second, fillvalue=_ABSENT)):
             yield from compare_values(*pair, place, f"{path}[{index}]", depth + 1)
     elif _ABSENT in (first, second):
@@ -81,7 +82,7 @@ def _show(value: Any) -> str:
 def read_json(path: Path) -> Any:
     """Return the value of a file; None if it is too large, or is not JSON."""
     try:
-        return json.loads(path.read_bytes()) if path.stat().st_size <= _LARGEST_JSON else None
+        return json.loads(path.read_bytes()) if path.stat().st_size <= _MAX_JSON_BYTES else None
     except (ValueError, RecursionError):
         return None
 
@@ -89,7 +90,7 @@ def read_json(path: Path) -> Any:
 def _find_first_difference(first: Path, second: Path) -> int | None:
     offset = 0
     with first.open("rb") as one, second.open("rb") as other:
-        while (piece := one.read(_PIECE)) == (counterpart := other.read(_PIECE)):
+        while (piece := one.read(_CHUNK_BYTES)) == (counterpart := other.read(_CHUNK_BYTES)):
             if not piece:
                 return None
             offset += len(piece)

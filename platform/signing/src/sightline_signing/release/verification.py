@@ -10,22 +10,23 @@ from pathlib import Path
 
 from packaging.version import InvalidVersion, Version
 
-from sightline_core.diagnostics import Diagnostic, Severity, has_errors, page
+from sightline_core.diagnostics import Diagnostic, Severity, has_errors
 from sightline_core.errors import SightlineError
 from sightline_core.files import read_bytes
 from sightline_core.quantities import count_of
 from sightline_signing.policy.model import Policy
 from sightline_signing.registry.references import parse_image
 from sightline_signing.release import codes
-from sightline_signing.release.contents import check_file, check_unlisted, find_manifest, refuse
+from sightline_signing.release.contents import check_file, check_unlisted, find_manifest
 from sightline_signing.release.manifest import SUFFIX, InvalidManifestError, Manifest, parse_manifest
 from sightline_signing.verification.files import verify_file
 from sightline_signing.verification.images import verify_image
+from sightline_signing.verification.refusals import make_finding
 from sightline_signing.verification.results import Verdict
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
+class ExpectedRelease:
     """The release that the user asks for; None accepts any name or version."""
 
     name: str | None = None
@@ -50,7 +51,13 @@ class ReleaseVerdict:
 
 
 def verify_release(
-    folder: Path, policy: Policy, wanted: Wanted, *, now: datetime, environ: Mapping[str, str], offline: bool = False
+    folder: Path,
+    policy: Policy,
+    wanted: ExpectedRelease,
+    *,
+    now: datetime,
+    environ: Mapping[str, str],
+    offline: bool = False,
 ) -> ReleaseVerdict:
     """Verify a folder. A manifest is not parsed, and no registry that it names is asked, before it is verified.
 
@@ -75,10 +82,11 @@ def verify_release(
             continue
         verdicts.append(verify_file(folder / file.name, policy, now=now, offline=offline))
         if verdicts[-1].digest != file.digest:
-            findings.append(refuse(codes.ALTERED, f"`{file.name}` changed while it was verified"))
+            findings.append(make_finding(codes.ALTERED, f"`{file.name}` changed while it was verified"))
     findings += check_unlisted(listing, manifest)
     if manifest.images and not wanted.images:
-        findings.append(_warn_of_skipped(manifest))
+        message = f"not checked: {count_of(len(manifest.images), 'image')}"
+        findings.append(make_finding(codes.IMAGES_SKIPPED, message, severity=Severity.WARNING))
     elif not findings:
         verdicts += [
             verify_image(parse_image(image), policy, now=now, environ=environ, offline=offline)
@@ -93,21 +101,21 @@ def _read_verified(listing: Path, digest: str) -> Manifest | Diagnostic:
     except OSError as error:
         raise SightlineError("cannot read a file", where=str(listing), why=error.strerror or "") from error
     if f"sha256:{hashlib.sha256(content).hexdigest()}" != digest:
-        return refuse(codes.ALTERED, f"`{listing.name}` changed while it was verified")
+        return make_finding(codes.ALTERED, f"`{listing.name}` changed while it was verified")
     try:
         return parse_manifest(content, listing.name)
     except InvalidManifestError as error:
-        return refuse(codes.INVALID, f"`{listing.name}` is not a valid manifest", error.why)
+        return make_finding(codes.INVALID, f"`{listing.name}` is not a valid manifest", error.why)
 
 
-def _check_identity(listing: Path, manifest: Manifest, wanted: Wanted) -> Iterator[Diagnostic]:
+def _check_identity(listing: Path, manifest: Manifest, wanted: ExpectedRelease) -> Iterator[Diagnostic]:
     for name in sorted({listing.name.removesuffix(SUFFIX), wanted.name or manifest.name} - {manifest.name}):
-        yield refuse(codes.OTHER_PRODUCT, f"this is a release of `{manifest.name}`, not of `{name}`")
+        yield make_finding(codes.OTHER_PRODUCT, f"this is a release of `{manifest.name}`, not of `{name}`")
     if wanted.version is None:
         return
     asked = wanted.version.removeprefix("v")
     if (_parse_version(asked) or asked) != (_parse_version(manifest.release) or manifest.release):
-        yield refuse(codes.OTHER_VERSION, f"this is {manifest.name} {manifest.release}, not {asked}")
+        yield make_finding(codes.OTHER_VERSION, f"this is {manifest.name} {manifest.release}, not {asked}")
 
 
 def _check_minimum(listing: Path, manifest: Manifest, policy: Policy) -> Iterator[Diagnostic]:
@@ -122,7 +130,7 @@ def _check_minimum(listing: Path, manifest: Manifest, policy: Policy) -> Iterato
         if version is None or version < least:
             relation = "is older than" if version else "cannot be compared with"
             message = f"{manifest.name} {manifest.release} {relation} {text}"
-            yield refuse(codes.TOO_OLD, message, f"that is the `min_version` of the rule `{name}`")
+            yield make_finding(codes.TOO_OLD, message, f"that is the `min_version` of the rule `{name}`")
 
 
 def _parse_version(text: str) -> Version | None:
@@ -130,8 +138,3 @@ def _parse_version(text: str) -> Version | None:
         return Version(text)
     except InvalidVersion:
         return None
-
-
-def _warn_of_skipped(manifest: Manifest) -> Diagnostic:
-    code, message = codes.IMAGES_SKIPPED, f"not checked: {count_of(len(manifest.images), 'image')}"
-    return Diagnostic(code, Severity.WARNING, message, help=code.help, url=page(code))

@@ -1,14 +1,11 @@
-"""The differences between SBOMs.
-
-@@Orders the versions of a package.
-"""
+"""Compares SBOMs, and orders versions to distinguish upgrades from downgrades."""
 
 from __future__ import annotations
 
 import re
 from collections import defaultdict
 from dataclasses import dataclass, replace
-from functools import cmp_to_key
+from functools import cmp_to_key, partial
 from itertools import zip_longest
 from typing import TYPE_CHECKING
 
@@ -105,10 +102,7 @@ def _index(components: Iterable[Component]) -> dict[str, dict[str, Component]]:
 
 
 def _sort(key: str, versions: Iterable[str]) -> list[str]:
-    def compare(one: str, other: str) -> int:
-        return compare_versions(key, one, other)
-
-    return sorted(sorted(versions), key=cmp_to_key(compare))
+    return sorted(sorted(versions), key=cmp_to_key(partial(compare_versions, key)))
 
 
 def _compare_hashes(old: Component, new: Component) -> Iterator[Change]:

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from sightline_signing.sbom.diff import Change, Comparison
     from sightline_signing.sbom.scanner import Vulnerability
 
-_HASHES_SHOWN = 2
+_MAX_HASHES_SHOWN = 2
 
 
 def describe_comparisons(comparisons: Sequence[Comparison]) -> Iterator[str]:
@@ -70,8 +70,8 @@ def _make_row(change: Change) -> list[str]:
     details = []
     for sign, values in (("-", change.removed), ("+", change.added)):
         if change.kind == "hash changed":
-            more = [f"{sign}{len(values) - _HASHES_SHOWN} more"] if len(values) > _HASHES_SHOWN else []
-            details += [f"{sign}{value[:19]}" for value in values[:_HASHES_SHOWN]] + more
+            more = [f"{sign}{len(values) - _MAX_HASHES_SHOWN} more"] if len(values) > _MAX_HASHES_SHOWN else []
+            details += [f"{sign}{value[:19]}" for value in values[:_MAX_HASHES_SHOWN]] + more
         else:
             details += [value if change.kind == "added" else f"{sign}{value}" for value in values]
     return [change.kind, change.package, version, ", ".join(details)]

@@ -81,30 +81,30 @@ def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age:
             run("db", "update", failure="cannot download the vulnerability database", fix="set GRYPE_DB_UPDATE_URL")
         status, _ = run("db", "status", "--output=json", failure="no usable vulnerability database", fix=_UPDATE)
         built = _check_age(_parse(status), now, max_age)
-        output, said = run(f"sbom:{file}", "--output=json", failure="cannot scan the SBOM", fix="")
+        output, warnings = run(f"sbom:{file}", "--output=json", failure="cannot scan the SBOM", fix="")
     report = _parse(output)
     if not pick(report, "descriptor", "db", "providers") or not isinstance(pick(report, "matches"), list):
         raise SightlineError("the vulnerability database has no data", where="grype", help=_UPDATE)
     if unknown := sorted({each.key for each in packages if not (each.purl and each.version)} - {_name_system(report)}):
-        said.append(f"{len(unknown)} without a package URL or a version may be unchecked: {', '.join(unknown[:5])}")
+        warnings.append(f"{len(unknown)} without a package URL or a version may be unchecked: {', '.join(unknown[:5])}")
     found = sorted(
         set(map(_read_match, report["matches"])),
         key=lambda each: (SEVERITIES.index(each.severity), each.id, each.purl, each.package),
     )
-    return Scan(pick_text(report, "descriptor", "version"), built, len(known), tuple(found), tuple(said))
+    return Scan(pick_text(report, "descriptor", "version"), built, len(known), tuple(found), tuple(warnings))
 
 
 def apply_vex(scan: Scan, sbom: Sbom, statements: Sequence[VexStatement]) -> Scan:
     """Return the scan with the status of each vulnerability, and a warning for statements about other products."""
-    judged, warnings = [], []
+    assessed, warnings = [], []
     for each in scan.vulnerabilities:
         names = {name.upper() for name in (each.id, *each.aliases)}
         named = [statement for statement in statements if statement.names & names]
         chosen = choose_statement([statement for statement in named if statement.concerns(names, each.purl, sbom.root)])
-        judged.append(replace(each, status=chosen.status, why=chosen.why) if chosen else each)
+        assessed.append(replace(each, status=chosen.status, why=chosen.why) if chosen else each)
         if named and not chosen:
             warnings.append(f"{named[0].where} names {each.id}, but not for {each.purl} in this product")
-    return replace(scan, vulnerabilities=tuple(judged), warnings=(*scan.warnings, *warnings))
+    return replace(scan, vulnerabilities=tuple(assessed), warnings=(*scan.warnings, *warnings))
 
 
 def describe_result(scan: Scan) -> dict[str, Any]:

@@ -22,10 +22,10 @@ _V01 = "application/vnd.dev.sigstore.bundle+json;version=0.1"
 _MEDIA_TYPE = re.compile(r"application/vnd\.dev\.sigstore\.bundle(\+json;version=0\.[123]|\.v0\.3\+json)")
 _PREDICATE_TYPE = re.compile(rb'"predicateType"\s{0,9}:\s{0,9}"([!#-~]{1,300})"')
 _PEM = re.compile(r"-----BEGIN [A-Z ]+-----([^-]+)-----END [A-Z ]+-----\s*")
-_MOST_VALUES = 10_000
+_MAX_VALUES = 10_000
 """A bundle has about a hundred. Parsed, millions of empty ones would take thirty times their size."""
-_MOST_WITNESSES = 8
-_LARGEST_PART = 64 * 1024
+_MAX_WITNESSES = 8
+_MAX_FIELD_LENGTH = 64 * 1024
 HASHES = {"SHA2_256": "sha256", "SHA2_384": "sha384", "SHA2_512": "sha512"}
 CANNOT_READ = "cannot be read"
 
@@ -99,10 +99,10 @@ def read_legacy_signature(payload: bytes, annotations: Mapping[str, str]) -> Bun
         )
 
 
-def decode(text: str, largest: int = _LARGEST_PART) -> bytes:
+def decode(text: str, max_length: int = _MAX_FIELD_LENGTH) -> bytes:
     """Decode base64 as the JSON of protobuf allows it: in either alphabet, and with line breaks."""
-    if len(text) > largest:
-        raise _unreadable(f"a field has more than {format_size(largest)}")
+    if len(text) > max_length:
+        raise _unreadable(f"a field has more than {format_size(max_length)}")
     text = text.replace("\n", "").replace("\r", "")
     return base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
 
@@ -118,7 +118,7 @@ def decode_pem(text: str) -> bytes:
 def _read_json(content: bytes) -> Any:
     if len(content) > MAX_FILE_BYTES:
         raise _unreadable(f"it has more than {format_size(MAX_FILE_BYTES)}")
-    if sum(map(content.count, (b",", b"[", b"{"))) > _MOST_VALUES:
+    if sum(map(content.count, (b",", b"[", b"{"))) > _MAX_VALUES:
         raise _unreadable("it has too many values for a bundle")
     try:
         return dsse.strict_json(content, "")
@@ -150,8 +150,8 @@ def _read_sigstore(value: dict[str, Any]) -> Bundle:
             digest = HASHES[stated["algorithm"]], decode(stated["digest"])
     entries = material.get("tlogEntries") or []
     stamps = (material.get("timestampVerificationData") or {}).get("rfc3161Timestamps") or []
-    if max(len(entries), len(stamps)) > _MOST_WITNESSES:
-        raise _unreadable(f"it has more than {_MOST_WITNESSES} log entries or timestamps")
+    if max(len(entries), len(stamps)) > _MAX_WITNESSES:
+        raise _unreadable(f"it has more than {_MAX_WITNESSES} log entries or timestamps")
     read = tuple(_read_entry(entry, needs_proof=value["mediaType"] != _V01) for entry in entries)
     timestamps = tuple(decode(stamp["signedTimestamp"]) for stamp in stamps)
     return Bundle(signature, certificate, hint, read, timestamps, envelope, digest)
@@ -172,7 +172,7 @@ def _read_entry(value: dict[str, Any], *, needs_proof: bool) -> LogEntry:
         if needs_proof:
             raise RefusalError(codes.NOT_LOGGED, "has a log entry without a proof of its inclusion")
         proof = None
-    elif len(proof["checkpoint"]["envelope"]) > _LARGEST_PART:
+    elif len(proof["checkpoint"]["envelope"]) > _MAX_FIELD_LENGTH:
         raise _unreadable("the checkpoint of the log is too large")
     # The JSON of protobuf leaves out zeros, such as the index of a log's first entry.
     return LogEntry(

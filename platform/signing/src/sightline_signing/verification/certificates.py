@@ -44,7 +44,7 @@ _ENCODED = {
     23: "deployment_environment",
 }
 _GITHUB = "https://github.com/"
-_LONGEST = 1024
+_MAX_FIELD_LENGTH = 1024
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,7 +81,7 @@ def read_certificate(der: bytes) -> Certificate:
         parsed = x509.load_der_x509_certificate(der)
         (name,) = parsed.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
         identity, fields = _read_name(name), _read_fields(parsed)
-        if any(len(text) > _LONGEST for text in (identity, *fields.values())):
+        if any(len(text) > _MAX_FIELD_LENGTH for text in (identity, *fields.values())):
             raise ValueError("too long")
         return Certificate(parsed, identity, fingerprint_key(parsed.public_key()), fields)
 

@@ -20,7 +20,7 @@ from sightline_signing.verification import codes, payloads
 from sightline_signing.verification.certificates import read_certificate
 from sightline_signing.verification.keys import verify_certified, verify_signature
 from sightline_signing.verification.log_entries import check_entry
-from sightline_signing.verification.messages import LARGEST_WHOLE, Content
+from sightline_signing.verification.messages import MAX_IN_MEMORY_BYTES, Content
 from sightline_signing.verification.refusals import RefusalError
 from sightline_signing.verification.results import Claim
 
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from sightline_signing.verification.bundles import Bundle
     from sightline_signing.verification.certificates import Certificate
     from sightline_signing.verification.messages import Message
-    from sightline_signing.verification.refusals import Rejection
+    from sightline_signing.verification.refusals import EvidenceProblem
     from sightline_signing.verification.trusted_root import Root
 
 Kind = Literal["image", "file", "payload", "any"]
@@ -52,7 +52,7 @@ class _Witnesses:
 
 
 @dataclass
-class Collector:
+class ClaimCollector:
     """Collects the claims about one artifact, and the reasons why other evidence does not count.
 
     The root of public Sigstore is only updated for a signature that needs it by one of the signers in `update_for`.
@@ -67,7 +67,7 @@ class Collector:
     now: datetime
     update_for: Collection[str]
     claims: list[Claim] = field(default_factory=list)
-    rejections: list[Rejection] = field(default_factory=list)
+    problems: list[EvidenceProblem] = field(default_factory=list)
     _payloads: dict[bytes, payloads.Payload] = field(default_factory=dict)
 
     def add(self, where: str, read: Callable[[], Bundle]) -> None:
@@ -82,7 +82,7 @@ class Collector:
             predicate_type = bundle.guess_type()
             self.claims.append(self._verify(where, bundle))
         except RefusalError as error:
-            self.rejections.append(error.reject(where, predicate_type))
+            self.problems.append(error.to_problem(where, predicate_type))
 
     def _verify(self, where: str, bundle: Bundle) -> Claim:
         message = self._find_message(bundle)
@@ -240,6 +240,6 @@ def _drop_retired(signers: Sequence[TrustedSigner], time: datetime | None, no_ti
 def _describe_key(signer: KeySigner) -> str:
     why = f"it names the key of `{signer.name}`"
     if isinstance(load_pem_public_key(signer.pem.encode()), Ed25519PublicKey):
-        limit = f"files above {format_size(LARGEST_WHOLE)}"
+        limit = f"files above {format_size(MAX_IN_MEMORY_BYTES)}"
         return f"{why}; Ed25519ph, and Ed25519 for {limit}, cannot be verified: use a P-256 key for those"
     return why

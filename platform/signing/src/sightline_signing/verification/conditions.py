@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from sightline_signing.verification.results import Claim
 
 _SOURCE = re.compile(r"(?:git\+)?([a-z]+://[^/]+/[^@#?]*?)(?:\.git)?/?(?:[@#?].*)?")
-_LONGEST = 1024
+_MAX_NAME_LENGTH = 1024
 
 
 def check_signer(claim: Claim, names: Collection[str]) -> None:
@@ -65,7 +65,7 @@ def check_source(claim: Claim, pattern: str) -> None:
     if not named:
         raise RefusalError(codes.OTHER_SOURCE, "names no source", f"expected `{pattern}`")
     for source in named:
-        if len(source) > _LONGEST or ".." in source.split("/") or not matches(_trim_source(pattern), source):
+        if len(source) > _MAX_NAME_LENGTH or ".." in source.split("/") or not matches(_trim_source(pattern), source):
             raise RefusalError(codes.OTHER_SOURCE, "names another source", f"it is {quote(source)}, not `{pattern}`")
 
 
@@ -86,7 +86,7 @@ def _parse_repository(name: str) -> str:
         return ""
     # Without a slash it is the name of a file, which must not pass for an official image of Docker Hub.
     try:
-        return parse_image(name.lower()).repository if "/" in name and len(name) <= _LONGEST else ""
+        return parse_image(name.lower()).repository if "/" in name and len(name) <= _MAX_NAME_LENGTH else ""
     except SightlineError:
         return ""
 
@@ -113,5 +113,5 @@ def _find_source(predicate: Any) -> str:
 
 
 def _trim_source(uri: str) -> str:
-    found = _SOURCE.fullmatch(uri) if len(uri) <= _LONGEST else None
+    found = _SOURCE.fullmatch(uri) if len(uri) <= _MAX_NAME_LENGTH else None
     return found[1] if found else uri

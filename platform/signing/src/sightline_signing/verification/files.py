@@ -15,17 +15,16 @@ from sightline_core.files import MAX_FILE_BYTES
 from sightline_signing.policy.model import Policy
 from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ, read_bundle
-from sightline_signing.verification.claims import Collector, Kind
+from sightline_signing.verification.claims import ClaimCollector, Kind
 from sightline_signing.verification.messages import File, Message, open_regular
-from sightline_signing.verification.payloads import LARGEST_LEGACY, is_signed_payload
-from sightline_signing.verification.refusals import Rejection
+from sightline_signing.verification.payloads import MAX_LEGACY_BYTES, is_signed_payload
+from sightline_signing.verification.refusals import EvidenceProblem
 from sightline_signing.verification.results import Claim, Verdict
-from sightline_signing.verification.rules import Case, judge, refuse_revoked, refuse_unmatched
-from sightline_signing.verification.signers import list_signers
+from sightline_signing.verification.rules import RuleInput, apply_rules, list_signers, refuse_revoked, refuse_unmatched
 
-MOST_FILES = 256
-MOST_LINES = 100
-MOST_BUNDLES = 256
+MAX_FILES = 256
+MAX_LINES = 100
+MAX_BUNDLES = 256
 """In all files together. With an Ed25519 key, each of them costs a pass over the artifact."""
 _DIGEST = re.compile(r"sha256:[0-9a-f]{64}|(?!sha256:)\w+:[0-9a-f]{40,128}")
 _LINE = re.compile(rb"\S[^\n]*")
@@ -47,10 +46,10 @@ def verify_file(
         return Verdict(str(file), digest, (), (), (refuse_unmatched(file.name, "files", policy),))
     if digest in policy.spec.revoked:
         return Verdict(str(file), digest, names, (), (refuse_revoked(digest, policy),))
-    kind: Kind = "payload" if is_signed_payload(_read_start(file, LARGEST_LEGACY)) else "file"
-    found = Collector(digest, content, kind, policy, now, () if offline else list_signers(rules))
+    kind: Kind = "payload" if is_signed_payload(_read_start(file, MAX_LEGACY_BYTES)) else "file"
+    found = ClaimCollector(digest, content, kind, policy, now, () if offline else list_signers(rules))
     _collect(found, find_bundles(file, digest) if bundles is None else bundles, required=bundles is not None)
-    findings = judge(Case(str(file), "", found.claims, found.rejections, policy, now), rules)
+    findings = apply_rules(RuleInput(str(file), "", found.claims, found.problems, policy, now), rules)
     return Verdict(str(file), digest, names, tuple(found.claims), findings)
 
 
@@ -75,9 +74,9 @@ def read_claims(
         raise SightlineError("not a digest", where=digest, help="write sha256: and 64 hexadecimal digits")
     if digest in policy.spec.revoked:
         return (), (refuse_revoked(digest, policy),)
-    found = Collector(digest, artifact, "any", policy, now, () if offline else policy.signers.keys())
+    found = ClaimCollector(digest, artifact, "any", policy, now, () if offline else policy.signers.keys())
     _collect(found, bundles, required=False)
-    return tuple(found.claims), tuple(rejection.report(Severity.WARNING) for rejection in found.rejections)
+    return tuple(found.claims), tuple(problem.report(Severity.WARNING) for problem in found.problems)
 
 
 def find_bundles(file: Path, digest: str) -> list[Path]:
@@ -96,15 +95,15 @@ def find_bundles(file: Path, digest: str) -> list[Path]:
     return sorted(found, key=lambda each: (len(each.name), each.name))
 
 
-def _collect(found: Collector, paths: Sequence[Path], *, required: bool) -> None:
+def _collect(found: ClaimCollector, paths: Sequence[Path], *, required: bool) -> None:
     def skip(why: str, where: object) -> None:
-        found.rejections.append(Rejection(codes.UNREADABLE, CANNOT_READ, why, str(where)))
+        found.problems.append(EvidenceProblem(codes.UNREADABLE, CANNOT_READ, why, str(where)))
 
     paths = list(dict.fromkeys(paths))
-    if len(paths) > MOST_FILES:
-        skip(f"only the first {MOST_FILES} of {len(paths)} files were read", paths[MOST_FILES].parent)
-    left = MOST_BUNDLES
-    for path in paths[:MOST_FILES]:
+    if len(paths) > MAX_FILES:
+        skip(f"only the first {MAX_FILES} of {len(paths)} files were read", paths[MAX_FILES].parent)
+    left = MAX_BUNDLES
+    for path in paths[:MAX_FILES]:
         try:
             content = _read_start(path, MAX_FILE_BYTES)
         except SightlineError as error:
@@ -112,12 +111,12 @@ def _collect(found: Collector, paths: Sequence[Path], *, required: bool) -> None
                 raise
             skip(error.why, path)
             continue
-        bundles = list(islice(_split_bundles(content, str(path)), MOST_LINES + 1))
-        if len(bundles) > MOST_LINES:
-            skip(f"only the first {MOST_LINES} lines were read", path)
-        for where, bundle in bundles[:MOST_LINES]:
+        bundles = list(islice(_split_bundles(content, str(path)), MAX_LINES + 1))
+        if len(bundles) > MAX_LINES:
+            skip(f"only the first {MAX_LINES} lines were read", path)
+        for where, bundle in bundles[:MAX_LINES]:
             if not left:
-                skip(f"only the first {MOST_BUNDLES} bundles were read", path.parent)
+                skip(f"only the first {MAX_BUNDLES} bundles were read", path.parent)
                 return
             left -= 1
             found.add(where, partial(read_bundle, bundle))

@@ -11,11 +11,10 @@ from sightline_signing.registry.evidence import Evidence, fetch_evidence
 from sightline_signing.registry.references import Image
 from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ, read_bundle, read_legacy_signature
-from sightline_signing.verification.claims import Collector
-from sightline_signing.verification.refusals import Rejection
+from sightline_signing.verification.claims import ClaimCollector
+from sightline_signing.verification.refusals import EvidenceProblem
 from sightline_signing.verification.results import Verdict
-from sightline_signing.verification.rules import Case, judge, refuse_revoked, refuse_unmatched
-from sightline_signing.verification.signers import list_signers
+from sightline_signing.verification.rules import RuleInput, apply_rules, list_signers, refuse_revoked, refuse_unmatched
 
 
 def verify_image(
@@ -47,11 +46,11 @@ def verify_evidence(
     # An index stands for its images, of which a runtime pulls one.
     if revoked := [each for each in (evidence.digest, *evidence.platforms) if each in policy.spec.revoked]:
         return Verdict(name, evidence.digest, names, (), (refuse_revoked(revoked[0], policy),))
-    found = Collector(evidence.digest, None, "image", policy, now, () if offline else list_signers(rules))
+    found = ClaimCollector(evidence.digest, None, "image", policy, now, () if offline else list_signers(rules))
     for bundle in evidence.bundles:
         found.add(bundle.where, partial(read_bundle, bundle.content))
     for legacy in evidence.legacy:
         found.add(legacy.where, partial(read_legacy_signature, legacy.payload, legacy.annotations))
-    found.rejections += [Rejection(codes.UNREADABLE, CANNOT_READ, problem, "") for problem in evidence.problems]
-    findings = judge(Case(name, repository, found.claims, found.rejections, policy, now), rules)
+    found.problems += [EvidenceProblem(codes.UNREADABLE, CANNOT_READ, problem, "") for problem in evidence.problems]
+    findings = apply_rules(RuleInput(name, repository, found.claims, found.problems, policy, now), rules)
     return Verdict(name, evidence.digest, names, tuple(found.claims), findings)

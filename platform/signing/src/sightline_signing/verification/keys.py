@@ -22,7 +22,7 @@ _CURVES: dict[str, tuple[hashes.HashAlgorithm, ...]] = {
     "secp384r1": (hashes.SHA384(), hashes.SHA256()),
     "secp521r1": (hashes.SHA512(), hashes.SHA256()),
 }
-_SMALLEST_RSA = 2048
+_MIN_RSA_BITS = 2048
 
 
 def fingerprint_key(key: PublicKeyTypes) -> str:
@@ -42,7 +42,7 @@ def verify_signature(key: PublicKeyTypes, signature: bytes, message: Message) ->
         if message.content is not None and key.curve.name == "secp256r1":
             return _verify_content(key, None, signature, message.content)
         return any(_verify_digest(key, each, signature, message) for each in _CURVES[key.curve.name])
-    if isinstance(key, rsa.RSAPublicKey) and key.key_size >= _SMALLEST_RSA:
+    if isinstance(key, rsa.RSAPublicKey) and key.key_size >= _MIN_RSA_BITS:
         if message.content is not None:
             schemes = ("rsa-pkcs1v15-sha256", "rsassa-pss-sha256")
             return any(_verify_content(key, scheme, signature, message.content) for scheme in schemes)

@@ -12,9 +12,9 @@ from typing import BinaryIO
 
 from sightline_core.errors import SightlineError
 
-LARGEST_WHOLE = 64 * 1024 * 1024
+MAX_IN_MEMORY_BYTES = 64 * 1024 * 1024
 """The size of the largest file that is read into memory, which only Ed25519 needs."""
-_PIECE = 1024 * 1024
+_CHUNK_BYTES = 1024 * 1024
 
 
 class Message:
@@ -69,14 +69,14 @@ class File(Message):
         return self._digests[algorithm]
 
     def read(self) -> bytes | None:
-        """Return the content; None if it is larger than `LARGEST_WHOLE`."""
-        return b"".join(self.stream()) if self.size <= LARGEST_WHOLE else None
+        """Return the content; None if it is larger than `MAX_IN_MEMORY_BYTES`."""
+        return b"".join(self.stream()) if self.size <= MAX_IN_MEMORY_BYTES else None
 
     def stream(self) -> Iterator[bytes]:
         """Yield the content in pieces. They are only known to be right when the last has been taken."""
         again = hashlib.sha256()
         with open_regular(self._path) as file:
-            while file.tell() <= self.size and (piece := file.read(_PIECE)):
+            while file.tell() <= self.size and (piece := file.read(_CHUNK_BYTES)):
                 again.update(piece)
                 yield piece
         if again.digest() != self.sha256:

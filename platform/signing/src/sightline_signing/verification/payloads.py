@@ -13,7 +13,7 @@ from sightline_signing.verification import codes
 from sightline_signing.verification.bundles import CANNOT_READ
 from sightline_signing.verification.refusals import RefusalError, quote, refusing
 
-LARGEST_LEGACY = 1024 * 1024
+MAX_LEGACY_BYTES = 1024 * 1024
 _STATEMENTS = (intoto.STATEMENT, "https://in-toto.io/Statement/v0.1")
 _LEGACY_TYPE = "cosign container image signature"
 _ENVELOPE = re.compile(rb"DSSEv1 [0-9]+ ")
@@ -76,7 +76,7 @@ def read_legacy_payload(payload: bytes, digest: str) -> Payload:
 def is_signed_payload(start: bytes) -> bool:
     """Whether a file is what gets signed for an image or an attestation, so that the signatures could be swapped.
 
-    `start` is the file's first `LARGEST_LEGACY` + 1 bytes.
+    `start` is the file's first `MAX_LEGACY_BYTES` + 1 bytes.
     """
     return bool(_ENVELOPE.match(start)) or _parse_legacy(start) is not None
 
@@ -87,7 +87,7 @@ def refuse_other_digest(signed: str, actual: str) -> RefusalError:
 
 
 def _parse_legacy(payload: bytes) -> dict[str, Any] | None:
-    if len(payload) > LARGEST_LEGACY:
+    if len(payload) > MAX_LEGACY_BYTES:
         return None
     try:
         value: dict[str, Any] = dsse.strict_json(payload, "")

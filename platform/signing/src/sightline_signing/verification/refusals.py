@@ -15,27 +15,27 @@ if TYPE_CHECKING:
 
     from sightline_core.codes import Code
 
-_LONGEST = 200
+_MAX_QUOTE_LENGTH = 200
 
 
 class RefusalError(Exception):
-    """Evidence does not count. `problem` continues "the signature …", and `why` has the details."""
+    """Evidence does not count. `text` continues "the signature …", and `why` has the details."""
 
-    def __init__(self, code: Code, problem: str, why: str = "") -> None:
-        super().__init__(problem)
-        self.code, self.problem, self.why = code, problem, why
+    def __init__(self, code: Code, text: str, why: str = "") -> None:
+        super().__init__(text)
+        self.code, self.text, self.why = code, text, why
 
-    def reject(self, where: str, predicate_type: str = "") -> Rejection:
+    def to_problem(self, where: str, predicate_type: str = "") -> EvidenceProblem:
         """Return it as a value, which does not keep the evidence in memory as a traceback does."""
-        return Rejection(self.code, self.problem, self.why, where, predicate_type)
+        return EvidenceProblem(self.code, self.text, self.why, where, predicate_type)
 
 
 @dataclass(frozen=True, slots=True)
-class Rejection:
+class EvidenceProblem:
     """A piece of evidence that does not count."""
 
     code: Code
-    problem: str
+    text: str
     why: str
     where: str
     predicate_type: str = ""
@@ -44,7 +44,7 @@ class Rejection:
     def report(self, severity: Severity, expected: str = "") -> Diagnostic:
         """Return it as a finding; `expected` is added to the note."""
         note = "; ".join(filter(None, (self.why, expected, self.where and f"found in {self.where}")))
-        message = f"{name_evidence(self.predicate_type)} {self.problem}"
+        message = f"{name_evidence(self.predicate_type)} {self.text}"
         return make_finding(self.code, message, note, severity=severity)
 
 
@@ -67,16 +67,16 @@ def name_evidence(predicate_type: str) -> str:
 
 def quote(text: str) -> str:
     """Return a text from the evidence on one line, and short."""
-    ellipsis = "…" if len(text) > _LONGEST else ""
-    return f"`{log.visible(text[:_LONGEST])}{ellipsis}`"
+    ellipsis = "…" if len(text) > _MAX_QUOTE_LENGTH else ""
+    return f"`{log.visible(text[:_MAX_QUOTE_LENGTH])}{ellipsis}`"
 
 
 @contextmanager
-def refusing(code: Code, problem: str, why: str) -> Iterator[None]:
+def refusing(code: Code, text: str, why: str) -> Iterator[None]:
     """Turn whatever forged input makes a library raise into a refusal, without its text, which may quote a key."""
     try:
         yield
     except (RefusalError, KeyboardInterrupt, SystemExit):
         raise
     except BaseException:  # noqa: BLE001 - a panic of a parser in Rust is no `Exception`
-        raise RefusalError(code, problem, why) from None
+        raise RefusalError(code, text, why) from None

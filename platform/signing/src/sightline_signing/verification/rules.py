@@ -1,4 +1,4 @@
-"""Judges the claims about an artifact by the rules that match it.
+"""Applies the matching rules of a policy to the claims about an artifact.
 
 More evidence never turns a pass into a refusal, except for a trusted verification summary that did not pass.
 """
@@ -7,49 +7,50 @@ from __future__ import annotations
 
 import shlex
 from dataclasses import dataclass
+from itertools import chain
 from typing import TYPE_CHECKING
 
 from sightline_core.diagnostics import Severity, has_errors
+from sightline_signing.policy.model import KeySigner, identify_signer
 from sightline_signing.predicates import SIGNATURE, name_predicate_type
 from sightline_signing.verification import codes, conditions
 from sightline_signing.verification.refusals import RefusalError, make_finding, name_evidence, quote
-from sightline_signing.verification.signers import count_signers, describe_signer
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Sequence
     from datetime import datetime
 
     from sightline_core.diagnostics import Diagnostic
-    from sightline_signing.policy.model import Policy
+    from sightline_signing.policy.model import Policy, TrustedSigner
     from sightline_signing.policy.spec import Attestation, Rule
-    from sightline_signing.verification.refusals import Rejection
+    from sightline_signing.verification.refusals import EvidenceProblem
     from sightline_signing.verification.results import Claim
 
 _LATE = (codes.ALTERED, codes.OTHER_ARTIFACT, codes.CERTIFICATE, codes.NOT_LOGGED, codes.OTHER_SIGNER, codes.UNREADABLE)
 """The order of the reasons that anybody can cause. They come after those about the work of a trusted signer."""
-_MOST_REASONS = 5
+_MAX_REASONS = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Case:
+class RuleInput:
     """An artifact with its evidence."""
 
     name: str
     repository: str
     """Empty for a file."""
     claims: Sequence[Claim]
-    rejections: Sequence[Rejection]
+    problems: Sequence[EvidenceProblem]
     policy: Policy
     now: datetime
 
 
-def judge(case: Case, rules: Sequence[Rule]) -> tuple[Diagnostic, ...]:
+def apply_rules(case: RuleInput, rules: Sequence[Rule]) -> tuple[Diagnostic, ...]:
     """Return the reasons for a refusal, or else the warnings and, as information, the evidence that was ignored."""
-    findings = [each for rule in rules for each in _judge_signatures(case, rule)]
-    findings += [each for rule in rules for need in rule.attestations for each in _judge_attestation(case, rule, need)]
+    findings = [each for rule in rules for each in _check_signatures(case, rule)]
+    findings += [each for rule in rules for need in rule.attestations for each in _check_attestation(case, rule, need)]
     if has_errors(findings):
         return tuple(dict.fromkeys(finding for finding in findings if finding.is_error))
-    return tuple(dict.fromkeys([*findings, *(each.report(Severity.INFO) for each in _choose(case.rejections))]))
+    return tuple(dict.fromkeys([*findings, *(each.report(Severity.INFO) for each in _choose(case.problems))]))
 
 
 def refuse_unmatched(name: str, field: str, policy: Policy) -> Diagnostic:
@@ -66,12 +67,12 @@ def refuse_revoked(digest: str, policy: Policy) -> Diagnostic:
     return make_finding(codes.REVOKED, "the artifact is revoked", f"{policy.file} lists {digest} under `revoked`")
 
 
-def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
+def _check_signatures(case: RuleInput, rule: Rule) -> Iterator[Diagnostic]:
     accepted, rejected = _sort_claims(case, rule, None)
-    count = count_signers(accepted, rule.signers, case.policy)
+    count = _count_signers(accepted, rule.signers, case.policy)
     if count >= rule.threshold:
         bound = [each for each in accepted if each.repositories]
-        if case.repository and count_signers(bound, rule.signers, case.policy) < rule.threshold:
+        if case.repository and _count_signers(bound, rule.signers, case.policy) < rule.threshold:
             note = "it also holds for a copy of the image in any other repository"
             yield make_finding(codes.UNBOUND, "the signature names no repository", note, severity=Severity.WARNING)
         yield from _warn_of_age(case, accepted, rule, None)
@@ -81,7 +82,7 @@ def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
     sign = f"only if you know that your build made it, sign it with {command}"
     attested = [claim.predicate_type for claim in case.claims if claim.predicate_type != SIGNATURE]
     # What cannot be read may be the signature, and nobody must be told to sign an artifact that was tampered with.
-    is_absent = not rejected and all(rejection.predicate_type for rejection in case.rejections)
+    is_absent = not rejected and all(problem.predicate_type for problem in case.problems)
     if count:
         signed = ", ".join(f"`{name}`" for name in rule.signers if any(name in each.signers for each in accepted))
         message = f"only {count} of the {rule.threshold} required signers signed"
@@ -98,11 +99,11 @@ def _judge_signatures(case: Case, rule: Rule) -> Iterator[Diagnostic]:
     yield from _report(case, rejected, expected)
 
 
-def _judge_attestation(case: Case, rule: Rule, need: Attestation) -> Iterator[Diagnostic]:
+def _check_attestation(case: RuleInput, rule: Rule, need: Attestation) -> Iterator[Diagnostic]:
     accepted, rejected = _sort_claims(case, rule, need)
     names = need.signers or rule.signers
-    if failed := [rejection for rejection in rejected if rejection.code == codes.NOT_PASSED]:
-        yield from (rejection.report(Severity.ERROR) for rejection in _choose(failed))
+    if failed := [problem for problem in rejected if problem.code == codes.NOT_PASSED]:
+        yield from (problem.report(Severity.ERROR) for problem in _choose(failed))
         return
     if accepted:
         yield from _warn_of_age(case, accepted, rule, need)
@@ -111,27 +112,27 @@ def _judge_attestation(case: Case, rule: Rule, need: Attestation) -> Iterator[Di
     yield from _report(case, rejected, expected)
     if not rejected:
         others = sorted({name_predicate_type(claim.predicate_type) for claim in case.claims} - {"signature"})
-        note = f"{expected}; there is only {', '.join(map(quote, others[:_MOST_REASONS]))}" if others else expected
+        note = f"{expected}; there is only {', '.join(map(quote, others[:_MAX_REASONS]))}" if others else expected
         options = f"--type {name_predicate_type(need.type)} --predicate FILE"
         fix = f"attach it with `sightline sign attest {shlex.quote(case.name)} {options}`"
         yield make_finding(codes.NO_ATTESTATION, f"{name_evidence(need.type)} is missing", note, fix)
 
 
-def _sort_claims(case: Case, rule: Rule, need: Attestation | None) -> tuple[list[Claim], list[Rejection]]:
+def _sort_claims(case: RuleInput, rule: Rule, need: Attestation | None) -> tuple[list[Claim], list[EvidenceProblem]]:
     """Return the signatures, or the attestations of a type, that count for a rule, and those that do not."""
     wanted = need.type if need else SIGNATURE
-    accepted, rejected = [], [rejection for rejection in case.rejections if rejection.predicate_type == wanted]
+    accepted, rejected = [], [problem for problem in case.problems if problem.predicate_type == wanted]
     for claim in case.claims:
         if claim.predicate_type == wanted:
             try:
                 _check_claim(case, claim, rule, need)
                 accepted.append(claim)
             except RefusalError as error:
-                rejected.append(error.reject(claim.where, wanted))
+                rejected.append(error.to_problem(claim.where, wanted))
     return accepted, rejected
 
 
-def _check_claim(case: Case, claim: Claim, rule: Rule, need: Attestation | None) -> None:
+def _check_claim(case: RuleInput, claim: Claim, rule: Rule, need: Attestation | None) -> None:
     conditions.check_signer(claim, (need and need.signers) or rule.signers)
     if case.repository:
         conditions.check_repository(claim, case.repository, rule)
@@ -146,27 +147,70 @@ def _check_claim(case: Case, claim: Claim, rule: Rule, need: Attestation | None)
         conditions.check_result(claim)
 
 
-def _warn_of_age(case: Case, accepted: Sequence[Claim], rule: Rule, need: Attestation | None) -> Iterator[Diagnostic]:
+def _warn_of_age(
+    case: RuleInput, accepted: Sequence[Claim], rule: Rule, need: Attestation | None
+) -> Iterator[Diagnostic]:
     dated = [each for each in accepted if each.certificate or each.stated_time]
-    proven = bool(dated) if need else count_signers(dated, rule.signers, case.policy) >= rule.threshold
+    proven = bool(dated) if need else _count_signers(dated, rule.signers, case.policy) >= rule.threshold
     if (need or rule).max_age is not None and not proven:
         message = f"{name_evidence(accepted[0].predicate_type)} may be older than its timestamp"
         note = f"anybody can get a new timestamp for an old signature by a key, and so meet `max_age` of `{rule.name}`"
         yield make_finding(codes.RENEWABLE, message, note, severity=Severity.WARNING)
 
 
-def _report(case: Case, rejected: Sequence[Rejection], expected: str) -> Iterator[Diagnostic]:
-    unknown = [rejection for rejection in case.rejections if not rejection.predicate_type]
+def _report(case: RuleInput, rejected: Sequence[EvidenceProblem], expected: str) -> Iterator[Diagnostic]:
+    unknown = [problem for problem in case.problems if not problem.predicate_type]
     for each in _choose([*rejected, *unknown]):
         yield each.report(Severity.ERROR, expected if each.code == codes.OTHER_SIGNER else "")
 
 
-def _choose(rejections: Sequence[Rejection]) -> list[Rejection]:
+def _choose(problems: Sequence[EvidenceProblem]) -> list[EvidenceProblem]:
     """Return the most useful reasons, each once."""
-    different = {(each.problem, each.why, each.predicate_type): each for each in reversed(rejections)}
+    different = {(each.text, each.why, each.predicate_type): each for each in reversed(problems)}
     ranked = sorted(different.values(), key=lambda each: _LATE.index(each.code) if each.code in _LATE else -1)
-    return ranked[:_MOST_REASONS]
+    return ranked[:_MAX_REASONS]
 
 
-def _describe_expected(case: Case, rule: Rule, names: Sequence[str]) -> str:
-    return f"the rule `{rule.name}` accepts {', '.join(describe_signer(case.policy.signers[name]) for name in names)}"
+def _describe_expected(case: RuleInput, rule: Rule, names: Sequence[str]) -> str:
+    return f"the rule `{rule.name}` accepts {', '.join(_describe_signer(case.policy.signers[name]) for name in names)}"
+
+
+def _count_signers(claims: Iterable[Claim], names: Collection[str], policy: Policy) -> int:
+    """Return how many of the named signers have signed, if nobody stands for two of them.
+
+    Claims that share a key or an identity are by one party. Parties and signers are paired so that most signers have
+    one, which makes the result independent of the order of the claims.
+    """
+    parties: list[tuple[set[str], set[str]]] = []
+    for claim in claims:
+        marks = {claim.key, f"{claim.certificate.get('issuer')} {claim.identity}"} - {""}
+        roles = {identify_signer(policy.signers[name]) for name in claim.signers if name in names}
+        for party in [each for each in parties if each[0] & marks]:
+            parties.remove(party)
+            marks, roles = marks | party[0], roles | party[1]
+        parties.append((marks, roles))
+    paired: dict[str, int] = {}
+
+    def pair(party: int, tried: set[str]) -> bool:
+        for role in parties[party][1]:
+            if role not in tried:
+                tried.add(role)
+                if role not in paired or pair(paired[role], tried):
+                    paired[role] = party
+                    return True
+        return False
+
+    return sum(pair(party, set()) for party in range(len(parties)))
+
+
+def list_signers(rules: Iterable[Rule]) -> set[str]:
+    """Return the names of all signers whose signatures or attestations the rules ask for."""
+    return {name for rule in rules for name in chain(rule.signers, *(each.signers for each in rule.attestations))}
+
+
+def _describe_signer(signer: TrustedSigner) -> str:
+    """Return the name of a signer with what it stands for."""
+    if isinstance(signer, KeySigner):
+        return f"`{signer.name}` (a key)"
+    ran = f" running in {signer.repository}" if signer.is_called else ""
+    return f"`{signer.name}` ({signer.identity}{ran} of {signer.issuer})"

@@ -61,10 +61,10 @@ def check_two_factor(project: Project) -> Result:
 def check_access(project: Project) -> Result:
     """Count the administrators, including the organisation's owners."""
     repository = Repository(project)
-    people, most = repository.list_all("collaborators"), repository.settings.max_admins
+    people, max_admins = repository.list_all("collaborators"), repository.settings.max_admins
     admins = sorted(pick_text(each, "login") for each in people if pick(each, "permissions", "admin"))
     problems = [] if admins else ["the token sees no administrator, so it does not see everybody"]
-    problems += [f"{len(admins)} administrators; the limit is {most}"] if len(admins) > most else []
+    problems += [f"{len(admins)} administrators; the limit is {max_admins}"] if len(admins) > max_admins else []
     keys = [each for each in repository.list_all("keys") if each.get("enabled") is not False]
     problems += [f"the deploy key {key.get('id')} can write" for key in keys if key.get("read_only") is not True]
     if (organisation := _read_organisation(repository)) is not None:
@@ -92,11 +92,11 @@ def check_environments(project: Project) -> Result:
     settings = require(project.development.github, "development.github")
     names, repository = require(settings.environments, "development.github.environments"), Repository(project)
     known = {pick_text(each, "name").lower(): each for each in repository.list_all("environments", "environments")}
-    problems = [f"{name}: {each}" for name in names for each in _judge(repository, known.get(name.lower()))]
+    problems = [f"{name}: {each}" for name in names for each in _check_environment(repository, known.get(name.lower()))]
     return Result(f"{count_of(len(names), 'environment')} of {repository.label}", problems)
 
 
-def _judge(repository: Repository, environment: Any) -> Iterator[str]:
+def _check_environment(repository: Repository, environment: Any) -> Iterator[str]:
     if environment is None:
         yield "there is no such environment"
         return

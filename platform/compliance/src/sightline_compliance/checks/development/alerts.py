@@ -23,7 +23,7 @@ from sightline_core.quantities import count_of
 from sightline_signing.unverified_json import pick, pick_text
 
 
-def _open(project: Project, scanner: str) -> Repository:
+def _open_repository(project: Project, scanner: str) -> Repository:
     if scanner not in require(project.development.github, "development.github").alerts:
         raise NotConfiguredError(f"`development.github.alerts` does not list {scanner}", help="add it, if you use it")
     return Repository(project)
@@ -37,7 +37,9 @@ def _check_age(project: Project, entry: Any, what: str, limit: int) -> Iterator[
         yield f"{what} has been open for {format_elapsed(age, precise=True)}; the limit is {format_duration(limit)}"
 
 
-def _judge(project: Project, repository: Repository, alerts: Sequence[tuple[Any, str]], more: Iterable[str]) -> Result:
+def _check_deadlines(
+    project: Project, repository: Repository, alerts: Sequence[tuple[Any, str]], more: Iterable[str]
+) -> Result:
     deadlines, problems = project.development.vulnerabilities.deadlines, list(more)
     for alert, severity in alerts:
         problems += _check_age(project, alert, f"alert {alert.get('number')} ({severity})", deadlines.find(severity))
@@ -59,10 +61,10 @@ def _judge(project: Project, repository: Repository, alerts: Sequence[tuple[Any,
 )
 def check_dependabot(project: Project) -> Result:
     """Read the open alerts. GitHub refuses the request if Dependabot is off."""
-    repository = _open(project, "dependabot")
+    repository = _open_repository(project, "dependabot")
     alerts = repository.list_all("dependabot/alerts?state=open")
     rated = [(alert, pick_text(alert, "security_advisory", "severity") or "unknown") for alert in alerts]
-    return _judge(project, repository, rated, ())
+    return _check_deadlines(project, repository, rated, ())
 
 
 @check(
@@ -79,7 +81,7 @@ def check_dependabot(project: Project) -> Result:
 )
 def check_code_scanning(project: Project) -> Result:
     """Read the latest analysis, and the open alerts that have a security severity or are errors."""
-    repository = _open(project, "code-scanning")
+    repository = _open_repository(project, "code-scanning")
     ref = quote(f"refs/heads/{repository.find_branch()}", safe="")
     analyses = next(repository.list_pages(f"code-scanning/analyses?ref={ref}"))
     times = [parse_time(each.get("created_at")) for each in analyses if not each.get("error")]
@@ -90,7 +92,7 @@ def check_code_scanning(project: Project) -> Result:
         for each in repository.list_all(f"code-scanning/alerts?state=open&ref={ref}")
         if pick(each, "rule", "security_severity_level") or pick_text(each, "rule", "severity") in {"error", ""}
     ]
-    return _judge(project, repository, rated, problems)
+    return _check_deadlines(project, repository, rated, problems)
 
 
 @check(
@@ -104,7 +106,7 @@ def check_code_scanning(project: Project) -> Result:
 )
 def check_secret_scanning(project: Project) -> Result:
     """Read the settings and the open alerts, without their secrets."""
-    repository = _open(project, "secret-scanning")
+    repository = _open_repository(project, "secret-scanning")
     settings = pick(repository.get(), "security_and_analysis")
     if not settings:
         return Result(repository.label, ["the token may not see whether secret scanning is on"])

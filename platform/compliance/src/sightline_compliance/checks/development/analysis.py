@@ -16,9 +16,9 @@ from sightline_compliance.project.model import Project, require
 from sightline_core.quantities import count_of
 
 
-def _judge(project: Project, kind: str, patterns: Sequence[str]) -> Result:
-    least = project.development.analysis.fail_on
-    failing = SEVERITIES[: SEVERITIES.index(least) + 1]
+def _check_reports(project: Project, kind: str, patterns: Sequence[str]) -> Result:
+    fail_on = project.development.analysis.fail_on
+    failing = SEVERITIES[: SEVERITIES.index(fail_on) + 1]
     problems: list[Problem | str] = []
     counts: Counter[str] = Counter()
     tools, scopes = {}, []
@@ -43,7 +43,7 @@ def _judge(project: Project, kind: str, patterns: Sequence[str]) -> Result:
     found = f"{count_of(counts.total(), 'finding')}, {counts['suppressed']} of them suppressed"
     summary = f"{', '.join(dict.fromkeys(scopes))}: {found}"
     version, facts = describe_version(project) if kind == "static" else ("", {})
-    facts |= {"findings": dict(counts), "fail_on": least, "times": tools}
+    facts |= {"findings": dict(counts), "fail_on": fail_on, "times": tools}
     return conclude(project, f"{kind}-analysis", summary + version, problems, **facts)
 
 
@@ -60,7 +60,7 @@ def _judge(project: Project, kind: str, patterns: Sequence[str]) -> Result:
 )
 def check_static(project: Project) -> Result:
     """Read the reports of static tools."""
-    return _judge(project, "static", project.development.analysis.static)
+    return _check_reports(project, "static", project.development.analysis.static)
 
 
 @check(
@@ -76,4 +76,4 @@ def check_static(project: Project) -> Result:
 )
 def check_dynamic(project: Project) -> Result:
     """Read the reports of dynamic tools."""
-    return _judge(project, "dynamic", project.development.analysis.dynamic)
+    return _check_reports(project, "dynamic", project.development.analysis.dynamic)

@@ -24,8 +24,8 @@ if TYPE_CHECKING:
 
     from packaging.version import Version
 
+    from sightline_compliance.collectors.development.locks import Package
     from sightline_compliance.collectors.development.package_indexes import Release
-    from sightline_compliance.collectors.development.packages import Package
     from sightline_compliance.project.model import Project
 
 _DOCKERFILE = re.compile(r"(.*[/.])?(Dockerfile|Containerfile)([._-][^/]+)?|.*\.dockerfile")
@@ -84,14 +84,16 @@ def check_age(project: Project) -> Result:
     if not packages:
         return Result("0 packages", [f"no lock file has a package of {' or '.join(indexes)}"])
     # Accepted packages are not asked for, so that the names of private ones stay private.
-    skipped = {each: entry for each in packages if (entry := find_acceptance(project, "dependency-age", _name(each)))}
+    skipped = {
+        each: entry for each in packages if (entry := find_acceptance(project, "dependency-age", _format_purl(each)))
+    }
     packages = [package for package in packages if package not in skipped]
     releases = {
         kind: fetch_releases(project, kind, index, (package.name for package in packages if package.kind == kind))
         for kind, index in indexes.items()
     }
-    judged = [(each, *_judge(project, each, releases[each.kind].get(each.name, {}))) for each in packages]
-    outdated = [f"{_name(each)}: {why}" for each, _, why in sorted(judged, key=lambda one: -one[1]) if why]
+    lags = [(each, *_measure_lag(project, each, releases[each.kind].get(each.name, {}))) for each in packages]
+    outdated = [f"{_format_purl(each)}: {why}" for each, _, why in sorted(lags, key=lambda one: -one[1]) if why]
     share = 100 * len(outdated) / max(len(packages), 1)
     summary = f"{len(outdated)} of {count_of(len(packages), 'package')} outdated ({share:.1f} %)"
     summary += f"; {others} more not examined" if (others := len(everything) - len(packages)) else ""
@@ -100,15 +102,15 @@ def check_age(project: Project) -> Result:
         [f"more than {settings.max_outdated:g} % are outdated", *outdated] if share > settings.max_outdated else []
     )
     facts = {"max_lag": format_duration(settings.max_lag), "outdated": shorten(outdated)}
-    facts |= {"accepted": shorten(f"{_name(each)} ({entry.reason})" for each, entry in skipped.items())}
+    facts |= {"accepted": shorten(f"{_format_purl(each)} ({entry.reason})" for each, entry in skipped.items())}
     return Result(summary, shorten(problems if packages else ["all packages are accepted"]), facts)
 
 
-def _name(package: Package) -> str:
+def _format_purl(package: Package) -> str:
     return f"pkg:{package.kind}/{package.name}"
 
 
-def _judge(project: Project, package: Package, releases: Mapping[Version, Release]) -> tuple[float, str]:
+def _measure_lag(project: Project, package: Package, releases: Mapping[Version, Release]) -> tuple[float, str]:
     """Return the days that it is behind, and why it is outdated if it is."""
     version = parse_version(package.version, package.kind)
     if version is None or version not in releases:

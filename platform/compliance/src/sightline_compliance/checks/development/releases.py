@@ -1,4 +1,4 @@
-"""Checks of releases. Signatures and digests are verified here; no report of another run is believed."""
+"""Checks of releases. Signatures and digests are verified here; no report of another run is trusted."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ def check_archive(project: Project) -> Result:
     folders = expand(project, require(settings.archive, "development.releases.archive"), folders=True)
     policy = project.once(read_policy)
 
-    from sightline_signing.release.verification import Wanted, verify_release
+    from sightline_signing.release.verification import ExpectedRelease, verify_release
 
     rules = tuple(
         replace(
@@ -124,7 +124,12 @@ def check_archive(project: Project) -> Result:
     problems, releases = [], {}
     for name in folders:
         found = verify_release(
-            project.root / name, policy, Wanted(), now=project.now, environ=project.environ, offline=settings.offline
+            project.root / name,
+            policy,
+            ExpectedRelease(),
+            now=project.now,
+            environ=project.environ,
+            offline=settings.offline,
         )
         problems += [f"{name}: {error}" for error in list_errors(found.findings)]
         for verdict in found.verdicts:

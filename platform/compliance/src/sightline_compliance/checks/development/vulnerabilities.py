@@ -19,7 +19,7 @@ from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of
 
 
-def _find_age(project: Project, each: Match, limit: int) -> str:
+def _describe_overdue(project: Project, each: Match, limit: int) -> str:
     """Return how it exceeds a limit; empty if it does not."""
     if each.since is None:
         return "no earlier scan shows that it is new"
@@ -76,7 +76,7 @@ def check_triage(project: Project) -> Result:
     serious = [(product, each) for product, each in found if each.severity in {"critical", "high", "unknown"}]
     limit = project.development.vulnerabilities.deadlines.triage
     for product, each in serious:
-        if each.status != "affected" and (late := _find_age(project, each, limit)):
+        if each.status != "affected" and (late := _describe_overdue(project, each, limit)):
             problems.append(f"{each.names[0]}: not assessed for {each.package} of {product}; {late}")
     return Result(f"{len(serious)} open of critical, high or unknown severity", shorten(problems))
 
@@ -99,7 +99,7 @@ def check_deadlines(project: Project) -> Result:
     problems = [
         Problem(each.names[0], f"{each.severity} in {each.package} of {product}; {late}")
         for product, each in found
-        if (late := _find_age(project, each, deadlines.find(each.severity)))
+        if (late := _describe_overdue(project, each, deadlines.find(each.severity)))
     ]
     ruled_out = sum(not match.is_open for scan in project.once(read_scans).values() for match in scan.matches)
     return conclude(

@@ -6,8 +6,12 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.access import list_entries, list_grants, read_declaration, read_review
-from sightline_compliance.collectors.operations.clusters import list_clusters, list_eks_clusters, list_environments
-from sightline_compliance.collectors.operations.finding_routes import report_subject
+from sightline_compliance.collectors.operations.clusters import (
+    list_clusters,
+    list_eks_clusters,
+    list_environments,
+    report_findings,
+)
 from sightline_compliance.project.values import DAY
 from sightline_core.durations import format_duration
 from sightline_core.quantities import count_of
@@ -49,7 +53,7 @@ def check_privileges(project: Project) -> Result:
         for waiver in each.waivers
     ]
     clusters = list_eks_clusters(project)
-    return report_subject("privileged-access", clusters, administrators=administrators, waivers=waivers)
+    return report_findings("privileged-access", clusters, administrators=administrators, waivers=waivers)
 
 
 @check(
@@ -116,7 +120,7 @@ def check_workloads(project: Project) -> Result:
         if not cluster.environment
         for found in _find_open_bindings(cluster.bundle)
     ]
-    return report_subject("workload-permissions", clusters, bound)
+    return report_findings("workload-permissions", clusters, bound)
 
 
 @check(
@@ -131,7 +135,7 @@ def check_workloads(project: Project) -> Result:
 )
 def check_cloud(project: Project) -> Result:
     """Report the findings about IAM."""
-    return report_subject("cloud-permissions", list_eks_clusters(project))
+    return report_findings("cloud-permissions", list_eks_clusters(project))
 
 
 def _find_conflicts(env: Rendered) -> Iterator[str]:

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.operations.clusters import list_eks_clusters, list_environments
-from sightline_compliance.collectors.operations.finding_routes import report_subject
+from sightline_compliance.collectors.operations.clusters import list_eks_clusters, list_environments, report_findings
 from sightline_compliance.project.model import Project
 from sightline_compliance.project.values import DAY
 from sightline_core.quantities import count_of
@@ -23,7 +22,7 @@ _RENDER = "Change the spec instead of the rendered files, and render again."
 )
 def check_rest(project: Project) -> Result:
     """Report unencrypted storage."""
-    return report_subject("encryption-at-rest", list_eks_clusters(project))
+    return report_findings("encryption-at-rest", list_eks_clusters(project))
 
 
 @check(
@@ -37,7 +36,7 @@ def check_rest(project: Project) -> Result:
 )
 def check_transit(project: Project) -> Result:
     """Report TLS that is off, unverified or weak."""
-    return report_subject("encryption-in-transit", list_eks_clusters(project))
+    return report_findings("encryption-in-transit", list_eks_clusters(project))
 
 
 @check(
@@ -52,7 +51,7 @@ def check_transit(project: Project) -> Result:
 )
 def check_storage(project: Project) -> Result:
     """Report storage that is not sealed off."""
-    return report_subject("storage-access", list_eks_clusters(project))
+    return report_findings("storage-access", list_eks_clusters(project))
 
 
 @check(
@@ -63,7 +62,7 @@ def check_storage(project: Project) -> Result:
 )
 def check_deletion(project: Project) -> Result:
     """Report what a mistake could delete."""
-    return report_subject("deletion-protection", list_eks_clusters(project))
+    return report_findings("deletion-protection", list_eks_clusters(project))
 
 
 @check(
@@ -80,7 +79,7 @@ def check_backups(project: Project) -> Result:
     problems = [f"{name} has no Velero" for name in missing]
     if not missing and not covered:
         problems.append("no environment has Velero")
-    return report_subject("volume-backups", list_eks_clusters(project), problems, backed_up=covered)
+    return report_findings("volume-backups", list_eks_clusters(project), problems, backed_up=covered)
 
 
 @check(
@@ -94,7 +93,7 @@ def check_backups(project: Project) -> Result:
 )
 def check_logging(project: Project) -> Result:
     """Report missing logs."""
-    return report_subject("cluster-logging", list_eks_clusters(project))
+    return report_findings("cluster-logging", list_eks_clusters(project))
 
 
 @check(

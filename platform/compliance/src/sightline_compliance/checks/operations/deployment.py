@@ -8,9 +8,13 @@ from typing import TYPE_CHECKING
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.development.credentials import find_secrets
 from sightline_compliance.collectors.operations.access import read_declaration
-from sightline_compliance.collectors.operations.clusters import list_clusters, list_eks_clusters, list_environments
+from sightline_compliance.collectors.operations.clusters import (
+    list_clusters,
+    list_eks_clusters,
+    list_environments,
+    report_findings,
+)
 from sightline_compliance.collectors.operations.datadog import connect, find_settings
-from sightline_compliance.collectors.operations.finding_routes import report_subject
 from sightline_compliance.collectors.operations.services import list_critical
 from sightline_compliance.project.model import require
 from sightline_core.quantities import count_of
@@ -41,7 +45,7 @@ _LOGIN = re.compile(r"://[^/@:\s]*:(?!\$\()[^/@\s]+@")
 )
 def check_images(project: Project) -> Result:
     """Report images without a digest."""
-    return report_subject("images-pinned", list_clusters(project))
+    return report_findings("images-pinned", list_clusters(project))
 
 
 @check(
@@ -64,7 +68,7 @@ def check_admission(project: Project) -> Result:
     problems = [f"{name}: signatures are not enforced ({mode})" for name, mode in modes.items() if mode != "enforce"]
     if not modes:
         problems.append("production has no application")
-    return report_subject("image-admission", list_eks_clusters(project), problems, modes=modes)
+    return report_findings("image-admission", list_eks_clusters(project), problems, modes=modes)
 
 
 @check(
@@ -87,7 +91,7 @@ def check_gitops(project: Project) -> Result:
     revisions = {env.summary.name: env.summary.revision for env in environments}
     unchecked = [env.summary.name for env in environments if env.summary.digests is None]
     facts = {"applications": applications, "revisions": revisions, "edits_not_checked": unchecked}
-    return report_subject("gitops-deployment", list_eks_clusters(project), problems, **facts)
+    return report_findings("gitops-deployment", list_eks_clusters(project), problems, **facts)
 
 
 @check(
@@ -103,7 +107,7 @@ def check_secrets(project: Project) -> Result:
     """Report secrets by their place, never by their value."""
     clusters = list_clusters(project)
     literal = [problem for each in clusters if each.environment is None for problem in _find_literals(each.bundle)]
-    return report_subject("manifest-secrets", clusters, literal)
+    return report_findings("manifest-secrets", clusters, literal)
 
 
 @check(
@@ -119,7 +123,7 @@ def check_injection(project: Project) -> Result:
     """Report an unsafe injector, and production without one."""
     injected = {env.summary.name: list(env.summary.injected) for env in _list_production(project)}
     problems = [] if any(injected.values()) else ["no namespace in production has secrets injected"]
-    return report_subject("secret-injection", list_eks_clusters(project), problems, namespaces=injected)
+    return report_findings("secret-injection", list_eks_clusters(project), problems, namespaces=injected)
 
 
 @check(

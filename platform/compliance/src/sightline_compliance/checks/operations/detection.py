@@ -19,19 +19,19 @@ from sightline_core.quantities import count_of
 
 _TRIAGE_DAYS = 30
 """For how long a late verdict counts. An incident without a verdict counts whatever its age."""
-_OFFSET_S = 1.0
-_CLOCKS_S = 3600
+_MAX_CLOCK_OFFSET_S = 1.0
+_NTP_WINDOW_S = 3600
 """The Agent asks its NTP servers every 15 minutes."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Incident:
-    """An incident of the console; `judged_at` is None without a verdict."""
+    """An incident of the console; `triaged_at` is None without a verdict."""
 
     id: str
     status: str
     received_at: float
-    judged_at: float | None
+    triaged_at: float | None
     verdict: str
 
 
@@ -63,12 +63,14 @@ def check_logs(project: Project) -> Result:
     max_age="2d",
 )
 def check_clocks(project: Project) -> Result:
-    """Judge the last offset of each host."""
+    """Check the last offset of each host."""
     settings = find_settings(project)
     require(settings.clocks, "operations.datadog.clocks")
-    series = query_metric(project, f"avg:ntp.offset{{env:{settings.env}}} by {{host}}", _CLOCKS_S)
+    series = query_metric(project, f"avg:ntp.offset{{env:{settings.env}}} by {{host}}", _NTP_WINDOW_S)
     offsets = {scope: abs(values[-1]) for scope, values in series.items()}
-    problems = [f"{scope} is off by {offset:.1f} s" for scope, offset in offsets.items() if offset > _OFFSET_S]
+    problems = [
+        f"{scope} is off by {offset:.1f} s" for scope, offset in offsets.items() if offset > _MAX_CLOCK_OFFSET_S
+    ]
     if not offsets:
         problems.append(f"no host of env:{settings.env} reports ntp.offset")
     return Result(count_of(len(offsets), "host"), problems, {"largest_offset_s": max(offsets.values(), default=None)})
@@ -119,17 +121,17 @@ def check_detector(project: Project) -> Result:
     max_age="2d",
 )
 def check_triage(project: Project) -> Result:
-    """Judge the queue. One that has never had a raised incident shows no triage, so it does not pass."""
+    """Check the queue. One that has never had a raised incident shows no triage, so it does not pass."""
     incidents = _read_incidents(project)
     limit, now = project.operations.limits.triage, project.now.timestamp()
     raised = [incident for incident in incidents if incident.status == "raised"]
     problems = [] if raised else ["the console has no incident that was raised: does the detector send them there?"]
     for each in raised:
-        if each.judged_at is None:
+        if each.triaged_at is None:
             if now - each.received_at > limit:
                 problems.append(f"{each.id} has waited for a verdict for more than {format_duration(limit)}")
-        elif each.judged_at - each.received_at > limit and now - each.judged_at < _TRIAGE_DAYS * DAY:
-            problems.append(f"{each.id} got its verdict after {(each.judged_at - each.received_at) / 3600:.1f} hours")
+        elif each.triaged_at - each.received_at > limit and now - each.triaged_at < _TRIAGE_DAYS * DAY:
+            problems.append(f"{each.id} got its verdict after {(each.triaged_at - each.received_at) / 3600:.1f} hours")
     facts = {
         "statuses": dict(Counter(incident.status for incident in incidents)),
         "verdicts": dict(Counter(each.verdict for each in raised)),
@@ -151,10 +153,12 @@ def _read_incidents(project: Project) -> list[_Incident]:
 
 def _parse_incident(row: Any) -> _Incident:
     triage, received = row["triage"], float(row["received_at"])
-    judged = None if triage is None else float(row.get("first_triaged_at") or triage["at"])
+    triaged = None if triage is None else float(row.get("first_triaged_at") or triage["at"])
     if triage and row.get("open"):
         # It grew after its verdict, so it has been waiting since its newest event.
-        received, judged, triage = max(float(triage["at"]), float(row["end"])), None, None
-    if not math.isfinite(received + (judged or 0)):
+        received, triaged, triage = max(float(triage["at"]), float(row["end"])), None, None
+    if not math.isfinite(received + (triaged or 0)):
         raise ValueError("not a time")
-    return _Incident(str(row["id"]), str(row["status"]), received, judged, str(triage["verdict"]) if triage else "none")
+    return _Incident(
+        str(row["id"]), str(row["status"]), received, triaged, str(triage["verdict"]) if triage else "none"
+    )

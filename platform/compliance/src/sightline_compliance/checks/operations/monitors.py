@@ -7,8 +7,13 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.checking import Result, check
-from sightline_compliance.collectors.operations.datadog import connect, find_settings, list_monitors
-from sightline_compliance.collectors.operations.downtimes import is_muted_for_good, list_mutes
+from sightline_compliance.collectors.operations.datadog import (
+    connect,
+    find_settings,
+    is_muted_indefinitely,
+    list_monitors,
+    list_mutes,
+)
 from sightline_compliance.collectors.operations.files import read_files
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.project.model import require
@@ -94,9 +99,11 @@ def check_recipients(project: Project) -> Result:
     ]
     rules = list(list_entries(connect(project), Kind.NOTIFICATION_RULE)) if silent else []
     problems = [f"{_name(each)} notifies nobody" for each in silent if not any(_routes(rule, each) for rule in rules)]
-    muted = {_name(each): is_muted_for_good(each, find_settings(project).env) for each in monitors if list_mutes(each)}
-    problems += [f"{name} is muted without an end" for name, for_good in muted.items() if for_good]
-    others = [name for name, for_good in muted.items() if not for_good]
+    muted = {
+        _name(each): is_muted_indefinitely(each, find_settings(project).env) for each in monitors if list_mutes(each)
+    }
+    problems += [f"{name} is muted without an end" for name, indefinitely in muted.items() if indefinitely]
+    others = [name for name, indefinitely in muted.items() if not indefinitely]
     return Result(count_of(len(monitors), "monitor"), problems, {"muted_in_part_or_for_a_time": others})
 
 
@@ -140,7 +147,7 @@ def check_runbooks(project: Project) -> Result:
     max_age="2d",
 )
 def check_alerts(project: Project) -> Result:
-    """Judge the age of the open alerts."""
+    """Check the age of the open alerts."""
     monitors, limit = _list_notifying(project), project.operations.limits.alert
     alerting = [each for each in monitors if each.get("overall_state") == "Alert"]
     problems = []

@@ -5,8 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import check
-from sightline_compliance.collectors.operations.clusters import list_clusters, list_eks_clusters, list_environments
-from sightline_compliance.collectors.operations.finding_routes import report_subject
+from sightline_compliance.collectors.operations.clusters import (
+    list_clusters,
+    list_eks_clusters,
+    list_environments,
+    report_findings,
+)
 from sightline_signing.unverified_json import pick, pick_text
 
 if TYPE_CHECKING:
@@ -32,7 +36,7 @@ def check_policies(project: Project) -> Result:
     clusters, plain = list_clusters(project), project.operations.clusters
     undeclared = [cluster for cluster in clusters if cluster.environment is None and not plain[cluster.name].flows]
     problems = [problem for each in undeclared for problem in _find_open_rules(each.bundle)]
-    return report_subject("network-policies", clusters, problems, without_declared_flows=[c.name for c in undeclared])
+    return report_findings("network-policies", clusters, problems, without_declared_flows=[c.name for c in undeclared])
 
 
 @check(
@@ -47,7 +51,7 @@ def check_policies(project: Project) -> Result:
 )
 def check_exposure(project: Project) -> Result:
     """Report the findings about endpoints, security groups and load balancers."""
-    return report_subject("network-exposure", list_eks_clusters(project))
+    return report_findings("network-exposure", list_eks_clusters(project))
 
 
 @check(
@@ -69,7 +73,7 @@ def check_separation(project: Project) -> Result:
         for name, network in summary.networks.items()
     }
     clusters = list_eks_clusters(project)
-    return report_subject("environment-separation", clusters, _find_shared(summaries), environments=facts)
+    return report_findings("environment-separation", clusters, _find_shared(summaries), environments=facts)
 
 
 def _find_open_rules(bundle: Bundle) -> Iterator[str]:

@@ -15,7 +15,7 @@ from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_time
 from sightline_core.quantities import count_of
 
-_SKEW_S = 300
+_MAX_CLOCK_SKEW_S = 300
 """How far the clock of a job may be ahead."""
 
 
@@ -27,7 +27,7 @@ _SKEW_S = 300
     max_age="2d",
 )
 def check_snapshots(project: Project) -> Result:
-    """Verify all manifests, and judge the age of the newest."""
+    """Verify all manifests, and check the age of the newest."""
     paths = require(project.operations.vault.snapshots, "operations.vault.snapshots")
 
     from sightline_vault.snapshots import manifest
@@ -42,7 +42,9 @@ def check_snapshots(project: Project) -> Result:
     if not valid:
         return Result("no valid manifest", problems)
     newest = max(valid, key=lambda each: each.taken_at)
-    problems += _judge(project, "snapshot", newest.cluster_name, newest.taken_at, project.operations.limits.snapshot)
+    problems += _check_newest(
+        project, "snapshot", newest.cluster_name, newest.taken_at, project.operations.limits.snapshot
+    )
     facts = {"name": newest.name, "sha256": newest.sha256, "bytes": newest.size, "cluster": newest.cluster_name}
     summary = f"{count_of(len(valid), 'signed manifest')}, the newest of {format_time(newest.taken_at)}"
     return Result(summary, problems, facts)
@@ -58,7 +60,7 @@ def check_snapshots(project: Project) -> Result:
     fix="Export the log of the newest drill; if it failed, `sightline rule CODE` explains why.",
 )
 def check_drills(project: Project) -> Result:
-    """Verify all reports, and judge the newest."""
+    """Verify all reports, and check the newest."""
     paths = require(project.operations.vault.drills, "operations.vault.drills")
 
     from sightline_signing import dsse, intoto
@@ -78,7 +80,7 @@ def check_drills(project: Project) -> Result:
     if not reports:
         return Result("no valid report", problems)
     began, cluster, report = max(reports, key=lambda each: each[0])
-    problems += _judge(project, "drill", cluster, began, project.operations.limits.drill)
+    problems += _check_newest(project, "drill", cluster, began, project.operations.limits.drill)
     if report.get("ok") is not True:
         reasons = "; ".join(f"{finding['message']} ({finding['code']})" for finding in report.get("findings") or ())
         problems.append(f"the newest drill failed: {reasons or 'no reason given'}")
@@ -86,11 +88,11 @@ def check_drills(project: Project) -> Result:
     return Result(f"{count_of(len(reports), 'signed report')}, the newest of {format_time(began)}", problems, facts)
 
 
-def _judge(project: Project, what: str, cluster: str, time: datetime, limit: int) -> Iterator[str]:
+def _check_newest(project: Project, what: str, cluster: str, time: datetime, limit: int) -> Iterator[str]:
     age = (project.now - time).total_seconds()
     if age > limit:
         yield f"the newest {what} is older than {format_duration(limit)}"
-    if age < -_SKEW_S:
+    if age < -_MAX_CLOCK_SKEW_S:
         yield f"the time of the newest {what} is in the future"
     if project.operations.vault.spec and cluster not in [spec.name for spec in list_specs(project)]:
         yield f"the newest {what} is of another cluster, {cluster}"

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.findings import describe
-from sightline_compliance.collectors.operations.vault import list_specs, report_subject
+from sightline_compliance.collectors.operations.vault import list_specs, report_findings
 from sightline_compliance.project.model import require
 from sightline_core.errors import SightlineError
 from sightline_core.quantities import count_of
@@ -30,7 +30,7 @@ _LINT = "`sightline vault lint` shows each finding with its fix."
 )
 def check_tls(project: Project) -> Result:
     """Report the findings about listeners and clients."""
-    return report_subject("vault-tls", project)
+    return report_findings("vault-tls", project)
 
 
 @check(
@@ -45,7 +45,7 @@ def check_tls(project: Project) -> Result:
 )
 def check_seal(project: Project) -> Result:
     """Report the findings about the seal and root credentials."""
-    return report_subject("vault-seal", project)
+    return report_findings("vault-seal", project)
 
 
 @check(
@@ -61,7 +61,7 @@ def check_audit(project: Project) -> Result:
     """Report the findings about audit devices. Vault's manifests do not name them, so a spec is required."""
     devices = {spec.name: [device.name for device in spec.audit] for spec in list_specs(project)}
     problems = [f"{name} has {count_of(len(each), 'audit device')}" for name, each in devices.items() if len(each) < 2]
-    return report_subject("vault-audit", project, problems, devices=devices)
+    return report_findings("vault-audit", project, problems, devices=devices)
 
 
 @check(
@@ -76,7 +76,7 @@ def check_audit(project: Project) -> Result:
 def check_policies(project: Project) -> Result:
     """Report the findings about policies and accounts."""
     policies = {spec.name: [policy.name for policy in spec.policies] for spec in list_specs(project)}
-    return report_subject("vault-policies", project, policies=policies)
+    return report_findings("vault-policies", project, policies=policies)
 
 
 @check(
@@ -92,7 +92,7 @@ def check_policies(project: Project) -> Result:
 def check_tokens(project: Project) -> Result:
     """Report roles with long-lived tokens."""
     roles = {f"{role.cluster}/{role.name}": role.max_ttl for spec in list_specs(project) for role in spec.roles}
-    return report_subject("vault-token-lifetimes", project, max_ttl=roles)
+    return report_findings("vault-token-lifetimes", project, max_ttl=roles)
 
 
 @check(
@@ -103,7 +103,7 @@ def check_tokens(project: Project) -> Result:
 )
 def check_availability(project: Project) -> Result:
     """Report the findings about replicas, placement and restarts."""
-    return report_subject("vault-availability", project)
+    return report_findings("vault-availability", project)
 
 
 @check(
@@ -117,7 +117,7 @@ def check_availability(project: Project) -> Result:
 )
 def check_network(project: Project) -> Result:
     """Report the findings about network policies and load balancers."""
-    return report_subject("vault-network", project)
+    return report_findings("vault-network", project)
 
 
 @check(
@@ -135,7 +135,7 @@ def check_storage(project: Project) -> Result:
     }
     # The linter accepts this if the spec asks for it.
     problems = [f"the snapshots of {name} have no replica" for name, each in kept.items() if not each["replica_region"]]
-    return report_subject("vault-storage", project, problems, snapshots=kept)
+    return report_findings("vault-storage", project, problems, snapshots=kept)
 
 
 @check(
@@ -149,7 +149,7 @@ def check_storage(project: Project) -> Result:
 )
 def check_hardening(project: Project) -> Result:
     """Report all other findings."""
-    return report_subject("vault-hardening", project)
+    return report_findings("vault-hardening", project)
 
 
 @check(

@@ -6,8 +6,13 @@ from typing import TYPE_CHECKING
 
 from sightline_compliance.checking import Result, check
 from sightline_compliance.collectors.operations.access import read_declaration
-from sightline_compliance.collectors.operations.clusters import list_clusters, list_eks_clusters, list_environments
-from sightline_compliance.collectors.operations.finding_routes import OTHERS, report_subject
+from sightline_compliance.collectors.operations.clusters import (
+    BASELINE_CHECK,
+    list_clusters,
+    list_eks_clusters,
+    list_environments,
+    report_findings,
+)
 from sightline_compliance.collectors.operations.findings import describe
 from sightline_compliance.project.model import require
 from sightline_core.errors import SightlineError
@@ -17,7 +22,7 @@ from sightline_core.spec import Codes, read_spec_text
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from sightline_compliance.collectors.operations.clusters import JudgedCluster
+    from sightline_compliance.collectors.operations.clusters import CheckedCluster
     from sightline_compliance.project.model import Project
     from sightline_compliance.project.operations import Service
     from sightline_eks.model.versions import Versions
@@ -46,7 +51,7 @@ def check_workloads(project: Project) -> Result:
     standards = {name: cluster.pod_security for name, cluster in project.operations.clusters.items()}
     clusters = list_clusters(project)
     levels = {cluster.name: dict(cluster.environment.summary.namespaces) for cluster in clusters if cluster.environment}
-    return report_subject("workload-hardening", clusters, standards={**standards, **levels})
+    return report_findings("workload-hardening", clusters, standards={**standards, **levels})
 
 
 @check(
@@ -61,11 +66,11 @@ def check_workloads(project: Project) -> Result:
 )
 def check_nodes(project: Project) -> Result:
     """Report the findings about instances."""
-    return report_subject("node-hardening", list_eks_clusters(project))
+    return report_findings("node-hardening", list_eks_clusters(project))
 
 
 @check(
-    OTHERS,
+    BASELINE_CHECK,
     "Configuration: manifests and stacks are consistent, and have no error that another check does not cover",
     controls={
         "iso27001:A.8.9": "The configuration is complete, valid and what its specs declare.",
@@ -75,7 +80,7 @@ def check_nodes(project: Project) -> Result:
 )
 def check_baseline(project: Project) -> Result:
     """Report the errors of all other rules."""
-    return report_subject(OTHERS, list_clusters(project))
+    return report_findings(BASELINE_CHECK, list_clusters(project))
 
 
 @check(
@@ -86,7 +91,7 @@ def check_baseline(project: Project) -> Result:
 )
 def check_resources(project: Project) -> Result:
     """Report containers without requests or limits."""
-    return report_subject("resource-limits", list_clusters(project))
+    return report_findings("resource-limits", list_clusters(project))
 
 
 @check(
@@ -107,7 +112,7 @@ def check_redundancy(project: Project) -> Result:
         for pod in templates(cluster.bundle)
         if _needs_replicas(pod, services) and _count_replicas(cluster, pod.owner) < 2
     ]
-    return report_subject("workload-redundancy", clusters, single)
+    return report_findings("workload-redundancy", clusters, single)
 
 
 @check(
@@ -177,7 +182,7 @@ def _name_service(pod: PodTemplate) -> str:
     return next((pod.labels[key] for key in _SERVICE_LABELS if key in pod.labels), pod.owner.name)
 
 
-def _list_applications(cluster: JudgedCluster) -> Iterator[PodTemplate]:
+def _list_applications(cluster: CheckedCluster) -> Iterator[PodTemplate]:
     from sightline_kube.pods import templates
 
     namespaces = read_declaration(cluster.environment).applications if cluster.environment else None
@@ -194,7 +199,7 @@ def _needs_replicas(pod: PodTemplate, services: Mapping[str, Service]) -> bool:
     )
 
 
-def _count_replicas(cluster: JudgedCluster, workload: Manifest) -> int:
+def _count_replicas(cluster: CheckedCluster, workload: Manifest) -> int:
     """Return the least number of replicas, which an autoscaler decides if there is one."""
     count = workload.get("spec", "replicas")
     for kind, field in (("HorizontalPodAutoscaler", "minReplicas"), ("ScaledObject", "minReplicaCount")):

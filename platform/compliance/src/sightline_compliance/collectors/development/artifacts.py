@@ -88,7 +88,7 @@ def verify_artifacts(project: Project) -> list[Artifact]:
 
 def _verify_file(project: Project, name: str, policy: Policy) -> Artifact:
     from sightline_signing.files import hash_file
-    from sightline_signing.provenance.evidence import Dossier
+    from sightline_signing.provenance.evidence import SlsaEvidence
     from sightline_signing.provenance.levels import find_levels
     from sightline_signing.verification.files import find_bundles, verify_file
 
@@ -96,26 +96,26 @@ def _verify_file(project: Project, name: str, policy: Policy) -> Artifact:
     verdict = verify_file(file, policy, now=project.now, offline=offline)
     bundles = list(filter(Path.is_file, find_bundles(file, verdict.digest)))
     project.inputs.update({os.path.relpath(bundle, project.root): hash_file(bundle)[-64:] for bundle in bundles})
-    dossier = Dossier(policy, project.now, offline)
-    dossier.add_files(() if verdict.digest in policy.spec.revoked else bundles)
-    return Artifact(name, verdict, find_levels(verdict.digest, dossier).build)
+    slsa = SlsaEvidence(policy, project.now, offline)
+    slsa.add_files(() if verdict.digest in policy.spec.revoked else bundles)
+    return Artifact(name, verdict, find_levels(verdict.digest, slsa).build)
 
 
 def _verify_image(project: Project, name: str, policy: Policy) -> Artifact:
-    from sightline_signing.provenance.evidence import Dossier
+    from sightline_signing.provenance.evidence import SlsaEvidence
     from sightline_signing.provenance.levels import find_levels
     from sightline_signing.registry.evidence import fetch_evidence
     from sightline_signing.registry.references import parse_image
     from sightline_signing.verification.images import verify_evidence, verify_image
 
     image, offline = parse_image(name), project.development.releases.offline
-    dossier = Dossier(policy, project.now, offline)
+    slsa = SlsaEvidence(policy, project.now, offline)
     if policy.find_image_rules(image.repository):
         evidence = fetch_evidence(image, project.environ)
         verdict = verify_evidence(image.repository, evidence, policy, now=project.now, offline=offline)
         for bundle in () if verdict.digest in policy.spec.revoked else evidence.bundles:
-            dossier.add_text(bundle.content.decode(errors="replace"), bundle.where)
+            slsa.add_text(bundle.content.decode(errors="replace"), bundle.where)
     else:
         # This refuses it without asking its registry.
         verdict = verify_image(image, policy, now=project.now, environ=project.environ, offline=offline)
-    return Artifact(verdict.artifact, verdict, find_levels(verdict.digest, dossier, image.repository).build)
+    return Artifact(verdict.artifact, verdict, find_levels(verdict.digest, slsa, image.repository).build)

@@ -34,6 +34,8 @@ _ASSIGNED = re.compile(
     re.MULTILINE,
 )
 """Applied to the text in lower case, which is several times faster than ignoring case."""
+_MIN_DISTINCT_CHARACTERS = 8
+_MIN_CHANGES_PER_CHARACTER = 0.35
 _LOWER = str.maketrans("ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz")
 _PLACEHOLDER = re.compile(r"example|sample|dummy|fake|placeholder|changeme|redacted|xxxx|123456|abcdef", re.IGNORECASE)
 
@@ -56,7 +58,7 @@ def _search_forms(text: str) -> Iterator[tuple[int, str]]:
     for kind, pattern in _PATTERNS.items():
         for each in pattern.finditer(text):
             inside_word = each.start() and text[each.start() - 1].isalnum() and text[each.start() - 2] != "\\"
-            if not inside_word and len(set(each[1])) > 7 and not _PLACEHOLDER.search(each[1]):
+            if not inside_word and len(set(each[1])) >= _MIN_DISTINCT_CHARACTERS and not _PLACEHOLDER.search(each[1]):
                 yield each.start(), kind
     for each in _IN_URL.finditer(text):
         if not _LOCAL_HOST.fullmatch(each[2]) and _is_random(each[1]):
@@ -73,5 +75,5 @@ def _is_random(value: str) -> bool:
     """Whether it changes between digits, capitals and small letters more often than names and phrases do."""
     kinds = [(each.isdigit(), each.isupper()) for each in value if each.isalnum()]
     changes = sum(one != other for one, other in pairwise(kinds))
-    varied = len(set(value)) > 7 and any(map(str.isdigit, value))
-    return varied and changes >= 0.35 * len(value) and not _PLACEHOLDER.search(value)
+    varied = len(set(value)) >= _MIN_DISTINCT_CHARACTERS and any(map(str.isdigit, value))
+    return varied and changes >= _MIN_CHANGES_PER_CHARACTER * len(value) and not _PLACEHOLDER.search(value)

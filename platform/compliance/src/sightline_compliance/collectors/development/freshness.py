@@ -15,7 +15,7 @@ from sightline_core.durations import format_duration
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of
 
-_AHEAD_S = 15 * 3600
+_MAX_AHEAD_S = 15 * 3600
 """Many tools write local time without its zone."""
 _COMMIT = re.compile(r"[0-9a-f]{7,64}")
 
@@ -25,7 +25,7 @@ def check_time(project: Project, what: str, time: datetime) -> Iterator[str]:
     age, limit = (project.now - time).total_seconds(), project.development.max_age
     if age > limit:
         yield f"{what} is {format_elapsed(age, precise=True)} old; the limit is {format_duration(limit)}"
-    elif age < -_AHEAD_S:
+    elif age < -_MAX_AHEAD_S:
         yield f"{what} is dated {time:%Y-%m-%d}, in the future"
 
 

@@ -17,7 +17,7 @@ from sightline_datadog.forge.github import PAGE, GitHub, resolve
 from sightline_signing.unverified_json import pick, pick_text
 
 VERSION = "sightline/github-responses/v1"
-_MOST_PAGES = 100
+_MAX_PAGES = 100
 _NEXT = re.compile(r'<[^>?]*\?([^>#]*)>;\s*rel="next"')
 _KEPT = """
     actor_id actor_type admin allow_deletions allow_force_pushes apps author_association base branch_policies
@@ -76,19 +76,19 @@ class Responses:
         return json.dumps({**head, "responses": self.known}, indent=1) + "\n"
 
     def _request(self, client: GitHub, path: str) -> dict[str, Any]:
-        answer = client.send("GET", path)
-        limited = answer.headers.get("x-ratelimit-remaining") == "0" or "retry-after" in answer.headers
-        if not answer.ok and (limited or answer.status not in {403, 404, 409, 422}):
+        response = client.send("GET", path)
+        limited = response.headers.get("x-ratelimit-remaining") == "0" or "retry-after" in response.headers
+        if not response.ok and (limited or response.status not in {403, 404, 409, 422}):
             fix = "try again later" if limited else "check GITHUB_TOKEN, GITHUB_API_URL and the repository's name"
-            raise SightlineError(f"GitHub responded with status {answer.status}", where=f"GET {path}", help=fix)
+            raise SightlineError(f"GitHub responded with status {response.status}", where=f"GET {path}", help=fix)
         try:
-            body = answer.json() if answer.data else None
-            body = _reduce(body) if answer.ok else {"message": pick_text(body, "message")[:200]}
+            body = response.json() if response.data else None
+            body = _reduce(body) if response.ok else {"message": pick_text(body, "message")[:200]}
         except (ValueError, RecursionError) as error:
             raise SightlineError("invalid response from GitHub", where=f"GET {path}", why="it is not JSON") from error
         # Only the query of the link is used, because the link could lead to another host.
-        following = _NEXT.search(answer.headers.get("link", ""))
-        return {"status": answer.status, "body": body} | ({"next": following[1]} if following else {})
+        following = _NEXT.search(response.headers.get("link", ""))
+        return {"status": response.status, "body": body} | ({"next": following[1]} if following else {})
 
 
 def _reduce(value: Any) -> Any:
@@ -146,7 +146,7 @@ class Repository:
     def list_pages(self, path: str, key: str = "") -> Iterator[list[Any]]:
         """Yield the entries of each page of a list, which is at `key` of the body if that is given."""
         path += f"{'&' if '?' in path else '?'}per_page={PAGE}"
-        for _ in range(_MOST_PAGES):
+        for _ in range(_MAX_PAGES):
             response = self._find(path)
             entries = pick(response, "body", *filter(None, [key]))
             if not isinstance(entries, list) or not all(isinstance(entry, dict) for entry in entries):
@@ -155,7 +155,7 @@ class Repository:
             if not (query := pick_text(response, "next")):
                 return
             path = f"{path.partition('?')[0]}?{query}"
-        raise SightlineError(f"more than {_MOST_PAGES} pages", where=f"GET {path}")
+        raise SightlineError(f"more than {_MAX_PAGES} pages", where=f"GET {path}")
 
     def list_all(self, path: str, key: str = "") -> list[Any]:
         """Return the entries of all pages."""

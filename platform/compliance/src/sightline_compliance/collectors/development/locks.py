@@ -4,25 +4,46 @@ from __future__ import annotations
 
 import re
 import tomllib
+from collections.abc import Iterator
+from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
 from packaging.utils import canonicalize_name
 
-from sightline_compliance.collectors.development import javascript_locks
-from sightline_compliance.collectors.development.inputs import read_text
-from sightline_compliance.collectors.development.packages import Package, has_hash
+from sightline_compliance.collectors.development.inputs import parse_yaml, read_text
 from sightline_core.errors import SightlineError
 from sightline_signing.sbom.locks import read_lock
 from sightline_signing.unverified_json import parse_json, pick, pick_list, pick_text
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable
 
     from sightline_compliance.project.model import Project
 
+_PINNED = re.compile(r"sha(?:256|384|512)\W{1,4}[\w+/]{40}|(?<![0-9a-f])[0-9a-f]{40}(?![0-9a-f])|sha1-[\w+/]{27}=")
+"""A hash of the content, or a whole commit."""
+
 _PIP = re.compile(r"(.+[-_.])?requirements([-_.].+)?\.(txt|lock)")
 _PYLOCK = re.compile(r"pylock(\.[^.]+)?\.toml")
+
+
+@dataclass(frozen=True, slots=True)
+class Package:
+    """A third-party package; `kind` is the type of its package URL. It is `pinned` by a hash or a commit."""
+
+    kind: str
+    name: str
+    version: str
+    pinned: bool
+
+    def __str__(self) -> str:
+        return f"{self.name}@{self.version}" if self.version else self.name
+
+
+def _has_hash(*values: object) -> bool:
+    """Whether a hash or a whole commit is among some values of a lock."""
+    return bool(_PINNED.search(str(values)))
 
 
 def is_lock(name: str) -> bool:
@@ -45,7 +66,7 @@ def read_packages(project: Project, name: str) -> list[Package]:
     reader = _read_python if _PYLOCK.fullmatch(base) else _READERS.get(base)
     if reader is None:
         pins = read_lock(project.root / name).pins
-        return [Package("pypi", pin.name, pin.version, bool(pin.hashes or has_hash(pin.url))) for pin in pins]
+        return [Package("pypi", pin.name, pin.version, bool(pin.hashes or _has_hash(pin.url))) for pin in pins]
     try:
         return list(dict.fromkeys(reader(text, name)))
     except (ValueError, TypeError, KeyError, AttributeError, IndexError, RecursionError) as error:
@@ -69,8 +90,8 @@ def _read_python(text: str, _name: str) -> Iterator[Package]:
             *filter(None, [each.get("sdist"), each.get("archive")]),
         ]
         files += pick_list(document, "metadata", "files", each["name"])
-        hashed = bool(files) and all(has_hash(file.get("hash"), file.get("hashes")) for file in files)
-        commit = has_hash(source.get("git"), source.get("resolved_reference"), each.get("vcs"), each.get("revision"))
+        hashed = bool(files) and all(_has_hash(file.get("hash"), file.get("hashes")) for file in files)
+        commit = _has_hash(source.get("git"), source.get("resolved_reference"), each.get("vcs"), each.get("revision"))
         yield Package("pypi", canonicalize_name(each["name"]), str(each.get("version", "")), hashed or commit)
 
 
@@ -79,7 +100,7 @@ def _read_pipenv(text: str, name: str) -> Iterator[Package]:
     for group in {"default", *document} - {"_meta"}:
         for package, each in document[group].items():
             if "path" not in each:
-                pinned = has_hash(each.get("hashes"), each.get("ref"))
+                pinned = _has_hash(each.get("hashes"), each.get("ref"))
                 yield Package("pypi", canonicalize_name(package), each.get("version", "").lstrip("="), pinned)
 
 
@@ -104,7 +125,7 @@ def _read_go(text: str, sums: str = "") -> Iterator[Package]:
 def _read_cargo(text: str, _name: str) -> Iterator[Package]:
     for each in tomllib.loads(text)["package"]:
         if "source" in each:
-            pinned = bool(each.get("checksum")) or has_hash(each["source"].partition("#")[2])
+            pinned = bool(each.get("checksum")) or _has_hash(each["source"].partition("#")[2])
             yield Package("cargo", str(each["name"]), str(each["version"]), pinned)
 
 
@@ -122,7 +143,7 @@ def _read_composer(text: str, name: str) -> Iterator[Package]:
     document = parse_json(text, name)
     for each in [*document["packages"], *pick_list(document, "packages-dev")]:
         if pick(each, "dist", "type") != "path" and each.get("type") != "metapackage":
-            pinned = has_hash(*(pick_text(each, a, b) for a in ("dist", "source") for b in ("shasum", "reference")))
+            pinned = _has_hash(*(pick_text(each, a, b) for a in ("dist", "source") for b in ("shasum", "reference")))
             yield Package("composer", str(each["name"]), str(each["version"]), pinned)
 
 
@@ -134,19 +155,80 @@ def _read_nuget(text: str, name: str) -> Iterator[Package]:
                 yield Package("nuget", package, str(each["resolved"]), bool(each.get("contentHash")))
 
 
+def _read_npm(text: str, name: str) -> Iterator[Package]:
+    """Read `package-lock.json`, in all three versions."""
+    document = parse_json(text, name)
+    if document["lockfileVersion"] > 1:
+        listed = [(path, each) for path, each in document["packages"].items() if "node_modules/" in path]
+    else:
+        listed = list(document.get("dependencies", {}).items())
+        for _, each in listed:
+            listed.extend(each.get("dependencies", {}).items())  # the list is the queue
+    for path, each in listed:
+        version = each.get("version", "")
+        # A bundled package is inside another, whose hash covers it.
+        if not (each.get("link") or each.get("inBundle") or each.get("bundled") or version.startswith("file:")):
+            pinned = _has_hash(each.get("integrity"), f"{each.get('resolved', version)}".partition("#")[2])
+            package = each.get("name") or path.rpartition("node_modules/")[2]
+            yield Package("npm", str(package), _keep_version(version), pinned)
+
+
+def _keep_version(text: str) -> str:
+    """Drop a URL in the place of a version, which can have a password."""
+    return text if re.fullmatch(r"[\w.+-]+", text) else ""
+
+
+def _read_yarn(text: str, _name: str) -> Iterator[Package]:
+    """Read `yarn.lock`, of Yarn 1 or later."""
+    if "yarn lockfile v1" not in text and "__metadata:" not in text:
+        raise ValueError("no header")
+    for block in re.split(r"\n(?=[^\s#])", text)[1:]:
+        head = block.partition("\n")[0]
+        if head.startswith("__metadata") or re.search(r"@(workspace|link|portal|file|patch):", head):
+            continue
+        fields = dict(re.findall(r'^  (\w+):? "?([^"\n]*)', block, re.MULTILINE))
+        package = re.findall(r'^"?(?:@?[^@]+@npm:(?=@?[^@,]+@))?(@?[^@]+)@', head)[0]
+        commit = re.findall(r"(?:#|commit=|tar\.gz/)(\w+)$", fields.get("resolved") or fields.get("resolution", ""))
+        # Yarn records no checksum for a package that is installed on some platforms only.
+        pinned = bool(fields.keys() & {"checksum", "conditions"}) or _has_hash(fields.get("integrity"), commit)
+        yield Package("npm", package, _keep_version(fields["version"]), pinned)
+
+
+def _read_pnpm(text: str, name: str) -> Iterator[Package]:
+    """Read `pnpm-lock.yaml`."""
+    document = parse_yaml(text, name)[-1].value
+    old = float(document["lockfileVersion"]) < 6
+    for key, each in (document.get("packages") or {}).items():
+        resolution, plain = each["resolution"], key.lstrip("/").partition("(")[0]
+        if resolution.get("type") != "directory":
+            package, version = re.findall(r"(.+)/([^_/]*)[^/]*$" if old else r"(@?[^@]+)@?(.*)", plain)[0]
+            commit = re.findall(r"tar\.gz/(\w+)$", resolution.get("tarball", ""))
+            pinned = _has_hash(resolution.get("integrity"), resolution.get("commit"), commit)
+            yield Package("npm", each.get("name") or package, _keep_version(version), pinned)
+
+
+def _read_bun(text: str, name: str) -> Iterator[Package]:
+    """Read `bun.lock`, which is JSON with trailing commas."""
+    for entry in parse_json(re.sub(r",(?=\s*[}\]])", "", text), name)["packages"].values():
+        package, version = re.findall(r"(@?[^@]+)@(.*)", entry[0])[0]
+        if not version.startswith(("workspace:", "link:", "file:", "root:")):
+            pinned = _has_hash(entry[1:][-1:], version.partition("#")[2])
+            yield Package("npm", package, _keep_version(version), pinned)
+
+
 _READERS: dict[str, Callable[[str, str], Iterator[Package]]] = {
     "Cargo.lock": _read_cargo,
     "Gemfile.lock": _read_bundler,
     "Pipfile.lock": _read_pipenv,
-    "bun.lock": javascript_locks.read_bun,
+    "bun.lock": _read_bun,
     "composer.lock": _read_composer,
     "go.mod": _read_go,
-    "npm-shrinkwrap.json": javascript_locks.read_npm,
-    "package-lock.json": javascript_locks.read_npm,
+    "npm-shrinkwrap.json": _read_npm,
+    "package-lock.json": _read_npm,
     "packages.lock.json": _read_nuget,
     "pdm.lock": _read_python,
-    "pnpm-lock.yaml": javascript_locks.read_pnpm,
+    "pnpm-lock.yaml": _read_pnpm,
     "poetry.lock": _read_python,
     "uv.lock": _read_python,
-    "yarn.lock": javascript_locks.read_yarn,
+    "yarn.lock": _read_yarn,
 }

@@ -85,10 +85,10 @@ def fetch_releases(project: Project, kind: str, index: str, names: Iterable[str]
 
 def _download(http: HttpClient, kind: str, index: str, name: str) -> bytes:
     url = f"{index.rstrip('/')}/{quote(name, safe='@')}{'/' if kind == 'pypi' else ''}"
-    answer = http.request("GET", url, headers={"Accept": _ACCEPT[kind], "User-Agent": "sightline"})
-    if not answer.ok and answer.status != 404:
-        raise SightlineError(f"the index responded with status {answer.status}", where=without_credentials(url))
-    return answer.data if answer.ok else b"{}"
+    response = http.request("GET", url, headers={"Accept": _ACCEPT[kind], "User-Agent": "sightline"})
+    if not response.ok and response.status != 404:
+        raise SightlineError(f"the index responded with status {response.status}", where=without_credentials(url))
+    return response.data if response.ok else b"{}"
 
 
 def _merge(files: Iterable[tuple[Version | None, datetime | None, bool]]) -> dict[Version, Release]:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from sightline_compliance.project.development import Accepted
     from sightline_compliance.project.model import Project
 
-_MOST = 100
+_MAX_LINES = 100
 _LINE = re.compile(r":[0-9]+$")
 
 
@@ -65,4 +65,6 @@ def conclude(project: Project, check: str, summary: str, problems: Iterable[Prob
 def shorten(lines: Iterable[str]) -> list[str]:
     """Return the first lines, and how many more there are."""
     listed = list(lines)
-    return listed if len(listed) <= _MOST else [*listed[: _MOST - 1], f"and {len(listed) - _MOST + 1} more"]
+    return (
+        listed if len(listed) <= _MAX_LINES else [*listed[: _MAX_LINES - 1], f"and {len(listed) - _MAX_LINES + 1} more"]
+    )

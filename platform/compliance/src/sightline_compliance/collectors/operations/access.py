@@ -15,7 +15,7 @@ from sightline_core.spec import Codes, read_spec, read_spec_text, spec_class
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_compliance.collectors.operations.clusters import JudgedCluster
+    from sightline_compliance.collectors.operations.clusters import CheckedCluster
     from sightline_compliance.project.model import Project
     from sightline_core.diagnostics import Diagnostic
     from sightline_eks.access.declaration import Declaration
@@ -98,7 +98,7 @@ def list_entries(env: Rendered) -> list[Entry]:
     ]
 
 
-def list_grants(cluster: JudgedCluster) -> Iterator[Grant]:
+def list_grants(cluster: CheckedCluster) -> Iterator[Grant]:
     """Yield the access of people, and in plain manifests also that of service accounts that can gain further rights."""
     from sightline_eks.access.entries import BREAK_GLASS, CLUSTER_ADMIN, PREFIX
     from sightline_eks.access.escalations import find_escalations

@@ -1,4 +1,4 @@
-"""Reads clusters: plain manifests as `sightline kube` judges them, and environments as `sightline eks check` does.
+"""Checks clusters as `sightline kube` and `sightline eks check` do, and gives each finding to exactly one check.
 
 The stock tools of `eks check` are not run, and Vault's chart is left to the checks of Vault.
 """
@@ -8,17 +8,18 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
-from sightline_compliance.checking import NotConfiguredError
+from sightline_compliance.checking import NotConfiguredError, Result
 from sightline_compliance.collectors.operations.files import read_files
-from sightline_compliance.collectors.operations.findings import require_readable
+from sightline_compliance.collectors.operations.findings import describe, find_code, list_suppressions, require_readable
 from sightline_compliance.project.model import require
 from sightline_core.diagnostics import ordered
 from sightline_core.errors import SightlineError
+from sightline_core.quantities import count_of
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
     from datetime import date
 
     from sightline_compliance.collectors.operations.files import Texts
@@ -28,8 +29,36 @@ if TYPE_CHECKING:
     from sightline_kube.manifests import Bundle
 
 
+CODES_BY_CHECK = {
+    "workload-hardening": ("PSS", "KUBE013", "EKS207", "EKS212", "EKS213"),
+    "node-hardening": ("EKS120", "EKS121", "EKS240"),
+    "workload-redundancy": ("KUBE012", "KUBE017", "KUBE018", "EKS122", "EKS218"),
+    "resource-limits": ("KUBE011",),
+    "network-policies": ("FLOW", "KUBE023", "EKS113"),
+    "network-exposure": ("EKS110", "EKS130", "EKS131", "EKS133", "EKS216"),
+    "environment-separation": ("EKS012", "EKS132"),
+    "encryption-at-rest": ("EKS150", "EKS241"),
+    "encryption-in-transit": ("EKS214", "EKS222", "EKS233"),
+    "storage-access": ("EKS152",),
+    "deletion-protection": ("EKS151",),
+    "volume-backups": (),
+    "cluster-logging": ("EKS111",),
+    "images-pinned": ("KUBE010", "EKS210", "EKS211"),
+    "image-admission": ("EKS070", "EKS071", "EKS243"),
+    "gitops-deployment": ("EKS202", "EKS208", "EKS230", "EKS231", "EKS232", "EKS234"),
+    "manifest-secrets": ("KUBE022", "EKS033", "EKS215"),
+    "secret-injection": ("EKS220", "EKS221", "EKS223"),
+    "workload-permissions": ("KUBE014", "KUBE020", "EKS308"),
+    "cloud-permissions": ("EKS14", "EKS242"),
+    "privileged-access": ("EKS020", "EKS021", "EKS023", *(f"EKS30{digit}" for digit in range(8))),
+}
+"""The codes of each check, or their beginnings. Warnings count, too, because the title of the check denies them."""
+BASELINE_CHECK = "cluster-baseline"
+"""The check of all other errors, such as those of new rules."""
+
+
 @dataclass(frozen=True, slots=True)
-class JudgedCluster:
+class CheckedCluster:
     """The objects of a cluster with their findings; `environment` is None unless `sightline eks` rendered them."""
 
     name: str
@@ -38,7 +67,7 @@ class JudgedCluster:
     environment: Rendered | None = None
 
 
-def list_clusters(project: Project) -> list[JudgedCluster]:
+def list_clusters(project: Project) -> list[CheckedCluster]:
     """Return the clusters of both kinds.
 
     Raises:
@@ -51,7 +80,7 @@ def list_clusters(project: Project) -> list[JudgedCluster]:
     return [*project.once(_collect_plain), *(list_eks_clusters(project) if operations.eks else ())]
 
 
-def list_eks_clusters(project: Project) -> list[JudgedCluster]:
+def list_eks_clusters(project: Project) -> list[CheckedCluster]:
     """Return the clusters of `sightline eks`; the errors are those of `list_clusters`."""
     require(project.operations.eks, "operations.eks")
     return project.once(_collect_eks)
@@ -62,33 +91,33 @@ def list_environments(project: Project) -> list[Rendered]:
     return [each.environment for each in list_eks_clusters(project) if each.environment]
 
 
-def _collect_plain(project: Project) -> list[JudgedCluster]:
+def _collect_plain(project: Project) -> list[CheckedCluster]:
     found = []
     for name, cluster in project.operations.clusters.items():
         flows = read_files(project, [cluster.flows])[0] if cluster.flows else None
         texts = tuple(file for file in read_files(project, cluster.manifests) if file != flows)
-        found.append(_judge_plain(name, texts, flows, cluster.pod_security, project.now.date()))
+        found.append(_check_plain(name, texts, flows, cluster.pod_security, project.now.date()))
     return found
 
 
 @lru_cache(maxsize=4)
-def _judge_plain(name: str, texts: Texts, flows: tuple[str, str] | None, profile: str, today: date) -> JudgedCluster:
+def _check_plain(name: str, texts: Texts, flows: tuple[str, str] | None, profile: str, today: date) -> CheckedCluster:
     from sightline_kube.checker import judge
     from sightline_kube.flows.checker import prove_bundle
     from sightline_kube.pods import templates
     from sightline_kube.podsecurity.profiles import Profile
 
-    judged = judge(dict(texts), today, profile=Profile(profile))
-    require_readable(judged.findings, f"the cluster {name}")
-    if not any(templates(judged.bundle)):
+    checked = judge(dict(texts), today, profile=Profile(profile))
+    require_readable(checked.findings, f"the cluster {name}")
+    if not any(templates(checked.bundle)):
         raise SightlineError(f"the manifests of the cluster {name} have no workload", help="name all of its manifests")
-    proved = prove_bundle(judged.bundle, flows[1], flows[0]).findings if flows else ()
+    proved = prove_bundle(checked.bundle, flows[1], flows[0]).findings if flows else ()
     # A declaration that is not YAML has a code of another family, but concerns the flows alone.
     proved = [each if each.code.startswith("FLOW") else replace(each, code="FLOW003") for each in proved]
-    return JudgedCluster(name, judged.bundle, [*judged.findings, *proved])
+    return CheckedCluster(name, checked.bundle, [*checked.findings, *proved])
 
 
-def _collect_eks(project: Project) -> list[JudgedCluster]:
+def _collect_eks(project: Project) -> list[CheckedCluster]:
     from sightline_eks.checks.programs import find_tool
     from sightline_eks.checks.selection import select
 
@@ -107,14 +136,14 @@ def _collect_eks(project: Project) -> list[JudgedCluster]:
         for path, text in near.texts.items():
             project.record(near.locate(path), text.encode())
         texts, unreadable = tuple(near.texts.items()), tuple(near.unreadable.items())
-        found.append(_judge_eks(near.folder, near.name, (texts, unreadable), find_tool("kubectl"), project.now.date()))
+        found.append(_check_eks(near.folder, near.name, (texts, unreadable), find_tool("kubectl"), project.now.date()))
     if not found:
         raise SightlineError("no environment found", where=project.operations.eks, help="run `sightline eks render`")
     return [replace(found[0], findings=[*of_specs, *found[0].findings]), *found[1:]]
 
 
 @lru_cache(maxsize=8)
-def _judge_eks(folder: Path, name: str, read: tuple[Texts, Texts], kubectl: str | None, today: date) -> JudgedCluster:
+def _check_eks(folder: Path, name: str, read: tuple[Texts, Texts], kubectl: str | None, today: date) -> CheckedCluster:
     from sightline_eks.checks.edits import check_edits
     from sightline_eks.checks.readers.environment import read_rendered
     from sightline_eks.checks.readers.files import Files
@@ -127,4 +156,43 @@ def _judge_eks(folder: Path, name: str, read: tuple[Texts, Texts], kubectl: str 
     require_readable(findings, f"the environment {name}")
     if env is None or env.template is None:
         raise SightlineError(f"cannot examine the environment {name}", help="run `sightline eks check`")
-    return JudgedCluster(name, env.bundle, ordered(findings), env)
+    return CheckedCluster(name, env.bundle, ordered(findings), env)
+
+
+def _find_check(code: str) -> str:
+    """Return the check of a code."""
+    return next((name for name, codes in CODES_BY_CHECK.items() if code.startswith(codes)), BASELINE_CHECK)
+
+
+def report_findings(name: str, clusters: Sequence[CheckedCluster], further: Iterable[str] = (), **facts: Any) -> Result:
+    """Return the result of a check from its findings and further problems. The facts name what is suppressed."""
+    from sightline_kube.pods import templates
+
+    problems = [describe(finding) for cluster in clusters for finding in cluster.findings if _belongs(finding, name)]
+    suppressed = [
+        suppression
+        for cluster in clusters
+        for suppression in list_suppressions(cluster.bundle, lambda code: _find_check(code) == name)
+    ]
+    counts = [
+        count_of(sum(len(each.bundle.manifests) for each in clusters), "object"),
+        count_of(sum(1 for each in clusters for _ in templates(each.bundle)), "workload"),
+    ]
+    stacks = [each.environment.template for each in clusters if each.environment and each.environment.template]
+    if stacks:
+        counts.append(count_of(sum(len(stack.resources) for stack in stacks), "AWS resource"))
+    summary = f"{', '.join(counts)} of {', '.join(each.name for each in clusters)}"
+    if suppressed:
+        summary += f"; {count_of(len(suppressed), 'suppression')}"
+        facts["suppressed"] = suppressed
+    if CODES_BY_CHECK.get(name):
+        facts["rules"] = [code if len(code) > 5 else f"{code}*" for code in CODES_BY_CHECK[name]]
+    return Result(summary, [*problems, *further], facts)
+
+
+def _belongs(finding: Diagnostic, name: str) -> bool:
+    code = find_code(finding)
+    # One rule covers both the storage classes and Velero.
+    is_backup = code == "EKS241" and finding.span is not None and "/kubernetes/velero/" in finding.span.file
+    check = "volume-backups" if is_backup else _find_check(code)
+    return check == name and (finding.is_error or check != BASELINE_CHECK)

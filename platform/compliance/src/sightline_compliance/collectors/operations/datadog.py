@@ -1,22 +1,30 @@
-"""Reads the running system from Datadog's API or the local backend. Nothing is changed there."""
+"""Reads monitors, their downtimes and metrics from Datadog's API or the local backend. Nothing is changed there."""
 
 from __future__ import annotations
 
 import json
 import math
+import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_compliance.project.model import require
 from sightline_core.errors import SightlineError
 from sightline_core.installation import require_extra
+from sightline_signing.unverified_json import pick, pick_list
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Sequence
 
     from sightline_compliance.project.model import Project
     from sightline_compliance.project.operations import Datadog
     from sightline_datadog.transport_protocol import Answer, Transport
+
+
+_FILTER = re.compile(r'(?<=[{,\s"])[\w./][\w./-]*:[\w./:-]+(?=[},\s"])')
+_ALTERNATIVES = re.compile(r"\b(?:OR|NOT)\b", re.IGNORECASE)
+_EXCLUDED_KEY = re.compile(r"(?:(?<![^\s,])-|\bNOT )([\w./-]+):")
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,3 +130,35 @@ def _collect_monitors(project: Project) -> list[Mapping[str, Any]]:
         settings = find_settings(project)
         raise SightlineError(f"no monitor found for env:{settings.env}", where=settings.address)
     return monitors
+
+
+@dataclass(frozen=True, slots=True)
+class Mute:
+    """An active downtime, or an entry of the option `silenced`."""
+
+    scope: str
+    ends: bool
+
+
+def list_mutes(monitor: Mapping[str, Any]) -> list[Mute]:
+    """Return the mutes of a monitor that was read `with_downtimes`. `silenced` alone shows only downtimes of API v1."""
+    silenced = pick(monitor, "options", "silenced")
+    mutes = [Mute(scope, bool(end)) for scope, end in silenced.items()] if isinstance(silenced, dict) else []
+    return mutes + [
+        Mute(",".join(map(str, pick_list(each, "scope"))), bool(pick(each, "end")))
+        for each in pick_list(monitor, "matching_downtimes")
+    ]
+
+
+def is_muted_indefinitely(monitor: Mapping[str, Any], env: str) -> bool:
+    """Whether a scope without an end matches all its alerts in an environment, by the tags of its query."""
+    from sightline_datadog.evaluate.downtimes import covers
+
+    query = str(monitor.get("query"))
+    tags = (f"env:{env.lower()}", *(() if _ALTERNATIVES.search(query) else _FILTER.findall(query)))
+    keys = {tag.partition(":")[0] for tag in tags}
+    # `-host:a` leaves that host's alerts, unless the query has chosen another host.
+    return any(
+        not mute.ends and keys.issuperset(_EXCLUDED_KEY.findall(mute.scope)) and covers(mute.scope, tags)
+        for mute in list_mutes(monitor)
+    )

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from sightline_compliance.project.model import Project
 
 Texts = tuple[tuple[str, str], ...]
-"""Names and texts. It is hashable, so that the judgement of unchanged files can be cached."""
+"""Names and texts. It is hashable, so that the findings of unchanged files can be cached."""
 
 
 def read_files(project: Project, paths: Sequence[str], suffixes: Collection[str] = YAML_AND_JSON) -> Texts:

@@ -1,4 +1,4 @@
-"""Reads Vault's configuration as `sightline vault lint` judges it, and gives each finding to exactly one check."""
+"""Reads Vault's configuration as `sightline vault lint` checks it, and gives each finding to exactly one check."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from sightline_vault.lint import Judgement
     from sightline_vault.model import VaultClusterSpec
 
-SUBJECTS = {
+POINTS_BY_CHECK = {
     "vault-tls": (1, 2, 3),
     "vault-seal": (6, 7),
     "vault-audit": (5,),
@@ -34,7 +34,7 @@ SUBJECTS = {
     "vault-hardening": (4, 10, 17, 20),
 }
 """The points of the hardening checklist that each check has."""
-_OF_SPECS = frozenset({"vault-audit", "vault-policies", "vault-token-lifetimes", "vault-storage"})
+_NEED_SPEC = frozenset({"vault-audit", "vault-policies", "vault-token-lifetimes", "vault-storage"})
 """Manifests show neither audit devices, policies, roles nor buckets, so these checks cannot pass without a spec."""
 _MOVED = {"VLT147": "vault-hardening", "VLT152": "vault-token-lifetimes"}
 """Rules that are about another control than the rest of their point."""
@@ -42,7 +42,7 @@ _AUTOPILOT = 18
 """The one point that only a spec shows. Without one, the other points of its check still count."""
 
 
-def judge_vault(project: Project) -> Judgement:
+def _lint_vault(project: Project) -> Judgement:
     """Return what the linter says of the spec and the manifests.
 
     Raises:
@@ -56,30 +56,30 @@ def judge_vault(project: Project) -> Judgement:
 
 
 def list_specs(project: Project) -> list[VaultClusterSpec]:
-    """Return the specs: the one that is named, and those in the manifests. See `judge_vault` for the errors."""
-    return [model.spec for model in judge_vault(project).estate.models]
+    """Return the specs: the one that is named, and those in the manifests. See `_lint_vault` for the errors."""
+    return [model.spec for model in _lint_vault(project).estate.models]
 
 
-def report_subject(name: str, project: Project, further: Iterable[str] = (), **facts: Any) -> Result:
+def report_findings(name: str, project: Project, further: Iterable[str] = (), **facts: Any) -> Result:
     """Return the result of a check from its findings and further problems.
 
     Raises:
         NotConfiguredError: Nothing is wrong, but the input does not show all that the check claims.
     """
-    judged = judge_vault(project)
-    results = [result for result in judged.score.results if result.point.number in SUBJECTS[name]]
-    problems = [*(describe(finding) for finding in judged.findings if _counts(finding, judged, name)), *further]
+    linted = _lint_vault(project)
+    results = [result for result in linted.score.results if result.point.number in POINTS_BY_CHECK[name]]
+    problems = [*(describe(finding) for finding in linted.findings if _belongs(finding, linted, name)), *further]
     unseen = [result.point for result in results if result.state == "unseen" and result.point.number != _AUTOPILOT]
     if unseen and not problems:
         raise NotConfiguredError(f"`operations.vault` does not name {unseen[0].evidence}")
-    if name in _OF_SPECS and not problems:
-        require(judged.estate.models, "operations.vault.spec")
-    wanted = [code for result in judged.score.results for code in result.wanted]
-    exceptions = [*list_suppressions(judged.estate.bundle, lambda code: _find_subject(code) == name)]
-    exceptions += [f"{code}, as the spec asks: {code.summary}" for code in wanted if _find_subject(code) == name]
+    if name in _NEED_SPEC and not problems:
+        require(linted.estate.models, "operations.vault.spec")
+    wanted = [code for result in linted.score.results for code in result.wanted]
+    exceptions = [*list_suppressions(linted.estate.bundle, lambda code: _find_check(code) == name)]
+    exceptions += [f"{code}, as the spec asks: {code.summary}" for code in wanted if _find_check(code) == name]
     facts |= {"examined": [result.point.title for result in results if result.state != "unseen"]} if results else {}
     facts |= {"suppressed": exceptions} if exceptions else {}
-    estate = judged.estate
+    estate = linted.estate
     summary = f"{count_of(len(estate.models), 'spec')}, {count_of(len(estate.bundle.manifests), 'object')}"
     if exceptions:
         summary += f"; {count_of(len(exceptions), 'suppression')}"
@@ -88,34 +88,34 @@ def report_subject(name: str, project: Project, further: Iterable[str] = (), **f
 
 def _collect(project: Project) -> Judgement:
     vault = project.operations.vault
-    return _judge(read_files(project, [*filter(None, [vault.spec]), *vault.manifests]), project.now.date())
+    return _lint_texts(read_files(project, [*filter(None, [vault.spec]), *vault.manifests]), project.now.date())
 
 
 @lru_cache(maxsize=4)
-def _judge(texts: Texts, today: date) -> Judgement:
+def _lint_texts(texts: Texts, today: date) -> Judgement:
     from sightline_vault.lint import lint
 
-    judged = lint(dict(texts), today)
-    require_readable(judged.findings, "Vault's configuration")
-    if judged.invalid_specs:
-        why = describe(next(finding for finding in judged.findings if finding.is_error))
+    linted = lint(dict(texts), today)
+    require_readable(linted.findings, "Vault's configuration")
+    if linted.invalid_specs:
+        why = describe(next(finding for finding in linted.findings if finding.is_error))
         raise SightlineError("Vault's spec has errors", why=why, help="run `sightline vault lint`")
-    if judged.is_empty:
+    if linted.is_empty:
         raise SightlineError("no Vault cluster found", where=", ".join(name for name, _ in texts[:3]))
-    return judged
+    return linted
 
 
-def _find_subject(code: str) -> str:
+def _find_check(code: str) -> str:
     from sightline_vault.lint.checklist import POINTS
 
     if code in _MOVED:
         return _MOVED[code]
     number = next((point.number for point in POINTS if code.startswith((*point.rules, *point.others))), None)
-    return next((name for name, numbers in SUBJECTS.items() if number in numbers), "vault-hardening")
+    return next((name for name, numbers in POINTS_BY_CHECK.items() if number in numbers), "vault-hardening")
 
 
-def _counts(finding: Diagnostic, judged: Judgement, name: str) -> bool:
+def _belongs(finding: Diagnostic, linted: Judgement, name: str) -> bool:
     """Whether a finding is a problem of a check: if it fails a point, is an error, or its suppression has lapsed."""
     code = find_code(finding)
-    fails_point = any(code in result.codes for result in judged.score.results)
-    return _find_subject(code) == name and (fails_point or finding.is_error or code != finding.code)
+    fails_point = any(code in result.codes for result in linted.score.results)
+    return _find_check(code) == name and (fails_point or finding.is_error or code != finding.code)

@@ -6,8 +6,7 @@ import hashlib
 from datetime import UTC, datetime, time
 from typing import TYPE_CHECKING
 
-from sightline_compliance.assessment.model import State, Status, spell
-from sightline_compliance.assessment.notices import list_notices
+from sightline_compliance.assessment.model import State, Status, list_notices, spell
 from sightline_compliance.reports.oscal import common
 from sightline_compliance.reports.oscal.base_documents import select_controls
 from sightline_compliance.reports.oscal.common import escape, identify, list_properties, refer

@@ -11,7 +11,7 @@ from pathlib import Path
 import click
 
 from sightline_core.console import Console
-from sightline_signing.commands._output import out_option, write_document
+from sightline_signing.commands._options import out_option, write_document
 
 
 @click.command("image", help=__doc__)

@@ -12,7 +12,7 @@ from typing import Any
 import click
 
 from sightline_core.console import Console
-from sightline_signing.commands._output import out_option, write_document
+from sightline_signing.commands._options import out_option, write_document
 
 
 @click.command("python", help=__doc__)

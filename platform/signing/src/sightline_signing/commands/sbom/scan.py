@@ -16,8 +16,7 @@ from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.option_types import DurationOption
-from sightline_signing.commands._options import json_option
-from sightline_signing.commands._output import write_document
+from sightline_signing.commands._options import json_option, write_document
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 

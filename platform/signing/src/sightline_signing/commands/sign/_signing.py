@@ -20,9 +20,7 @@ from sightline_signing.predicates import name_predicate_type
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from sightline_signing.cosign.artifacts import Artifact
-    from sightline_signing.cosign.jobs import Job, Signed
-    from sightline_signing.cosign.predicate_files import Predicate
+    from sightline_signing.cosign.jobs import Artifact, Job, Predicate, Signed
     from sightline_signing.cosign.workflow import Signing
     from sightline_signing.policy.model import Policy
 

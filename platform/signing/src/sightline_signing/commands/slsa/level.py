@@ -21,7 +21,7 @@ from sightline_core.json_output import dumps, envelope
 from sightline_signing.commands._options import json_option, policy_option, require_policy
 
 if TYPE_CHECKING:
-    from sightline_signing.provenance.evidence import Dossier
+    from sightline_signing.provenance.evidence import SlsaEvidence
 
 
 @click.command("level", help=__doc__)
@@ -47,24 +47,24 @@ def command(
     as_json: bool,
 ) -> int:
     """Print both tracks."""
-    from sightline_signing.provenance.evidence import Dossier, list_evidence
+    from sightline_signing.provenance.evidence import SlsaEvidence, list_evidence
     from sightline_signing.provenance.levels import describe_track, dump_track, find_levels, report_missing
     from sightline_signing.verification.rules import refuse_revoked
 
     console = Console.detect()
     policy = require_policy(policy_file, console, as_json=as_json)
-    dossier = Dossier(policy, datetime.now(UTC), offline)
+    slsa = SlsaEvidence(policy, datetime.now(UTC), offline)
     if _is_file(artifact):
-        repository, digest = "", _add_file(Path(artifact), dossier, beside=evidence is None)
+        repository, digest = "", _add_file(Path(artifact), slsa, beside=evidence is None)
     else:
-        repository, digest = _add_image(artifact, dossier)
-    dossier.add_files(list_evidence(evidence) if evidence else ())
+        repository, digest = _add_image(artifact, slsa)
+    slsa.add_files(list_evidence(evidence) if evidence else ())
     revoked = [refuse_revoked(digest, policy)] if digest in policy.spec.revoked else []
-    levels = find_levels(digest, Dossier(policy, dossier.now) if revoked else dossier, repository)
+    levels = find_levels(digest, SlsaEvidence(policy, slsa.now) if revoked else slsa, repository)
     findings = [*revoked, *report_missing(levels.build, min_level), *report_missing(levels.source, min_source_level)]
     if as_json:
         tracks = {"build": dump_track(levels.build), "source": dump_track(levels.source)}
-        data = {"artifact": repository or artifact, "digest": digest, **tracks, "skipped": dossier.problems}
+        data = {"artifact": repository or artifact, "digest": digest, **tracks, "skipped": slsa.problems}
         console.out(dumps(envelope(data, findings)), end="")
     elif revoked:
         console.findings(revoked, {})
@@ -72,7 +72,7 @@ def command(
         console.out(f"{repository or artifact} {digest}")
         for line in (*describe_track(levels.build), *describe_track(levels.source)):
             console.out(line)
-        for problem in dossier.problems[:20]:
+        for problem in slsa.problems[:20]:
             console.warn(f"skipped {problem}")
         for track, least in ((levels.build, min_level), (levels.source, min_source_level)):
             if track.level < least:
@@ -86,28 +86,28 @@ def _is_file(artifact: str) -> bool:
     return os.path.lexists(artifact) or ":" not in artifact.rpartition("/")[2]
 
 
-def _add_file(file: Path, dossier: Dossier, *, beside: bool) -> str:
+def _add_file(file: Path, slsa: SlsaEvidence, *, beside: bool) -> str:
     from sightline_signing.verification.files import find_bundles
     from sightline_signing.verification.messages import File
 
     if not file.exists():
         raise SightlineError("no such file", where=str(file), help="name a file, IMAGE:TAG or IMAGE@DIGEST")
     digest = f"sha256:{File(file).sha256.hex()}"
-    dossier.add_files(filter(Path.is_file, find_bundles(file, digest)) if beside else ())
+    slsa.add_files(filter(Path.is_file, find_bundles(file, digest)) if beside else ())
     return digest
 
 
-def _add_image(name: str, dossier: Dossier) -> tuple[str, str]:
+def _add_image(name: str, slsa: SlsaEvidence) -> tuple[str, str]:
     from sightline_signing.registry.evidence import fetch_evidence
     from sightline_signing.registry.references import parse_image
 
     image = parse_image(name)
-    if dossier.offline:
+    if slsa.offline:
         if not image.digest:
             raise click.UsageError("With --offline, name the image by its digest.")
         return image.repository, image.digest
     evidence = fetch_evidence(image, os.environ)
-    dossier.problems += evidence.problems
+    slsa.problems += evidence.problems
     for bundle in evidence.bundles:
-        dossier.add_text(bundle.content.decode(errors="replace"), bundle.where)
+        slsa.add_text(bundle.content.decode(errors="replace"), bundle.where)
     return image.repository, evidence.digest

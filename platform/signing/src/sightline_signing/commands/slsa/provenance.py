@@ -13,7 +13,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
-from sightline_signing.commands._output import out_option, write_document
+from sightline_signing.commands._options import out_option, write_document
 
 
 @click.command("provenance", help=__doc__)
@@ -32,8 +32,7 @@ def command(
     dependencies: tuple[str, ...], builder_id: str | None, repository: str | None, commit: str | None, out: Path | None
 ) -> None:
     """Write the predicate, and warn if the working tree is not the commit."""
-    from sightline_signing.provenance.checkout import name_repository, read_checkout
-    from sightline_signing.provenance.platforms import describe_other, detect_build
+    from sightline_signing.provenance.platforms import describe_other, detect_build, name_repository, read_checkout
     from sightline_signing.provenance.writer import describe_dependency, list_differences, make_predicate
 
     console, build = Console.detect(), detect_build(os.environ)

@@ -48,11 +48,11 @@ def command(
     if "" in {version, name}:
         raise click.UsageError("--version and --name cannot be empty.")
     require_extra("signing", "packaging", "securesystemslib", "sigstore", what="`sightline verify release`")
-    from sightline_signing.release.verification import Wanted, verify_release
+    from sightline_signing.release.verification import ExpectedRelease, verify_release
 
     console = Console.detect()
     policy = require_policy(policy_file, console, as_json=as_json)
-    wanted = Wanted(name, version, images=not skip_images)
+    wanted = ExpectedRelease(name, version, images=not skip_images)
     result = verify_release(folder, policy, wanted, now=datetime.now(UTC), environ=os.environ, offline=offline)
     if as_json:
         _print_json(result, console)

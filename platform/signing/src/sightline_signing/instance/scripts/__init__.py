@@ -10,7 +10,7 @@ from sightline_core.outputs import shell
 from sightline_signing.instance.servers import FULCIO, REKOR, TSA
 
 if TYPE_CHECKING:
-    from sightline_signing.policy.instance import Instance
+    from sightline_signing.policy.spec import Instance
 
 _FOR_OPERATORS = ("create-keys.sh", "write-trust.sh", "install.sh")
 

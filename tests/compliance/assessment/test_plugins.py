@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from tests.compliance.assessing.small import HEAD, POLICY
+from tests.compliance.assessment.small import HEAD, POLICY
 
 DECORATOR = f'@check("alpha", "A title", controls={{"{POLICY}": "A part."}})'
 

@@ -6,7 +6,7 @@ import re
 import pytest
 
 from sightline_compliance.evidence.model import Declared
-from tests.compliance.assessing.small import DECLARATION, POLICY
+from tests.compliance.assessment.small import DECLARATION, POLICY
 
 
 def bind(content, name="policy.txt"):

@@ -5,7 +5,7 @@ import base64
 import pytest
 from cryptography.hazmat.primitives import serialization
 
-from tests.compliance.assessing.small import REVIEW
+from tests.compliance.assessment.small import REVIEW
 from tests.support.servers.moto import CREDENTIALS, REGION
 
 

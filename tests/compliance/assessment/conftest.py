@@ -11,7 +11,7 @@ from sightline_compliance.project import loader
 from sightline_core import cli
 from sightline_core.yaml_writer import dump
 from sightline_signing.key_files import generate
-from tests.compliance.assessing.small import BACKUP, DECLARATION, PLUGIN, REVIEW, START
+from tests.compliance.assessment.small import BACKUP, DECLARATION, PLUGIN, REVIEW, START
 
 
 class Small:

@@ -12,15 +12,14 @@ from sightline_compliance.assessment.assessor import assess
 from sightline_compliance.discovery import find_checks
 from sightline_compliance.evidence.check_runner import observe
 from sightline_compliance.evidence.history import read_history
-from sightline_compliance.evidence.signers import open_signer
-from sightline_compliance.evidence.writer import record_run
+from sightline_compliance.evidence.writer import open_signer, record_run
 from sightline_compliance.frameworks import load_controls, load_frameworks
 from sightline_compliance.project.loader import load_configuration
 from sightline_compliance.project.spec import VERSION
 from sightline_core.durations import parse_seconds
 from sightline_signing.key_files import generate
 from tests.compliance import company
-from tests.compliance.assessing.controls_page import list_automated, render_page
+from tests.compliance.assessment.controls_page import list_automated, render_page
 from tests.support.golden import hold
 
 SAMPLE = random.Random(1).sample(list(find_checks()), 6)

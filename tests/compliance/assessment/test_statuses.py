@@ -3,7 +3,7 @@
 import pytest
 
 from sightline_compliance.frameworks import load_controls
-from tests.compliance.assessing.small import BACKUP, DECLARATION, POLICY, REVIEW
+from tests.compliance.assessment.small import BACKUP, DECLARATION, POLICY, REVIEW
 
 
 def test_only_checked_controls_are_proven(small):

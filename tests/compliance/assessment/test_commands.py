@@ -5,7 +5,7 @@ import re
 import pytest
 
 from sightline_signing.key_files import generate
-from tests.compliance.assessing.small import BACKUP, DECLARATION, PLUGIN, POLICY, REVIEW
+from tests.compliance.assessment.small import BACKUP, DECLARATION, PLUGIN, POLICY, REVIEW
 
 
 def test_the_starter_works_with_and_without_its_examples(small):

@@ -13,7 +13,7 @@ import pytest
 
 from sightline_compliance.reports.html_report import VERIFY
 from sightline_signing.key_files import KeyKind, generate
-from tests.compliance.assessing.small import BACKUP, DECLARATION, REVIEW
+from tests.compliance.assessment.small import BACKUP, DECLARATION, REVIEW
 
 MARKUP = "<img src=x onerror=alert(1)> `<img>` [a](b) \u202e" + "w" * 300
 MORE = f"""

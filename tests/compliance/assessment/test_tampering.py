@@ -8,11 +8,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from sightline_compliance.evidence.signers import open_signer
-from sightline_compliance.evidence.writer import record_run
+from sightline_compliance.evidence.writer import open_signer, record_run
 from sightline_compliance.project.loader import load_configuration
 from sightline_signing.key_files import KeyKind, generate
-from tests.compliance.assessing.small import POLICY, REVIEW
+from tests.compliance.assessment.small import POLICY, REVIEW
 
 PASSED, FAILED = "000001/checks/review.dsse.json", "000002/checks/review.dsse.json"
 

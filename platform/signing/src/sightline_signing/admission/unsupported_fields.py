@@ -1,7 +1,4 @@
-"""Finds what a cluster cannot check as `sightline verify` does.
-
-@@The codes of what a cluster cannot check as the policy says.
-"""
+"""Reports the fields of a policy that a cluster cannot check as `sightline verify` does."""
 
 from __future__ import annotations
 
@@ -79,7 +76,7 @@ _LEFT_OUT = frozenset({"kube-system", "kube-public", "kube-node-lease", "kyverno
 _SEVERITIES = {LEGACY: Severity.WARNING, WEAKER: Severity.INFO}
 
 
-def find_limits(policy: Policy, requirements: Sequence[Requirement]) -> Iterator[Diagnostic]:
+def find_unsupported_fields(policy: Policy, requirements: Sequence[Requirement]) -> Iterator[Diagnostic]:
     """Yield an error for each field that the cluster would ignore, and what its users must know."""
     admission = policy.spec.admission
     for name in admission.namespaces:

@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from sightline_core.cli import run
-from sightline_signing.provenance.checkout import name_repository
+from sightline_signing.provenance.platforms import name_repository
 
 GITHUB = {
     "GITHUB_ACTIONS": "true",
