@@ -85,7 +85,7 @@ def test_an_approval_needs_write_access(association, listed, shop):
     assert save(shop, changes).problems("reviews-given") == [expected]
 
 
-def test_approvals_are_not_judged_without_the_collaborators(shop):
+def test_approvals_are_not_counted_without_the_collaborators(shop):
     """Only a repository's owner is known to have write access."""
     with pytest.raises(SightlineError, match="status 403"):
         save(shop, {PEOPLE: HIDDEN}).run("reviews-given")
@@ -172,7 +172,7 @@ def connect(shop, server, monkeypatch):
 
 
 def test_pages_are_followed_on_the_same_server(shop, monkeypatch):
-    """Of a link, only the query is used. A rate limit is told from a missing permission."""
+    """Of a link, only the query is used. A rate limit is distinguished from a missing permission."""
     late = json.dumps([{"number": 2, "created_at": ago(shop.now, 31)}]).encode()
     with ScriptedServer() as server:
         link = {"Link": f'<{server.url}/elsewhere?per_page=100&after=abc>; rel="next"'}

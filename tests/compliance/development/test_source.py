@@ -94,7 +94,7 @@ def test_the_last_matching_line_of_codeowners_counts(lines, unowned, shop):
         (f"FROM a{DIGEST}\nCOPY --from=tool:1 /a /a\nRUN --mount=type=bind,from=b,target=/b true", [2, 3]),
     ],
 )
-def test_images_are_told_from_stages(text, lines, shop):
+def test_images_are_distinguished_from_stages(text, lines, shop):
     """Arguments have their defaults."""
     shop.write({"api.Dockerfile": text}, source=".")
     assert [int(each.split(":")[1]) for each in shop.problems("base-images")] == lines

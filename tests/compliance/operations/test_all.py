@@ -27,7 +27,7 @@ def test_nothing_named_is_no_evidence(name, tmp_path):
 
 
 def test_each_finding_has_one_check():
-    """The codes exist, no code is in two subjects, and no point of Vault's checklist is left out."""
+    """The codes exist, no code belongs to two checks, and no point of Vault's checklist is left out."""
     codes = [code for page in ("eks", "kube", "pss", "flow") for code in _list_codes(page)]
     starts = [start for subject in clusters.CODES_BY_CHECK.values() for start in subject]
     assert [start for start in starts if not any(code.startswith(start) for code in codes)] == []

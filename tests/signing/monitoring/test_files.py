@@ -1,4 +1,4 @@
-"""The monitors and SLOs of admission, judged by the project's checks and its evaluator."""
+"""The monitors and SLOs of admission, tested with the project's checks and its evaluator."""
 
 import json
 import re

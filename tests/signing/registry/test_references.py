@@ -36,7 +36,7 @@ def test_a_name_has_one_canonical_form(name, canonical, asked):
         (f"a@{DIGEST}@{DIGEST}", "64 hexadecimal digits"),
     ],
 )
-def test_an_invalid_name_is_told_its_form(name, words):
+def test_the_error_for_an_invalid_name_shows_the_right_form(name, words):
     """A name that begins with a dash would be an option of cosign."""
     with pytest.raises(SightlineError) as caught:
         parse_image(name)
@@ -60,7 +60,7 @@ def test_an_invalid_name_is_told_its_form(name, words):
     ],
 )
 def test_a_remote_registry_cannot_name_this_machine_or_its_link(target, words):
-    """The URL is judged as text, before any connection."""
+    """The URL is checked as text, before any connection."""
     with pytest.raises(SightlineError, match=words):
         resolve_target("a.example", "https://a.example/v2/b", target)
 

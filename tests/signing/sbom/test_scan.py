@@ -51,8 +51,8 @@ def test_only_the_latest_statement_about_this_product_suppresses(changes, suppre
     """A vulnerability may be named by an alias."""
     write_sbom(tmp_path / "sbom")
     scan = Scan("1", datetime.now(UTC), 1, (WIDGET,), ())
-    judged = apply_vex(scan, read_sbom(tmp_path / "sbom"), read_vex(write_vex(tmp_path / "vex", *changes)))
-    assert judged.vulnerabilities[0].suppressed is suppressed
+    assessed = apply_vex(scan, read_sbom(tmp_path / "sbom"), read_vex(write_vex(tmp_path / "vex", *changes)))
+    assert assessed.vulnerabilities[0].suppressed is suppressed
 
 
 @pytest.mark.parametrize("change", [{"justification": ""}, {"status": "ignored"}, {"products": []}, {"timestamp": "a"}])

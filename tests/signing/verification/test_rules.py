@@ -251,7 +251,7 @@ def test_junk_does_not_refuse_a_good_image_and_comes_last_in_a_refusal(world):
     assert all(each in verdict.findings[1].note for each in ("eve@example.test", CI))
 
 
-def test_nobody_is_told_to_sign_while_evidence_is_unreadable(world):
+def test_signing_is_not_suggested_while_evidence_is_unreadable(world):
     """It may be the signature, or the attestation."""
     policy = world.make_policy(attestations=[{"type": "sbom"}])
     assert list_errors(world.verify_image(policy, b"{", world.sign(CI, make_statement("sbom")))) == ["SIG118"]

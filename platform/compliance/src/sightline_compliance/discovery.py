@@ -16,12 +16,12 @@ _PACKAGE = "sightline_compliance.checks"
 @cache
 def find_checks() -> Mapping[str, Check]:
     """Return the checks of all modules below `checks/`, sorted by ID."""
-    found: dict[str, Check] = {}
+    checks: dict[str, Check] = {}
     for module in pkgutil.walk_packages(import_module(_PACKAGE).__path__, f"{_PACKAGE}."):
         for check in list_checks(import_module(module.name)):
-            if found.setdefault(check.id, check) is not check:
+            if checks.setdefault(check.id, check) is not check:
                 raise ValueError(f"two checks are called {check.id}")
-    return MappingProxyType(dict(sorted(found.items())))
+    return MappingProxyType(dict(sorted(checks.items())))
 
 
 def list_checks(module: ModuleType) -> list[Check]:

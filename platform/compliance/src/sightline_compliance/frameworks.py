@@ -58,7 +58,7 @@ class Control:
 def load_frameworks() -> Mapping[str, Framework]:
     """Return the frameworks by ID."""
     return MappingProxyType(
-        {name: Framework(name, each["name"], each["source"].strip(), each["groups"]) for name, each in _read().items()}
+        {name: Framework(name, data["name"], data["source"].strip(), data["groups"]) for name, data in _read().items()}
     )
 
 
@@ -66,7 +66,7 @@ def load_frameworks() -> Mapping[str, Framework]:
 def load_controls() -> Mapping[str, Control]:
     """Return the controls of all frameworks by ID, in the order of their catalogues. `related` is symmetric."""
     entries = {
-        f"{name}:{number}": entry for name, each in _read().items() for number, entry in each["controls"].items()
+        f"{name}:{number}": entry for name, data in _read().items() for number, entry in data["controls"].items()
     }
     pairs = {(name, other) for name, entry in entries.items() for other in entry.get("related", ())}
     related: dict[str, set[str]] = {name: set() for name in entries}
@@ -107,6 +107,6 @@ def select_controls(pattern: str) -> list[str]:
 def suggest_control(name: str) -> str:
     """Return the help for an unknown control."""
     number = name.rpartition(":")[2].strip().upper()
-    same = [each.id for each in load_controls().values() if each.number in {number, f"A.{number}"}]
+    same = [control.id for control in load_controls().values() if control.number in {number, f"A.{number}"}]
     otherwise = "write it like iso27001:A.8.13, ssdf:PS.2.1 or samm:I-SB-1-A"
     return f"did you mean `{same[0]}`?" if same else suggestion(name, load_controls(), otherwise)

@@ -42,7 +42,7 @@ def _text(value: Any) -> str:
                 raise ValueError(f"the key {key!r} is not a string")  # noqa: TRY004 - ValueError for every invalid value
         # RFC 8785 sorts by UTF-16 code units, a different order than code points above U+FFFF.
         pairs = sorted(value.items(), key=lambda pair: pair[0].encode("utf-16-be", "surrogatepass"))
-        return "{" + ",".join(f"{_text(key)}:{_text(each)}" for key, each in pairs) + "}"
+        return "{" + ",".join(f"{_text(key)}:{_text(item)}" for key, item in pairs) + "}"
     raise ValueError(f"{type(value).__name__} cannot be written as JSON")
 
 

@@ -42,7 +42,7 @@ class Envelope:
 
     def dump(self) -> bytes:
         """Return the envelope as canonical JSON."""
-        signatures = [{"keyid": each.keyid, "sig": base64.b64encode(each.sig).decode()} for each in self.signatures]
+        signatures = [{"keyid": item.keyid, "sig": base64.b64encode(item.sig).decode()} for item in self.signatures]
         payload = base64.b64encode(self.payload).decode()
         return canonical({"payload": payload, "payloadType": self.payload_type, "signatures": signatures}) + b"\n"
 
@@ -89,10 +89,12 @@ def load(content: bytes, where: str) -> Envelope:
     if not isinstance(signatures, list) or not signatures:
         raise _unreadable(where, "`signatures` must be a list with at least one entry")
     read = []
-    for index, each in enumerate(signatures):
-        if not isinstance(each, dict) or not isinstance(each.get("keyid") or "", str):
+    for index, signature in enumerate(signatures):
+        if not isinstance(signature, dict) or not isinstance(signature.get("keyid") or "", str):
             raise _unreadable(where, f"`signatures[{index}]` is not a signature")
-        read.append(Signature(each.get("keyid") or "", _base64(each.get("sig"), f"signatures[{index}].sig", where)))
+        read.append(
+            Signature(signature.get("keyid") or "", _base64(signature.get("sig"), f"signatures[{index}].sig", where))
+        )
     return Envelope(kind, _base64(value.get("payload"), "payload", where), tuple(read))
 
 
@@ -124,14 +126,16 @@ def verify(
     message = pae(envelope.payload_type, envelope.payload)
     signed: dict[str, None] = {}
     broken: list[str] = []
-    for each in envelope.signatures:
+    for signature in envelope.signatures:
         # `keyid` is only a hint: if it is unknown, try all keys.
-        named = trusted.get(each.keyid)
-        found = next((key for key in ([named] if named else trusted.values()) if key.verify(message, each.sig)), None)
-        if found is not None:
-            signed[found.keyid] = None
+        named = trusted.get(signature.keyid)
+        matching = next(
+            (key for key in ([named] if named else trusted.values()) if key.verify(message, signature.sig)), None
+        )
+        if matching is not None:
+            signed[matching.keyid] = None
         elif named is not None:
-            broken.append(each.keyid)
+            broken.append(signature.keyid)
     if len(signed) < threshold:
         raise _untrusted(len(signed), threshold, broken, envelope, where)
     return Verified(envelope.payload, tuple(signed))

@@ -102,7 +102,9 @@ def verified(
             help="use the right file",
         )
     if digest and digest not in {subject.digest.get("sha256") for subject in statement.subjects}:
-        subjects = ", ".join(f"{each.name} {each.digest.get('sha256', '')[:12]}" for each in statement.subjects)
+        subjects = ", ".join(
+            f"{subject.name} {subject.digest.get('sha256', '')[:12]}" for subject in statement.subjects
+        )
         raise dsse.VerificationError(
             "the statement is about another file", where=where, why=f"it is about {subjects}, not {digest[:12]}"
         )

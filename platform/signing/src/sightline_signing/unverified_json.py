@@ -70,11 +70,11 @@ def pick(value: Any, *path: str) -> Any:
 
 def pick_text(value: Any, *path: str) -> str:
     """Return the string at a path; empty if there is none."""
-    found = pick(value, *path)
-    return found if isinstance(found, str) else ""
+    text = pick(value, *path)
+    return text if isinstance(text, str) else ""
 
 
 def pick_list(value: Any, *path: str) -> list[Any]:
     """Return the list at a path; empty if there is none."""
-    found = pick(value, *path)
-    return found if isinstance(found, list) else []
+    items = pick(value, *path)
+    return items if isinstance(items, list) else []

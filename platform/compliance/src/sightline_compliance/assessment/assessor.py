@@ -58,17 +58,17 @@ def assess(
     the file of a bound document changes; without, only when a run has seen that.
     """
     spec = configuration.spec
-    later = [index for index, each in enumerate(history) if each.run and not each.problem and each.run.time > time]
+    later = [index for index, entry in enumerate(history) if entry.run and not entry.problem and entry.run.time > time]
     entries = history[later[-1] + 1 :] if later and past else history
     latest = entries[0] if entries and not entries[0].problem else None
     run = latest.run if latest else None
     scope = run.scope if run else Scope("", (), {}, {}, {})
     runs = [entry.run for entry in entries if entry.run and not entry.problem]
-    controls = {name: each for name, each in load_controls().items() if each.framework in spec.frameworks}
+    controls = {name: control for name, control in load_controls().items() if control.framework in spec.frameworks}
     evidence = {
-        each.check.id: each
-        for each in _list_evidence(configuration, entries, runs, scope, time)
-        if not controls.keys().isdisjoint(each.check.controls)
+        item.check.id: item
+        for item in _list_evidence(configuration, entries, runs, scope, time)
+        if not controls.keys().isdisjoint(item.check.controls)
     }
     problems = list(find_problems(configuration, history) if thorough else filter(None, (e.problem for e in history)))
     warnings, altered = problems.copy(), _find_altered(runs)
@@ -80,9 +80,9 @@ def assess(
     if run and latest is history[0]:
         warnings += _find_changes(configuration, run, evidence.values(), reported)
     warnings += [
-        f"the declaration of {each.owner} for {', '.join(each.controls)} does not count: it is about another version "
-        f"of {name}"
-        for each, name in changed
+        f"the declaration of {declared.owner} for {', '.join(declared.controls)} does not count: "
+        f"it is about another version of {name}"
+        for declared, name in changed
     ]
     warnings += [
         f"{name} has changed since it was declared (run {number} signed the original); the owner must renew `date`"
@@ -92,7 +92,7 @@ def assess(
     return Assessment(
         system=spec.system,
         time=time,
-        frameworks=tuple(each for each in load_frameworks().values() if each.id in spec.frameworks),
+        frameworks=tuple(framework for framework in load_frameworks().values() if framework.id in spec.frameworks),
         verdicts={
             name: _assess_control(control, evidence.values(), scope, time.date(), present)
             for name, control in controls.items()
@@ -164,7 +164,7 @@ def _check_age(evidence: Evidence, time: datetime) -> Evidence:
 def _find_changes(
     configuration: Configuration, run: Run, evidence: Iterable[Evidence], reported: Collection[str]
 ) -> Iterator[str]:
-    if older := sum(each.observation.configuration != run.configuration for each in evidence if each.observation):
+    if older := sum(item.observation.configuration != run.configuration for item in evidence if item.observation):
         yield f"{count_of(older, 'check')} last ran with another compliance.yaml than run {run.number}"
     if run.configuration != configuration.digest:
         yield f"compliance.yaml has changed since run {run.number}; changes count when a run has signed them"
@@ -214,7 +214,7 @@ def _find_altered(runs: Sequence[Run]) -> dict[str, int]:
                 for declaration in run.scope.declarations
                 if declaration.date == declared.date and name in declaration.documents
             ]
-            run, original = next((each for each in signed if each[0].time.date() <= declared.date), signed[-1])
+            run, original = next((pair for pair in signed if pair[0].time.date() <= declared.date), signed[-1])
             if original != digest:
                 altered[name] = run.number
     return altered
@@ -224,11 +224,11 @@ def _assess_control(
     control: Control, evidence: Iterable[Evidence], scope: Scope, day: date, present: Mapping[str, str]
 ) -> Verdict:
     """Return the verdict on a day, from the evidence of all checks and the `present` digests of documents."""
-    own = tuple(each for each in evidence if control.id in each.check.controls)
+    own = tuple(item for item in evidence if control.id in item.check.controls)
     stated = [declaration for declaration in scope.declarations if control.id in declaration.controls]
-    in_force = tuple(each for each in stated if each.is_in_force(day, present))
-    adverse = _describe(each for each in own if each.state in ADVERSE)
-    states = {each.state for each in own}
+    in_force = tuple(declared for declared in stated if declared.is_in_force(day, present))
+    adverse = _describe(item for item in own if item.state in ADVERSE)
+    states = {item.state for item in own}
     if control.id in scope.exclusions:
         status, reasons = Status.NOT_APPLICABLE, [f"excluded, although {adverse}" if adverse else "excluded"]
     elif adverse:
@@ -240,7 +240,7 @@ def _assess_control(
     elif in_force:
         status, reasons = (
             Status.DECLARED,
-            [*(f"by {each.owner} until {each.expires}" for each in in_force), _describe(own)],
+            [*(f"by {declared.owner} until {declared.expires}" for declared in in_force), _describe(own)],
         )
     else:
         status, reasons = Status.NO_EVIDENCE, [_describe(own), _explain_lapse(stated, day, present)]
@@ -250,17 +250,17 @@ def _assess_control(
 
 def _describe(evidence: Iterable[Evidence]) -> str:
     names: dict[State, list[str]] = {}
-    for each in evidence:
-        name = f"{each.check.id} (failed before)" if each.withdrawn else each.check.id
-        names.setdefault(each.state, []).append(name)
-    return "; ".join(f"{spell(state)}: {', '.join(found)}" for state, found in names.items())
+    for item in evidence:
+        name = f"{item.check.id} (failed before)" if item.withdrawn else item.check.id
+        names.setdefault(item.state, []).append(name)
+    return "; ".join(f"{spell(state)}: {', '.join(checks)}" for state, checks in names.items())
 
 
 def _explain_lapse(stated: Sequence[Declared], day: date, present: Mapping[str, str]) -> str:
     if not stated:
         return "no declaration"
-    for each in stated:
-        if each.date <= day <= each.expires:
-            return f"the declaration is about another version of {', '.join(each.list_changed(present))}"
-    last = max(stated, key=lambda each: each.expires)
+    for declared in stated:
+        if declared.date <= day <= declared.expires:
+            return f"the declaration is about another version of {', '.join(declared.list_changed(present))}"
+    last = max(stated, key=lambda declared: declared.expires)
     return f"the declaration expired on {last.expires}" if last.expires < day else f"declared only from {last.date}"

@@ -45,14 +45,14 @@ def _compare_checks(old: Assessment, new: Assessment) -> Iterator[Change]:
         after = new.evidence[name].state if name in new.evidence else State.NOT_RUN
         if before is after or {before, after} == {State.NOT_RUN, State.NOT_CONFIGURED}:
             continue
-        found = new.evidence.get(name)
+        evidence = new.evidence.get(name)
         if after is State.PASSED:
             direction = Direction.IMPROVEMENT
-        elif before is State.PASSED or (before in ADVERSE) != (after in ADVERSE) or (found and found.withdrawn):
+        elif before is State.PASSED or (before in ADVERSE) != (after in ADVERSE) or (evidence and evidence.withdrawn):
             direction = Direction.REGRESSION
         else:
             direction = Direction.OTHER
-        reason = (found.problems or (found.detail,))[0] if found else "the check was removed"
+        reason = (evidence.problems or (evidence.detail,))[0] if evidence else "the check was removed"
         yield Change("check", name, before, after, direction, reason)
 
 
@@ -61,7 +61,7 @@ def _compare_documents(old: Assessment, new: Assessment) -> Iterator[Change]:
         {name: digest for declaration in side.scope.declarations for name, digest in declaration.documents.items()}
         for side in (old, new)
     )
-    unrenewed = {*new.altered, *(name for each in new.scope.declarations for name in each.list_changed({}))}
+    unrenewed = {*new.altered, *(name for declared in new.scope.declarations for name in declared.list_changed({}))}
     for name, digest in after.items():
         if before.get(name, digest) != digest:
             direction = Direction.REGRESSION if name in unrenewed else Direction.OTHER
@@ -80,11 +80,11 @@ def _compare_controls(old: Assessment, new: Assessment) -> Iterator[Change]:
             direction = Direction.REGRESSION
         else:
             # It is no improvement that a check is no longer asked.
-            states = {each.check.id: each.state for each in verdict.evidence}
+            states = {item.check.id: item.state for item in verdict.evidence}
             withdrawn = any(
-                (each.state in ADVERSE and states.get(each.check.id) is not State.PASSED)
-                or (each.state is not State.SWITCHED_OFF and states.get(each.check.id) is State.SWITCHED_OFF)
-                for each in old.verdicts[name].evidence
+                (item.state in ADVERSE and states.get(item.check.id) is not State.PASSED)
+                or (item.state is not State.SWITCHED_OFF and states.get(item.check.id) is State.SWITCHED_OFF)
+                for item in old.verdicts[name].evidence
             )
             direction = Direction.OTHER if withdrawn else Direction.IMPROVEMENT
         yield Change("control", name, before, after, direction, verdict.reason)

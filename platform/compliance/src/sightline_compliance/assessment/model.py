@@ -207,38 +207,42 @@ class Assessment:
 
     def count(self, framework: str) -> dict[Status, int]:
         """Return the number of a framework's controls with each status."""
-        counts = Counter(each.status for each in self.select(framework))
+        counts = Counter(verdict.status for verdict in self.select(framework))
         return {status: counts[status] for status in Status}
 
     def list_affected(self, check: str) -> list[str]:
         """Return the applicable controls in scope that a check is mapped to."""
         mapped = self.evidence[check].check.controls
-        return [name for name, each in self.verdicts.items() if name in mapped and each.status != Status.NOT_APPLICABLE]
+        return [
+            name
+            for name, verdict in self.verdicts.items()
+            if name in mapped and verdict.status != Status.NOT_APPLICABLE
+        ]
 
     def list_withdrawn(self) -> list[Evidence]:
         """Return the checks that were switched off, removed or no longer configured while they failed."""
-        return [each for each in self.evidence.values() if each.withdrawn]
+        return [evidence for evidence in self.evidence.values() if evidence.withdrawn]
 
     def list_adverse(self) -> list[Evidence]:
         """Return the evidence that makes controls not satisfied."""
-        return [each for name, each in self.evidence.items() if each.state in ADVERSE and self.list_affected(name)]
+        return [item for name, item in self.evidence.items() if item.state in ADVERSE and self.list_affected(name)]
 
 
 def list_notices(assessment: Assessment) -> Iterator[str]:
     """Yield what a reader should know, although it changes no status and no exit code."""
-    for each in assessment.list_withdrawn():
-        yield f"{each.check.id} failed in run {each.track.last_failed_run}, and is now {spell(each.state)}"
+    for evidence in assessment.list_withdrawn():
+        yield f"{evidence.check.id} failed in run {evidence.track.last_failed_run}, and is now {spell(evidence.state)}"
     if removed := assessment.chain.removed:
         yield f"the history begins with run {removed + 1}: earlier runs were removed"
     yield from _list_by_date(assessment)
-    if number := sum(not each.justification for each in assessment.select("iso27001")) if assessment.run else 0:
+    if number := sum(not verdict.justification for verdict in assessment.select("iso27001")) if assessment.run else 0:
         yield f"`inclusions` gives no reason for {count_of(number, 'control')} of ISO/IEC 27001 (clause 6.1.3 d)"
 
 
 def _list_by_date(assessment: Assessment) -> Iterator[str]:
     today, declarations = assessment.time.date(), assessment.scope.declarations
     for declared in declarations:
-        renewed = {name for each in declarations if each.expires > declared.expires for name in each.controls}
+        renewed = {name for other in declarations if other.expires > declared.expires for name in other.controls}
         verdicts = (assessment.verdicts.get(name) for name in declared.controls if name not in renewed)
         names = [verdict.control.id for verdict in verdicts if verdict and verdict.status is not Status.NOT_APPLICABLE]
         if declared.date > today:

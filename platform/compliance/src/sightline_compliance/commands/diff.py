@@ -47,7 +47,7 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
     after = _assess_point(configuration, history, new) if new else assess(configuration, history, now, current=True)
     for warning in after.warnings:
         console.warn(visible(warning))
-    old = old or next((str(each.number) for each in history[1:] if not each.problem), None)
+    old = old or next((str(entry.number) for entry in history[1:] if not entry.problem), None)
     if old is None:
         console.note("nothing to compare: there is no earlier run")
         if as_json:
@@ -62,8 +62,8 @@ def command(old: str | None, new: str | None, file: Path, *, as_json: bool) -> i
         console.out(dumps(envelope(sides | {"changes": [asdict(change) for change in changes]})), end="")
     else:
         names = (
-            f"{format_timestamp(each.time)} ({f'run {each.run.number}' if each.run else 'no trusted run'})"
-            for each in (before, after)
+            f"{format_timestamp(side.time)} ({f'run {side.run.number}' if side.run else 'no trusted run'})"
+            for side in (before, after)
         )
         console.out_lines("\n".join([" -> ".join(names), *terminal.describe_changes(changes, console)]))
     return ExitCode.FAILED if any(change.direction is Direction.REGRESSION for change in changes) else ExitCode.OK
@@ -75,7 +75,7 @@ def _assess_point(configuration: Configuration, history: list[Entry], point: str
     # Eight digits are a date.
     if not (point.isascii() and point.isdigit() and len(point) < 8):
         return assess(configuration, history, _options.parse_moment(point), past=True)
-    entry = next((each for each in history if each.number == int(point)), None)
+    entry = next((entry for entry in history if entry.number == int(point)), None)
     if entry is None or entry.run is None or entry.problem:
         why = entry.problem if entry else f"the latest run is {history[0].number}" if history else "there is no run"
         raise SightlineError(f"cannot use run {point}", why=why, help="name another run, or a time")

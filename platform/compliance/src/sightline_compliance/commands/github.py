@@ -43,7 +43,7 @@ def command(out: Path, file: Path, *, as_json: bool) -> int:
     responses, refused = project.once(connect), {}
     with closing(responses):
         Repository(project).get()
-        for check in (each for module in (access, alerts, branches) for each in list_checks(module)):
+        for check in (check for module in (access, alerts, branches) for check in list_checks(module)):
             try:
                 check.run(project)
             except NotConfiguredError:

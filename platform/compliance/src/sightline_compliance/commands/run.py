@@ -54,11 +54,11 @@ def command(names: tuple[str, ...], file: Path, *, as_json: bool) -> int:
         if not as_json and observation.outcome is not CheckOutcome.NOT_CONFIGURED:
             console.out(terminal.describe_observation(observation, console))
     if ignored:
-        listed = ", ".join(f"{each.check} ({spell(each.outcome)})" for each in ignored)
+        listed = ", ".join(f"{item.check} ({spell(item.outcome)})" for item in ignored)
         console.warn(f"configured, but not recorded, because `frameworks` has none of their controls: {listed}")
     run, digest = record_run(configuration, observations, signer, clock)
     assessment = _options.assess_project(configuration, console, None, None)
-    outcomes = {each.check: each.outcome for each in observations}
+    outcomes = {observation.check: observation.outcome for observation in observations}
     if as_json:
         whole = json_report.describe_assessment(assessment, assessment.verdicts.values())
         console.out(dumps(envelope(whole | {"outcomes": outcomes})), end="")

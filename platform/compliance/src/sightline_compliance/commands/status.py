@@ -48,16 +48,16 @@ def command(
     if as_json:
         console.out(dumps(envelope(json_report.describe_assessment(assessment, verdicts))), end="")
     elif patterns:
-        lines = (terminal.describe_verdict(each, console, details=each.control.id in patterns) for each in verdicts)
+        lines = (terminal.describe_verdict(item, console, details=item.control.id in patterns) for item in verdicts)
         console.out_lines("\n".join(map("\n".join, lines)))
     else:
         console.out_lines("\n".join(terminal.describe_status(assessment, console)))
-    found = {verdict.status for verdict in verdicts}
+    statuses = {verdict.status for verdict in verdicts}
     untrusted = assessment.warnings and not assessment.run
-    incomplete = found & {Status.NO_EVIDENCE, Status.PARTLY_PROVEN} or assessment.warnings
-    if Status.NOT_SATISFIED in found or untrusted or (strict and incomplete):
+    incomplete = statuses & {Status.NO_EVIDENCE, Status.PARTLY_PROVEN} or assessment.warnings
+    if Status.NOT_SATISFIED in statuses or untrusted or (strict and incomplete):
         return ExitCode.FAILED
-    return ExitCode.OK if found & {Status.PROVEN, Status.PARTLY_PROVEN, Status.DECLARED} else ExitCode.NOTHING
+    return ExitCode.OK if statuses & {Status.PROVEN, Status.PARTLY_PROVEN, Status.DECLARED} else ExitCode.NOTHING
 
 
 def _choose(assessment: Assessment, patterns: tuple[str, ...]) -> list[Verdict]:
@@ -67,7 +67,7 @@ def _choose(assessment: Assessment, patterns: tuple[str, ...]) -> list[Verdict]:
     for pattern in patterns:
         if not (names := select_controls(pattern)):
             raise click.UsageError(f"unknown control {pattern!r}; {suggest_control(pattern)}")
-        if not (found := {name: assessment.verdicts[name] for name in names if name in assessment.verdicts}):
+        if not (verdicts := {name: assessment.verdicts[name] for name in names if name in assessment.verdicts}):
             raise click.UsageError(f"{pattern} is not in scope; add its framework to `frameworks`")
-        chosen |= found
+        chosen |= verdicts
     return list(chosen.values())

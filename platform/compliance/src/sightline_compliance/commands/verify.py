@@ -37,8 +37,8 @@ def command(anchor: str | None, file: Path, *, as_json: bool) -> int:
             "digest": record.digest,
             "checks": len(run.observations),
         }
-        for each in reversed(history)
-        if (run := each.run) and (record := each.file)
+        for entry in reversed(history)
+        if (run := entry.run) and (record := entry.file)
     ]
     if history and history[-1].number > 1:
         console.warn(f"the history begins with run {history[-1].number}: earlier runs were removed")

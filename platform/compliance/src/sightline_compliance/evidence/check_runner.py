@@ -115,9 +115,9 @@ def _clean_result(result: object, secrets: Sequence[str]) -> Result:
 
 def _clean(value: Any, secrets: Sequence[str]) -> Any:
     if isinstance(value, Mapping):
-        return {_clean(str(key), secrets): _clean(each, secrets) for key, each in value.items()}
+        return {_clean(str(key), secrets): _clean(item, secrets) for key, item in value.items()}
     if isinstance(value, list | tuple | set | frozenset):
-        return [_clean(each, secrets) for each in (value if isinstance(value, list | tuple) else sorted(value))]
+        return [_clean(item, secrets) for item in (value if isinstance(value, list | tuple) else sorted(value))]
     if not isinstance(value, str | date | PurePath):
         return value
     text = str(value)

@@ -49,7 +49,7 @@ def _is_run(name: str) -> bool:
 
 def _list_names(folder: Path) -> list[str]:
     try:
-        return [each.name for each in folder.iterdir()]
+        return [path.name for path in folder.iterdir()]
     except FileNotFoundError:
         return []
     except OSError as error:

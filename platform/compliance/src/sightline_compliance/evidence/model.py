@@ -198,8 +198,8 @@ def read_run(statement: Statement) -> Run:
         tool=fields["tool"],
         checks=tuple(Definition(**check) for check in fields["checks"]),
         observations=observations,
-        outcomes={name: CheckOutcome(each) for name, each in dict(fields["outcomes"]).items()},
-        scope=Scope(scope["description"], declarations, *(dict(scope[each]) for each in _JUSTIFICATIONS)),
+        outcomes={name: CheckOutcome(outcome) for name, outcome in dict(fields["outcomes"]).items()},
+        scope=Scope(scope["description"], declarations, *(dict(scope[key]) for key in _JUSTIFICATIONS)),
     )
 
 

@@ -73,11 +73,11 @@ def check_dates(spec: Spec[ComplianceSpec], today: date) -> None:
 
 
 def _split_entry(entry: str, root: Path) -> tuple[str, str | None]:
-    found = _BOUND.fullmatch(entry)
+    match = _BOUND.fullmatch(entry)
     # A file may be named after an image, with its digest.
-    if found is None or os.path.lexists(root / entry):
+    if match is None or os.path.lexists(root / entry):
         return entry, None
-    return found[1], (found[2] or "").lower()
+    return match[1], (match[2] or "").lower()
 
 
 def _hash_document(path: Path) -> str:

@@ -153,10 +153,10 @@ def _check_statements(spec: Spec[ComplianceSpec]) -> None:
 def _select(spec: Spec[ComplianceSpec], entry: Declaration | Justification) -> list[str]:
     selected = []
     for index, name in enumerate(entry.controls):
-        if not (found := select_controls(name)):
+        if not (controls := select_controls(name)):
             span = spec.span(entry, "controls", index)
             spec.report(codes.UNKNOWN, f"unknown control `{name}`", span, help=suggest_control(name))
-        selected += found
+        selected += controls
     return selected
 
 

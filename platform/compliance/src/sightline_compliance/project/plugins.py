@@ -35,8 +35,8 @@ def add_plugins(
         path, span = root / name, spec.span(spec.value, "plugins", index)
         folder = PythonFiles(path if path.is_dir() else path.parent, "sightline_compliance_plugins")
         with folder.importing():
-            found = _import_checks(spec, folder, path, span)
-        for check, file in found:
+            imported = _import_checks(spec, folder, path, span)
+        for check, file in imported:
             if built_in.get(check.id) is check:
                 continue
             if mistake := _find_mistake(check, checks):
@@ -50,8 +50,8 @@ def add_plugins(
 
 
 def _import_checks(spec: Spec[ComplianceSpec], folder: PythonFiles, path: Path, span: Span) -> list[tuple[Check, Path]]:
-    names = sorted(each.name for each in path.glob("[!_.]*.py")) if path.is_dir() else [path.name]
-    found: dict[int, tuple[Check, Path]] = {}
+    names = sorted(file.name for file in path.glob("[!_.]*.py")) if path.is_dir() else [path.name]
+    checks: dict[int, tuple[Check, Path]] = {}
     for file in (folder.directory / name for name in names):
         try:
             module = folder.import_file(file.stem, file)
@@ -61,15 +61,15 @@ def _import_checks(spec: Spec[ComplianceSpec], folder: PythonFiles, path: Path, 
             spec.report(codes.PLUGIN, f"cannot import {file.name}", place, label=why or "", help=codes.PLUGIN.help)
             return []
         for check in list_checks(module):
-            found.setdefault(id(check), (check, file))
-    if not found:
+            checks.setdefault(id(check), (check, file))
+    if not checks:
         spec.report(codes.PLUGIN, "the plug-in has no check", span, help="declare a function with `@check`")
-    return list(found.values())
+    return list(checks.values())
 
 
 def _find_mistake(check: Check, others: Mapping[str, Check]) -> tuple[str, str] | None:
     """Return what is wrong with a declaration, and how to fix it."""
-    if not all(isinstance(each, str) for each in (check.id, check.title, check.fix, check.max_age)):
+    if not all(isinstance(value, str) for value in (check.id, check.title, check.fix, check.max_age)):
         return "the ID, title, fix and max_age of a check must be strings", "put them in quotes"
     if not CHECK_ID.fullmatch(check.id):
         return f"invalid ID `{check.id}`", "use up to 80 lower-case letters, digits and -"

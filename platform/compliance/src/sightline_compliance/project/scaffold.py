@@ -62,7 +62,7 @@ def write_starter(file: Path, system: str, today: date) -> list[Path]:
             raise SightlineError("the file exists", where=str(path), help="use another folder, with --config")
     lines = read_text(ignore).splitlines() if ignore.exists() else []
     # First, so that the key is never there without it.
-    if missing := [each for each in _IGNORED if each not in lines]:
+    if missing := [line for line in _IGNORED if line not in lines]:
         write_file(ignore, "\n".join([*lines, *missing, ""]).encode())
     generate(key)
     source = "\n  source: ." if (file.parent / ".git").exists() else ""

@@ -86,8 +86,8 @@ class ComplianceSpec:
 
     def find_settings(self, check: str) -> CheckSettings:
         """Return the settings of a check; for each field, the last entry that matches and has it wins."""
-        found = [each for pattern, each in reversed(list(self.checks.items())) if fnmatchcase(check, pattern)]
+        matching = [entry for pattern, entry in reversed(list(self.checks.items())) if fnmatchcase(check, pattern)]
         return CheckSettings(
-            max_age=next((each.max_age for each in found if each.max_age), None),
-            not_applicable=next((each.not_applicable.strip() for each in found if each.not_applicable), ""),
+            max_age=next((entry.max_age for entry in matching if entry.max_age), None),
+            not_applicable=next((entry.not_applicable.strip() for entry in matching if entry.not_applicable), ""),
         )

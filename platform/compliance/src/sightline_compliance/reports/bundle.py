@@ -26,6 +26,6 @@ def render_bundle(assessment: Assessment, keys: Sequence[TrustedKey]) -> dict[st
     if assessment.select("iso27001"):
         files["statement-of-applicability.csv"] = render_applicability(assessment)
     files |= {f"oscal/{path}": text for path, text in render_oscal(assessment).items()}
-    signed = filter(None, (assessment.record, *(each.file for each in assessment.evidence.values())))
-    files |= {f"signed/{each.path}": each.content.decode() for each in signed}
+    signed = filter(None, (assessment.record, *(evidence.file for evidence in assessment.evidence.values())))
+    files |= {f"signed/{file.path}": file.content.decode() for file in signed}
     return files | {f"signed/{key.verifier.keyid[:16]}.pub": key.pem for key in keys}

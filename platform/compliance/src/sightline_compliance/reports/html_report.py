@@ -47,7 +47,7 @@ class Practice:
     def proven_level(self) -> int:
         """The level up to which all applicable activities are proven; each level needs one."""
         for index, level in enumerate(self.levels):
-            if {each.status for each in level} - {Status.NOT_APPLICABLE} != {Status.PROVEN}:
+            if {verdict.status for verdict in level} - {Status.NOT_APPLICABLE} != {Status.PROVEN}:
                 return index
         return len(self.levels)
 
@@ -66,7 +66,7 @@ def render_page(assessment: Assessment, keys: Sequence[TrustedKey]) -> str:
     environment.filters |= {
         "spell": spell,
         "prose": _mark_code,
-        "adverse_first": lambda evidence: sorted(evidence, key=lambda each: each.state not in ADVERSE),
+        "adverse_first": lambda evidence: sorted(evidence, key=lambda item: item.state not in ADVERSE),
         "count_of": count_of,
         "duration": format_duration,
         "span": lambda seconds: format_elapsed(seconds, precise=True),
@@ -88,11 +88,13 @@ def render_page(assessment: Assessment, keys: Sequence[TrustedKey]) -> str:
 
 def list_practices(assessment: Assessment) -> Iterator[Practice]:
     """Yield the practices of SAMM, if that is in scope. An activity's ID ends with its level and its stream."""
-    verdicts = sorted(assessment.select("samm"), key=lambda each: each.control.number)
+    verdicts = sorted(assessment.select("samm"), key=lambda verdict: verdict.control.number)
     groups = next((framework.groups for framework in assessment.frameworks if framework.id == "samm"), {})
     for group, title in groups.items():
         own = [verdict for verdict in verdicts if verdict.control.group == group]
-        levels = (tuple(each for each in own if each.control.number.split("-")[-2] == level) for level in "123")
+        levels = (
+            tuple(verdict for verdict in own if verdict.control.number.split("-")[-2] == level) for level in "123"
+        )
         yield Practice(group, title, tuple(levels))
 
 

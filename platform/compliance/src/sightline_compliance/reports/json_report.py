@@ -38,9 +38,9 @@ def describe_assessment(assessment: Assessment, verdicts: Iterable[Verdict]) -> 
     """Return the overview with some controls and their checks."""
     controls = {verdict.control.id: _describe_verdict(verdict) for verdict in verdicts}
     checks = {
-        name: _describe_evidence(each)
-        for name, each in assessment.evidence.items()
-        if not controls.keys().isdisjoint(each.check.controls)
+        name: _describe_evidence(evidence)
+        for name, evidence in assessment.evidence.items()
+        if not controls.keys().isdisjoint(evidence.check.controls)
     }
     return describe_overview(assessment) | {"controls": controls, "checks": checks}
 
@@ -53,7 +53,7 @@ def _describe_verdict(verdict: Verdict) -> dict[str, Any]:
         "reason": verdict.reason,
         "justification": verdict.justification,
         "checks": {
-            each.check.id: {"state": each.state, "shows": each.check.controls[control.id]} for each in verdict.evidence
+            item.check.id: {"state": item.state, "shows": item.check.controls[control.id]} for item in verdict.evidence
         },
         "declarations": [describe_declaration(declaration) for declaration in verdict.declarations],
         "remains_for_people": verdict.remains,

@@ -33,7 +33,7 @@ def render_applicability(assessment: Assessment) -> str:
 
 
 def _list_cells(verdict: Verdict) -> tuple[str, ...]:
-    declarations = (f"{each.owner}, {each.date} to {each.expires}: {each.statement}" for each in verdict.declarations)
+    declarations = (f"{item.owner}, {item.date} to {item.expires}: {item.statement}" for item in verdict.declarations)
     return (
         verdict.control.number,
         verdict.control.title,

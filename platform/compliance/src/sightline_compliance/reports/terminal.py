@@ -35,9 +35,9 @@ _STYLES: dict[str, str] = {
 
 def describe_observation(observation: Observation, console: Console) -> str:
     """Return one line for a check that has just run."""
-    found = observation.problems or (observation.summary,)
-    more = f" (and {len(found) - 1} more)" if len(found) > 1 else ""
-    return f"{_label(observation.outcome, console)} {observation.check}: {visible(found[0])}{more}"
+    lines = observation.problems or (observation.summary,)
+    more = f" (and {len(lines) - 1} more)" if len(lines) > 1 else ""
+    return f"{_label(observation.outcome, console)} {observation.check}: {visible(lines[0])}{more}"
 
 
 def describe_unconfigured(observations: Iterable[Observation], console: Console) -> Iterator[str]:
@@ -45,8 +45,8 @@ def describe_unconfigured(observations: Iterable[Observation], console: Console)
     fields: dict[str, Counter[str]] = {}
     others: dict[str, list[str]] = {}
     for observation in observations:
-        if observation.outcome is CheckOutcome.NOT_CONFIGURED and (found := _FIELD.search(observation.summary)):
-            fields.setdefault(found[1], Counter())[found[2]] += 1
+        if observation.outcome is CheckOutcome.NOT_CONFIGURED and (match := _FIELD.search(observation.summary)):
+            fields.setdefault(match[1], Counter())[match[2]] += 1
         elif observation.outcome is CheckOutcome.NOT_CONFIGURED:
             others.setdefault(observation.summary, []).append(observation.check)
     label = _label(CheckOutcome.NOT_CONFIGURED, console)
@@ -74,15 +74,15 @@ def describe_summary(assessment: Assessment) -> Iterator[str]:
 def describe_status(assessment: Assessment, console: Console) -> Iterator[str]:
     """Yield what makes controls not satisfied, and the summary."""
     groups: dict[str, list[Evidence]] = {}
-    for each in assessment.list_adverse():
+    for evidence in assessment.list_adverse():
         # One damaged record, or one missed run, affects all checks.
-        cause = {State.UNTRUSTED: each.detail, State.STALE: ""}.get(each.state, each.check.id)
-        groups.setdefault(cause, []).append(each)
+        cause = {State.UNTRUSTED: evidence.detail, State.STALE: ""}.get(evidence.state, evidence.check.id)
+        groups.setdefault(cause, []).append(evidence)
     for first, *others in groups.values():
         name = count_of(len(others) + 1, "check") if others else f"{first.check.id}: {visible(first.check.title)}"
         yield f"{_label(first.state, console, 0)} {name}"
         if others and first.state is State.STALE:
-            since = min(filter(None, (each.expires for each in (first, *others))))
+            since = min(filter(None, (item.expires for item in (first, *others))))
             yield f"  they passed, but too long ago; the first became stale at {format_timestamp(since)}"
             yield "  fix: Run `sightline compliance run`."
         else:
@@ -93,7 +93,7 @@ def describe_status(assessment: Assessment, console: Console) -> Iterator[str]:
     run = f"run {assessment.run.number}" if assessment.run else "no trusted run"
     yield f"{visible(assessment.system)} at {format_timestamp(assessment.time)}, {run}"
     for state in sorted(SILENT):
-        if number := sum(each.state is state for each in assessment.evidence.values()):
+        if number := sum(evidence.state is state for evidence in assessment.evidence.values()):
             yield f"{spell(state)}: {number} of {count_of(len(assessment.evidence), 'check')}"
     yield from describe_summary(assessment)
 
@@ -107,16 +107,16 @@ def describe_verdict(verdict: Verdict, console: Console, *, details: bool) -> It
     yield f"  reason: {visible(verdict.reason)}"
     if verdict.justification:
         yield f"  justification: {visible(verdict.justification)}"
-    for each in verdict.evidence:
-        origin = f" (plug-in {visible(each.check.plugin)})" if each.check.plugin else ""
-        yield f"  check {each.check.id}{origin}: {_label(each.state, console, 0)}"
-        verb = "shows" if each.state is State.PASSED else "a pass would show"
-        yield f"    {verb}: {visible(each.check.controls[control.id])}"
-        yield from (f"    {line}" for line in _describe_finding(each, len(each.problems)))
-        if each.track.runs:
-            yield f"    history: {each.track}"
-        if each.file and each.observation and each.state is not State.NOT_CONFIGURED:
-            yield f"    signed: {each.file.path}, observed at {format_timestamp(each.observation.time)}"
+    for evidence in verdict.evidence:
+        origin = f" (plug-in {visible(evidence.check.plugin)})" if evidence.check.plugin else ""
+        yield f"  check {evidence.check.id}{origin}: {_label(evidence.state, console, 0)}"
+        verb = "shows" if evidence.state is State.PASSED else "a pass would show"
+        yield f"    {verb}: {visible(evidence.check.controls[control.id])}"
+        yield from (f"    {line}" for line in _describe_finding(evidence, len(evidence.problems)))
+        if evidence.track.runs:
+            yield f"    history: {evidence.track}"
+        if evidence.file and evidence.observation and evidence.state is not State.NOT_CONFIGURED:
+            yield f"    signed: {evidence.file.path}, observed at {format_timestamp(evidence.observation.time)}"
     for declared in verdict.declarations:
         yield f"  declared by {visible(declared.owner)} on {declared.date}: {visible(declared.statement)}"
         for name, digest in declared.documents.items():
@@ -132,13 +132,13 @@ def describe_changes(changes: Sequence[Change], console: Console) -> Iterator[st
     """Yield the changes by direction, and their numbers."""
     counts = []
     for direction, noun in zip(Direction, ("regression", "improvement", "other change"), strict=True):
-        chosen = [each for each in changes if each.direction is direction]
+        chosen = [change for change in changes if change.direction is direction]
         counts.append(count_of(len(chosen), noun))
         if chosen:
             yield console.paint(f"{noun}s:", _STYLES.get(direction, "bold"), product=True)
-        for each in chosen:
-            change = f"{spell(each.before)} -> {spell(each.after)}"
-            yield f"  {each.kind} {visible(each.id)}: {change} ({visible(each.reason)})"
+        for item in chosen:
+            change = f"{spell(item.before)} -> {spell(item.after)}"
+            yield f"  {item.kind} {visible(item.id)}: {change} ({visible(item.reason)})"
     yield ", ".join(counts) if changes else "No changes."
 
 

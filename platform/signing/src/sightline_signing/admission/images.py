@@ -22,7 +22,7 @@ _OFFICIAL = "^docker[.]io/([^/]+)$"
 def to_inert_regex(*patterns: str) -> str:
     """Return a regular expression for any of the patterns, without a character that ends a string or a variable."""
     regex = "|".join(map(to_regex, patterns))
-    return re.sub(r"""\\([\\{}$])|(['"`])""", lambda found: f"\\x{ord(found[1] or found[2]):02x}", regex)
+    return re.sub(r"""\\([\\{}$])|(['"`])""", lambda match: f"\\x{ord(match[1] or match[2]):02x}", regex)
 
 
 def to_globs(patterns: Sequence[str]) -> list[str]:

@@ -77,9 +77,9 @@ def build_rules(
     patterns = [pattern for requirement in requirements for pattern in requirement.rule.images]
     rules = [build_rule("pin", build_extractors(), patterns, mutateDigest=True)] if enforce else []
     lenient = enforce and admission.on_failure == "allow"
-    for each in requirements:
-        check = build_check(each, each.choose_format(admission.kyverno) or "bundle", lenient=lenient)
-        rules.append(build_rule(each.name, build_extractors(each.rule.images), each.rule.images, **check))
+    for item in requirements:
+        check = build_check(item, item.choose_format(admission.kyverno) or "bundle", lenient=lenient)
+        rules.append(build_rule(item.name, build_extractors(item.rule.images), item.rule.images, **check))
     return rules
 
 

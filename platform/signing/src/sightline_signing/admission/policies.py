@@ -43,8 +43,8 @@ def render_policies(policy: Policy) -> Rendered:
     requirements = tuple(list_requirements(policy))
     findings = tuple(ordered(find_unsupported_fields(policy, requirements)))
     objects = () if has_errors(findings) else tuple(_build_objects(policy.spec, requirements))
-    for each in objects:
-        each["metadata"]["labels"] = dict(LABELS)
+    for manifest in objects:
+        manifest["metadata"]["labels"] = dict(LABELS)
     return Rendered(objects, findings)
 
 
@@ -64,7 +64,7 @@ def render_values(policy: Policy) -> dict[str, Any]:
 def is_known(policy: Policy, repository: str) -> bool:
     """Whether a canonical repository is in a rule or exempt. A checked namespace refuses all others."""
     exempt = policy.spec.admission.exempt
-    return bool(policy.find_image_rules(repository)) or any(matches(each, repository) for each in exempt)
+    return bool(policy.find_image_rules(repository)) or any(matches(pattern, repository) for pattern in exempt)
 
 
 def list_namespaces(admission: Admission, mode: str) -> list[str]:

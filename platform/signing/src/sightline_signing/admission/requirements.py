@@ -59,12 +59,12 @@ def list_requirements(policy: Policy) -> Iterator[Requirement]:
         place, signers = ("rules", index), _find_signers(policy, rule.signers)
         yield Requirement(f"{rule.name}.signature", place, rule, SIGNATURE, signers, rule.threshold, rule.max_age)
         types = [attestation.type for attestation in rule.attestations]
-        for number, each in enumerate(rule.attestations):
-            name = name_predicate_type(each.type)
-            if name not in NAMES or types.count(each.type) > 1:
+        for number, need in enumerate(rule.attestations):
+            name = name_predicate_type(need.type)
+            if name not in NAMES or types.count(need.type) > 1:
                 name = f"attestation-{number + 1}"
-            where, attesters = (*place, "attestations", number), _find_signers(policy, each.signers) or signers
-            yield Requirement(f"{rule.name}.{name}", where, rule, each.type, attesters, 1, each.max_age, each.source)
+            where, attesters = (*place, "attestations", number), _find_signers(policy, need.signers) or signers
+            yield Requirement(f"{rule.name}.{name}", where, rule, need.type, attesters, 1, need.max_age, need.source)
 
 
 def _classify(signer: TrustedSigner) -> str:

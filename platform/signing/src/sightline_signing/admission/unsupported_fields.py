@@ -88,14 +88,18 @@ def find_unsupported_fields(policy: Policy, requirements: Sequence[Requirement])
         return
     for requirement in requirements:
         yield from _check_requirement(policy, requirement)
-    signers = {signer.name: signer for each in requirements for signer in each.signers}.values()
+    signers = {signer.name: signer for requirement in requirements for signer in requirement.signers}.values()
     for signer in signers:
         if signer.not_after:
             fix = "remove the signer from the rules for images, once they are signed by its successor"
             yield _report(policy, TIME, ("signers", signer.name, "not_after"), "it would sign for ever", fix)
         if isinstance(signer, IdentitySigner) and signer.is_called:
             yield _report(policy, CALLER, ("signers", signer.name, "github"), "every caller would be admitted")
-    if policy.trust and not admission.tuf and any(not isinstance(each, KeySigner) or each.log for each in signers):
+    if (
+        policy.trust
+        and not admission.tuf
+        and any(not isinstance(signer, KeySigner) or signer.log for signer in signers)
+    ):
         yield _report(policy, TRUST, ("sigstore",), "the cluster would trust public Sigstore")
     if requirements:
         why = "not checked: the repository in a signature, and the caller of a GitHub workflow"
@@ -112,7 +116,7 @@ def _check_requirement(policy: Policy, requirement: Requirement) -> Iterator[Dia
             if requirement.type == SIGNATURE
             else ", or leave this attestation to `sightline verify`"
         )
-        newer = [each for each in read_table() if requirement.choose_format(each)]
+        newer = [measured for measured in read_table() if requirement.choose_format(measured)]
         fix = f"use Kyverno {newer[-1]} and name it in `admission.kyverno`, or {fix}" if newer else fix
         yield _report(policy, UNSUPPORTED, place, why, fix)
     elif form == "legacy":

@@ -133,13 +133,15 @@ def _write_trust(job: Job, trust: Trust | None) -> dict[str, bytes]:
 def _list_services(trust: Trust, kind: str) -> list[Mapping[str, Any]]:
     services = (trust.signing_config or {}).get(kind)
     listed = services if isinstance(services, list) else []
-    return [each for each in listed if isinstance(each, dict) and isinstance(each.get("url"), str)]
+    return [service for service in listed if isinstance(service, dict) and isinstance(service.get("url"), str)]
 
 
 def _find_url(trust: Trust, kind: str, now: datetime) -> str:
     """Return the first current service with version 1 of its API; a signing configuration lists the newest first."""
     services = _list_services(trust, kind)
-    return next((each["url"] for each in services if each.get("majorApiVersion") == 1 and _is_current(each, now)), "")
+    return next(
+        (entry["url"] for entry in services if entry.get("majorApiVersion") == 1 and _is_current(entry, now)), ""
+    )
 
 
 def _is_current(service: Mapping[str, Any], now: datetime) -> bool:

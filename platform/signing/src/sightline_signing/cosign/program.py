@@ -145,7 +145,7 @@ def _find_secrets(environ: Mapping[str, str]) -> list[str]:
 
 def scrub(text: str, secrets: Iterable[str] = ()) -> str:
     """Return the text without these secrets, and without whatever looks like a token, a key or a certificate."""
-    for secret in sorted((each.strip() for each in secrets), key=len, reverse=True):
+    for secret in sorted((value.strip() for value in secrets), key=len, reverse=True):
         if len(secret) >= _MIN_SECRET_LENGTH:
             text = text.replace(secret, _HIDDEN)
     return _SECRET_FORMS.sub(_HIDDEN, mask_logins(text, _HIDDEN))

@@ -43,7 +43,7 @@ def verify_bundle(job: Job, bundle: Path, policy: Policy, now: datetime) -> Clai
         return claim
     # The verdict says what the rules lack; this says what is wrong with the bundle.
     claims, findings = read_claims(verdict.digest, [bundle], policy, now=now, offline=job.offline)
-    reasons = [f"{each.message}: {each.note}" for each in findings] + [f"it is by {each.identity}" for each in claims]
+    reasons = [f"{item.message}: {item.note}" for item in findings] + [f"it is by {item.identity}" for item in claims]
     why = "; ".join(reasons).replace(f"found in {bundle}", "").strip(":; ")
     message = f"the new bundle of {artifact} does not verify as `{job.signer.name}`"
     fix = "check that the signer and the trust file are those that signed; nothing was stored"
@@ -63,9 +63,9 @@ def find_upload(
     for wait in _LISTING_WAITS_S:
         sleep(wait)
         evidence = fetch_evidence(parse_image(str(job.artifact)), environ)
-        found = next((each for each in evidence.bundles if signature in each.content), None)
-        if found and (evidence.legacy or not job.legacy):
-            return found.where, evidence
+        uploaded = next((stored for stored in evidence.bundles if signature in stored.content), None)
+        if uploaded and (evidence.legacy or not job.legacy):
+            return uploaded.where, evidence
     why = "; ".join(evidence.problems) or "without a referrers API, jobs that sign at once overwrite each other"
     message = "the registry does not list the new signature"
     raise SightlineError(message, where=str(job.artifact), why=why, help="sign again, one job at a time")

@@ -31,11 +31,11 @@ def list_signers(policy: Policy, artifact: Artifact, kind: str, *, name: str, no
         SightlineError: The policy has no signer of this name.
     """
     required = [
-        each.signers or rule.signers for rule in artifact.rules for each in rule.attestations if each.type == kind
+        need.signers or rule.signers for rule in artifact.rules for need in rule.attestations if need.type == kind
     ]
     platforms = {PROVENANCE: policy.spec.builders, SUMMARY: policy.spec.source_systems}.get(kind, ())
     groups = [*(required or (rule.signers for rule in artifact.rules)), *(platform.signers for platform in platforms)]
-    names = list(dict.fromkeys(each for group in groups for each in group))
+    names = list(dict.fromkeys(signer for group in groups for signer in group))
     if name and name not in policy.signers:
         fix = suggestion(name, policy.signers, f"use one of: {', '.join(names)}")
         raise SightlineError(f"unknown signer `{name}`", where=str(policy.file), help=fix)
@@ -44,10 +44,12 @@ def list_signers(policy: Policy, artifact: Artifact, kind: str, *, name: str, no
         why = f"its rules accept {', '.join(names)}"
         fix = "use a signer of the rule, or add the signer to the rule"
         raise RefusalError(codes.WRONG_SIGNER, f"`{name}` may not {what} {artifact.name}", why=why, help=fix)
-    signers = [policy.signers[each] for each in ([name] if name else names)]
+    signers = [policy.signers[signer] for signer in ([name] if name else names)]
     if current := [signer for signer in signers if signer.not_after is None or now < signer.not_after]:
         return current
-    why = ", ".join(f"`{each.name}` counts until {format_time(each.not_after)}" for each in signers if each.not_after)
+    why = ", ".join(
+        f"`{signer.name}` counts until {format_time(signer.not_after)}" for signer in signers if signer.not_after
+    )
     raise RefusalError(codes.WRONG_SIGNER, "the signer is retired", why=why, help="sign with its successor")
 
 
@@ -71,7 +73,7 @@ def choose_signer(
     at_hand = [key for key in keys if not is_file(key.private) or Path(key.private).is_file()]
     usable = at_hand or ([] if identities else keys)
     if len(usable) > 1:
-        fix = f"choose one with --signer: {', '.join(each.name for each in usable)}"
+        fix = f"choose one with --signer: {', '.join(key.name for key in usable)}"
         raise SightlineError("several keys could sign", help=fix)
     if usable:
         return usable[0]
@@ -85,7 +87,7 @@ def choose_signer(
 
 
 def _refuse_token(token: Token, identities: Sequence[IdentitySigner], keys: Sequence[KeySigner]) -> RefusalError:
-    place = f" in {token.repository}" if any(each.repository for each in identities) and token.repository else ""
+    place = f" in {token.repository}" if any(signer.repository for signer in identities) and token.repository else ""
     given = f"the token is {token.identity or 'an unknown identity'}{place}, issued by {token.issuer}"
     fix = "sign from a job with that identity, or correct the signer in the policy"
     fix += f"; for a key, add --signer {keys[0].name}" if keys else ""

@@ -63,8 +63,8 @@ class TokenSource:
             SightlineError: It cannot be read, has expired, or is not meant for Sigstore.
         """
         if self._token is None or (self._token.expires and self._token.expires - now < _RENEWAL_MARGIN):
-            found = self._read()
-            self._token = decode_token(*found, now=now) if found else None
+            source = self._read()
+            self._token = decode_token(*source, now=now) if source else None
         return self._token
 
     def advise(self) -> str:

@@ -78,13 +78,15 @@ class Signing:
             return [job]
         # Kyverno verifies the index, and podman the image of its own platform.
         platforms = list_platforms(parse_image(str(artifact)), self.cosign.environ)
-        return [*(replace(job, artifact=replace(artifact, digest=each), platform=True) for each in platforms), job]
+        return [*(replace(job, artifact=replace(artifact, digest=digest), platform=True) for digest in platforms), job]
 
     def list_commands(self, job: Job, folder: Path) -> list[tuple[str, ...]]:
         """Return the command lines that `perform` runs, with their temporary files in `folder`."""
         steps = plan_bundle(job, self.policy.trust, folder, self.clock())
         return [
-            (self.cosign.path, *each) for each in (steps.sign, steps.upload, self._plan_legacy(job, folder)) if each
+            (self.cosign.path, *arguments)
+            for arguments in (steps.sign, steps.upload, self._plan_legacy(job, folder))
+            if arguments
         ]
 
     def perform(self, job: Job) -> Signed:
@@ -114,7 +116,7 @@ class Signing:
                 self.cosign.run(legacy, self._get_credentials(job.signer), where=where)
         place, evidence = find_upload(job, bundle, self.cosign.environ)
         verdict = verify_evidence(artifact.name, evidence, policy, now=self.clock(), offline=job.offline)
-        if legacy and not any(each.legacy and job.is_done_by(each) for each in verdict.claims):
+        if legacy and not any(claim.legacy and job.is_done_by(claim) for claim in verdict.claims):
             if job.offline or NO_LOG not in legacy:
                 message, why = f"the new .sig of {artifact} does not verify", "the bundle does, and was uploaded"
                 raise RefusalError(codes.NOT_ACCEPTED, message, why=why, help="sign without --legacy")

@@ -33,10 +33,10 @@ def render_ci(policy: Policy) -> dict[str, str]:
             files[f"{name}.github.yaml"] = _write_job(policy, name, signer.github, rules)
         elif signer.kubernetes:
             files[f"{name}.pod.yaml"] = _write_pod(name, signer.kubernetes)
-        elif found := _KMS.fullmatch(private):
-            files[f"{name}.iam.json"] = dumps(_allow_kms(found[1] or "arn:aws:kms:*:*", found[2]))
-        elif found := _VAULT.fullmatch(private):
-            files[f"{name}.vault.hcl"] = _allow_vault(found[1])
+        elif match := _KMS.fullmatch(private):
+            files[f"{name}.iam.json"] = dumps(_allow_kms(match[1] or "arn:aws:kms:*:*", match[2]))
+        elif match := _VAULT.fullmatch(private):
+            files[f"{name}.vault.hcl"] = _allow_vault(match[1])
     return files
 
 
@@ -45,10 +45,10 @@ def _list_attested(rule: Rule, name: str) -> set[str]:
 
 
 def _write_job(policy: Policy, name: str, github: GitHub, rules: list[Rule]) -> str:
-    images = [each for rule in rules for each in rule.images]
+    images = [pattern for rule in rules for pattern in rule.images]
     patterns = dict.fromkeys(f"dist/{file}" for rule in rules for file in rule.files)
-    attested = {each for rule in rules for each in _list_attested(rule, name)}
-    image = next((each for each in images if "*" not in each), "${{ env.IMAGE }}")
+    attested = {kind for rule in rules for kind in _list_attested(rule, name)}
+    image = next((pattern for pattern in images if "*" not in pattern), "${{ env.IMAGE }}")
     inputs = {
         "images": image + "@${{ steps.build.outputs.digest }}" if images else "",
         "files": "\n".join(patterns),
@@ -61,7 +61,7 @@ def _write_job(policy: Policy, name: str, github: GitHub, rules: list[Rule]) -> 
         ref = "<ref>" if "*" in github.ref else github.ref
         inputs["builder-id"] = f"https://github.com/{github.workflow}@{ref}"
     permissions = {"contents": "read", "id-token": "write"}
-    if any(each.startswith("ghcr.io/") for each in images):
+    if any(pattern.startswith("ghcr.io/") for pattern in images):
         permissions["packages"] = "write"
     step = {"uses": ACTION, "with": {key: value for key, value in inputs.items() if value}}
     notes = [

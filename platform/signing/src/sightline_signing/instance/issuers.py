@@ -24,7 +24,7 @@ def derive_issuers(policy: Policy) -> tuple[Issuers, list[Diagnostic]]:
     """Return `oidc-issuers` of Fulcio's configuration, and an error for each signer that it cannot certify."""
     issuers: Issuers = {}
     findings = []
-    signers = [each for each in policy.signers.values() if isinstance(each, IdentitySigner)]
+    signers = [signer for signer in policy.signers.values() if isinstance(signer, IdentitySigner)]
     for signer in signers:
         kind = _find_kind(signer)
         entry = {"issuer-url": signer.issuer, "client-id": "sigstore", **kind}
@@ -56,6 +56,6 @@ def _find_kind(signer: IdentitySigner) -> dict[str, str]:
         return {"type": kind} if signer.identity.startswith(prefix) else {}
     if signer.identity.startswith("https://kubernetes.io/namespaces/"):
         return {"type": "kubernetes"}
-    if found := re.fullmatch(r"spiffe://([a-z0-9._-]+)/.+", signer.identity):
-        return {"type": "spiffe", "spiffe-trust-domain": found[1]}
+    if match := re.fullmatch(r"spiffe://([a-z0-9._-]+)/.+", signer.identity):
+        return {"type": "spiffe", "spiffe-trust-domain": match[1]}
     return {"type": "email"} if re.fullmatch(r"[^/:]+@[^/:@]+", signer.identity) else {}

@@ -25,15 +25,15 @@ _INTERNET = [str(network) for network in list_public_networks()]
 
 def declare_flows(instance: Instance) -> Json:
     """Return the declaration for `sightline kube flows`. Ports are those of the pods."""
-    pods = {each.kind: each.labels for each in (*PUBLISHED, CTLOG)}
-    pods |= {each: {NAME_LABEL: each} for each in (BACKUP, RESTORE)}
+    pods = {server.kind: server.labels for server in (*PUBLISHED, CTLOG)}
+    pods |= {job: {NAME_LABEL: job} for job in (BACKUP, RESTORE)}
     peers: Json = {name: {"namespace": instance.namespace, "labels": labels} for name, labels in pods.items()}
     peers["dns"] = {"namespace": "kube-system", "labels": {"k8s-app": "kube-dns"}}
     peers["load-balancer"] = {"cidrs": list(instance.load_balancer_cidrs)}
     peers["endpoints"] = {"cidrs": list(instance.endpoint_cidrs)}
     peers["issuers"] = {"cidrs": list(instance.issuer_cidrs or _INTERNET)}
     peers["pod-identity"] = {"cidrs": [_POD_IDENTITY]}
-    flows = [("load-balancer", each.kind, [f"{each.port}/TCP"]) for each in PUBLISHED]
+    flows = [("load-balancer", server.kind, [f"{server.port}/TCP"]) for server in PUBLISHED]
     flows += [(FULCIO.kind, CTLOG.kind, [f"{CTLOG.port}/TCP"]), (FULCIO.kind, "issuers", ["443/TCP"])]
     for name in (FULCIO.kind, TSA.kind, BACKUP, RESTORE):
         flows += [(name, "dns", ["53/UDP", "53/TCP"]), (name, "endpoints", ["443/TCP"])]

@@ -37,7 +37,7 @@ def render_monitoring(policy: Policy, clusters: Sequence[str], routing: Routing 
     admission, routing, clusters = policy.spec.admission, routing or Routing(), list(dict.fromkeys(clusters))
     if not (clusters and admission.namespaces and any(rule.images for rule in policy.spec.rules)):
         return {}
-    documents = [build_document(each, name, routing) for name in clusters for each in list_monitors(admission, name)]
+    documents = [build_document(item, name, routing) for name in clusters for item in list_monitors(admission, name)]
     monitors = {f"datadog/{file_name(document)}": to_json(document) for document in documents}
     tests = [test for name in clusters for test in list_tests(admission, name)]
     checks = {
@@ -58,5 +58,5 @@ def _format_tests(documents: list[str], tests: list[dict[str, Any]]) -> str:
     for test in tests:
         lines += [f"- name: {json.dumps(test['name'])}", f"  lasts: {test['lasts']}"]
         for key in ("series", "expect"):
-            lines += [f"  {key}:", *(f"  - {json.dumps(each)}" for each in test[key])]
+            lines += [f"  {key}:", *(f"  - {json.dumps(entry)}" for entry in test[key])]
     return yaml_writer.dump({"documents": documents}) + "\n".join(lines) + "\n"

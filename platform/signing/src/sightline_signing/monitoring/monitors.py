@@ -158,7 +158,7 @@ def _list_names(admission: Admission, mode: str) -> str:
 
 def build_slos(admission: Admission, clusters: Sequence[str], routing: Routing) -> dict[str, Any]:
     """Return the SLO file, with two SLOs for each cluster."""
-    slos = [each for cluster in clusters for each in _build_pair(admission, Counts(cluster), routing)]
+    slos = [slo for cluster in clusters for slo in _build_pair(admission, Counts(cluster), routing)]
     return {"version": "sightline/v1", "service": SERVICE, "labels": {"team": routing.team}, "slos": slos}
 
 

@@ -50,8 +50,8 @@ def read_policy(text: str, file: Path, *, without_trust: bool = False) -> LoadRe
     spec, findings = read_spec_text(PolicySpec, text, str(file), Codes(validation.INVALID), version=VERSION)
     policy = None
     if spec:
-        found = {name: _resolve_signer(name, each, spec, file.parent) for name, each in spec.value.signers.items()}
-        signers = {name: signer for name, signer in found.items() if signer}
+        resolved = {name: _resolve_signer(name, item, spec, file.parent) for name, item in spec.value.signers.items()}
+        signers = {name: signer for name, signer in resolved.items() if signer}
         trust = None if without_trust else _read_trust(spec, file.parent)
         policy = Policy(spec.value, file, spec.document, signers, trust)
         validate(spec, signers)

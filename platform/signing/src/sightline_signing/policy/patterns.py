@@ -34,11 +34,11 @@ def matches(pattern: str, text: str) -> bool:
 
 def _skip_wildcards(tokens: list[str], states: set[int]) -> set[int]:
     """Add the positions behind wildcards that match nothing."""
-    found = set(states)
+    reached = set(states)
     for position, token in enumerate(tokens):
-        if position in found and token.startswith("*"):
-            found.add(position + 1)
-    return found
+        if position in reached and token.startswith("*"):
+            reached.add(position + 1)
+    return reached
 
 
 def to_regex(pattern: str) -> str:

@@ -110,7 +110,7 @@ def _check_agreement(provenance: Provenance, certificate: Mapping[str, str]) -> 
         if "://" in provenance.invocation:
             # A job that is run again signs in a later attempt what an earlier one built.
             optional.append(("run", provenance.invocation.partition("/attempts/")[0], run.partition("/attempts/")[0]))
-    compared = [each for each in [*required, *(one for one in optional if one[1])] if each[2]]
+    compared = [field for field in [*required, *(one for one in optional if one[1])] if field[2]]
     wrong = [
         f"the {name} is {quote(true or '')}, but the provenance says {quote(stated) if stated else 'nothing'}"
         for name, stated, true in compared
@@ -118,7 +118,7 @@ def _check_agreement(provenance: Provenance, certificate: Mapping[str, str]) -> 
     ]
     if wrong:
         return "missing", "; ".join(dict.fromkeys(wrong))
-    return "met", ", ".join(dict.fromkeys(each[0] for each in compared)) or "no certificate describes the build"
+    return "met", ", ".join(dict.fromkeys(field[0] for field in compared)) or "no certificate describes the build"
 
 
 def _check_hosted(provenance: Provenance, claim: Claim) -> RequirementResult:
@@ -150,7 +150,7 @@ def _check_isolated(provenance: Provenance, claim: Claim, policy: Policy) -> Req
     ):
         return "missing", "a step of the build signed it"
     signers = [policy.signers[name] for name in claim.signers]
-    if any(isinstance(each, KeySigner) and each.private for each in signers):
+    if any(isinstance(signer, KeySigner) and signer.private for signer in signers):
         return "missing", "the policy names the private key, so whoever signs by it can sign any provenance"
     return _BY_POLICY
 

@@ -38,7 +38,7 @@ class _UnverifiedStatement:
 
     def is_about(self, digest: str) -> bool:
         algorithm, _, value = digest.partition(":")
-        return any(pick(each, "digest", algorithm) == value for each in pick_list(self.statement, "subject"))
+        return any(pick(subject, "digest", algorithm) == value for subject in pick_list(self.statement, "subject"))
 
 
 @dataclass
@@ -84,13 +84,13 @@ class SlsaEvidence:
         Raises:
             SightlineError: The trusted root cannot be read.
         """
-        found = []
+        results = []
         for piece in self._provenance:
             if piece.is_about(digest):
                 claim, why = self._verify(piece, digest, repository)
                 predicate = claim.statement.predicate if claim and claim.statement else piece.statement.get("predicate")
-                found.append((read_provenance(predicate, piece.where, claim), why))
-        return found
+                results.append((read_provenance(predicate, piece.where, claim), why))
+        return results
 
     def explain_no_provenance(self) -> str:
         """Return what there is instead of provenance about the artifact; empty if there is nothing."""
@@ -117,17 +117,17 @@ class SlsaEvidence:
         if not piece.bundle:
             return None, "it is an envelope without a Sigstore bundle" if piece.enveloped else "it is not signed"
         updating = () if self.offline else self.policy.signers.keys()
-        found = ClaimCollector(subject, None, "any", self.policy, self.now, updating)
-        found.add(piece.where, partial(read_bundle, piece.bundle))
+        collector = ClaimCollector(subject, None, "any", self.policy, self.now, updating)
+        collector.add(piece.where, partial(read_bundle, piece.bundle))
         try:
-            for claim in found.claims if repository else ():
+            for claim in collector.claims if repository else ():
                 for rule in self.policy.find_image_rules(repository) or (Rule(name="", signers=()),):
                     check_repository(claim, repository, rule)
         except RefusalError as error:
-            found.problems.append(error.to_problem(piece.where))
-        if not found.problems:
-            return found.claims[0], ""
-        problem = found.problems[0]
+            collector.problems.append(error.to_problem(piece.where))
+        if not collector.problems:
+            return collector.claims[0], ""
+        problem = collector.problems[0]
         return None, ": ".join(filter(None, [f"its signature {problem.text} ({problem.code})", problem.why]))
 
 
@@ -137,11 +137,11 @@ def list_evidence(folder: Path) -> list[Path]:
     Raises:
         SightlineError: There are too many.
     """
-    found = []
+    files = []
     for file in folder.rglob("*"):
         if file.suffix.lower() in _SUFFIXES and file.is_file():
-            found.append(file)
-            if len(found) > _MAX_FILES:
+            files.append(file)
+            if len(files) > _MAX_FILES:
                 fix = "name the folder that has only the evidence"
                 raise SightlineError(f"more than {_MAX_FILES} JSON files", where=str(folder), help=fix)
-    return sorted(found)
+    return sorted(files)

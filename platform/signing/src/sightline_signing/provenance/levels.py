@@ -32,17 +32,17 @@ def find_levels(digest: str, slsa: SlsaEvidence, repository: str = "") -> Levels
     Raises:
         SightlineError: The trusted root cannot be read.
     """
-    policy, found = slsa.policy, []
+    policy, candidates = slsa.policy, []
     for provenance, why in slsa.find_provenance(digest, repository):
         build = assess_build(provenance, policy, why_unverified=why)
         summaries, why_none = slsa.find_summaries(provenance.commit) if provenance.claim else ([], "")
-        found.append(Levels(build, assess_source(provenance, build, summaries, policy, why_none=why_none)))
+        candidates.append(Levels(build, assess_source(provenance, build, summaries, policy, why_none=why_none)))
     nothing = assess_build(None, policy, why_none=slsa.explain_no_provenance())
-    return max(found, key=_rank, default=Levels(nothing, assess_source(None, nothing, (), policy)))
+    return max(candidates, key=_rank, default=Levels(nothing, assess_source(None, nothing, (), policy)))
 
 
 def _rank(levels: Levels) -> tuple[int, int, int]:
-    return levels.build.level, levels.source.level, sum(each.state == "met" for each in levels.build.requirements)
+    return levels.build.level, levels.source.level, sum(item.state == "met" for item in levels.build.requirements)
 
 
 def report_missing(track: Track, min_level: int = 0) -> list[Diagnostic]:
@@ -63,14 +63,14 @@ def describe_track(track: Track) -> Iterator[str]:
     """Yield the level and a line for each requirement, with how to meet those that are missing."""
     yield f"{track.name} L{track.level}"
     helped = set()
-    for each in track.requirements:
-        yield f"  {each.state:9}  L{each.level}  {each.name}" + (f": {each.why}" if each.why else "")
-        if each.state == "missing" and each.code not in helped:
-            helped.add(each.code)
-            yield f"{'':17}{each.code}: {each.code.fix}"
+    for item in track.requirements:
+        yield f"  {item.state:9}  L{item.level}  {item.name}" + (f": {item.why}" if item.why else "")
+        if item.state == "missing" and item.code not in helped:
+            helped.add(item.code)
+            yield f"{'':17}{item.code}: {item.code.fix}"
 
 
 def dump_track(track: Track) -> dict[str, Any]:
     """Return a track as JSON."""
-    listed = [asdict(each) | ({} if each.state == "met" else {"help": each.code.fix}) for each in track.requirements]
+    listed = [asdict(item) | ({} if item.state == "met" else {"help": item.code.fix}) for item in track.requirements]
     return {"level": track.level, "requirements": listed}

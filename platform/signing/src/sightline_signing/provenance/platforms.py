@@ -117,7 +117,7 @@ def describe_other(repository: str, ref: str, commit: str) -> Build:
 def _describe_github(environ: Mapping[str, str]) -> Build:
     """Follow `buildSLSAProvenancePredicate` of actions/toolkit, which has the same values from the job's token."""
     names = ("SERVER_URL", "REPOSITORY", "WORKFLOW_REF", "REF", "SHA", "RUN_ID", "RUN_ATTEMPT")
-    server, name, workflow, ref, commit, run, attempt = (_need(environ, f"GITHUB_{each}") for each in names)
+    server, name, workflow, ref, commit, run, attempt = (_need(environ, f"GITHUB_{suffix}") for suffix in names)
     server = name_repository(server)
     repository = f"{server}/{name}"
     path, _, workflow_ref = workflow.removeprefix(f"{name}/").partition("@")

@@ -71,7 +71,7 @@ def read_provenance(predicate: Any, where: str, claim: Claim | None = None) -> P
 
 def split_source(uri: str) -> tuple[str, str]:
     """Return the repository of `git+URL@REF` in one spelling, and the ref."""
-    found = _SOURCE.fullmatch(uri)
-    if found is None:
+    match = _SOURCE.fullmatch(uri)
+    if match is None:
         return uri, ""
-    return found[1].lower().rstrip("/").removesuffix(".git"), found[2] or ""
+    return match[1].lower().rstrip("/").removesuffix(".git"), match[2] or ""

@@ -108,7 +108,7 @@ class Track:
 
 def find_max_level(systems: Iterable[Builder], name: str, claim: Claim) -> int:
     """Return the highest level that the policy gives this id together with the claim's signer; 0 if it gives none."""
-    return max((each.max_level for each in find_named(systems, name) if {*each.signers} & {*claim.signers}), default=0)
+    return max((item.max_level for item in find_named(systems, name) if {*item.signers} & {*claim.signers}), default=0)
 
 
 def find_named(systems: Iterable[Builder], name: str) -> list[Builder]:

@@ -55,7 +55,7 @@ def assess_source(
 
 
 def _check_revision(provenance: Provenance | None, build: Track, policy: Policy) -> RequirementResult:
-    agrees = any(each.code == CONTRADICTED and each.state == "met" for each in build.requirements)
+    agrees = any(item.code == CONTRADICTED and item.state == "met" for item in build.requirements)
     if not (provenance and provenance.claim and agrees):
         return "missing", "there is no authentic provenance that agrees with its certificate"
     if not find_max_level(policy.spec.builders, provenance.builder, provenance.claim):
@@ -75,7 +75,9 @@ def _choose_summary(
     for claim in summaries:
         predicate = claim.statement.predicate if claim.statement else {}
         verifier, resource = pick_text(predicate, "verifier", "id"), pick_text(predicate, "resourceUri")
-        found = [_LEVEL.fullmatch(each) for each in pick_list(predicate, "verifiedLevels") if isinstance(each, str)]
+        matches = [
+            _LEVEL.fullmatch(level) for level in pick_list(predicate, "verifiedLevels") if isinstance(level, str)
+        ]
         if not (cap := find_max_level(policy.spec.source_systems, verifier, claim)):
             reasons.append(f"{quote(verifier)} with the signer `{claim.signers[0]}` is not in `source_systems`")
         elif split_source(resource)[0] != provenance.repository:
@@ -84,10 +86,10 @@ def _choose_summary(
             return ("missing", f"the result in {claim.where} is {quote(result)}"), 0, 0
         else:
             # It must have only one level; of several, the lowest is certain.
-            passed.append((min((int(each[1]) for each in found if each), default=0), cap, claim.where))
+            passed.append((min((int(match[1]) for match in matches if match), default=0), cap, claim.where))
     if not passed:
         return ("missing", next(iter(reasons), why_none or "the evidence has none about this commit")), 0, 0
-    stated, cap, where = max(passed, key=lambda each: min(each[:2]))
+    stated, cap, where = max(passed, key=lambda summary: min(summary[:2]))
     return ("met", where), stated, cap
 
 

@@ -57,8 +57,8 @@ def list_differences(build: Build, checkout: Checkout) -> list[str]:
 def _annotate(build: Build, checkout: Checkout) -> dict[str, Any]:
     other = checkout.commit if checkout.commit != build.commit else ""
     # Untracked files alone are not dirty: the results of the build are usually among them.
-    found = {"dirty": bool(other or checkout.changed), "checkedOut": other, "untrackedFiles": checkout.untracked}
-    return {name: value for name, value in found.items() if value}
+    notes = {"dirty": bool(other or checkout.changed), "checkedOut": other, "untrackedFiles": checkout.untracked}
+    return {name: value for name, value in notes.items() if value}
 
 
 def describe_dependency(text: str) -> dict[str, Any]:

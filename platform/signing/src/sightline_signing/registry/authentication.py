@@ -107,8 +107,8 @@ def _ask_helper(name: str, host: str, environ: Mapping[str, str]) -> Login | Non
     if result.returncode:
         raise SightlineError(f"{program} failed with exit code {result.returncode}", help=fix)
     try:
-        answer = json.loads(result.stdout)
-        return Login(str(answer["Username"]), str(answer["Secret"])) if answer["Secret"] else None
+        response = json.loads(result.stdout)
+        return Login(str(response["Username"]), str(response["Secret"])) if response["Secret"] else None
     except (ValueError, TypeError, KeyError):
         raise SightlineError(f"{program} printed no login", help=fix) from None
 
@@ -116,9 +116,9 @@ def _ask_helper(name: str, host: str, environ: Mapping[str, str]) -> Login | Non
 def parse_challenge(refusal: Response, path: str) -> Challenge:
     """Return the challenge of a refusal. Without a scope of its own, it is for pulling from the repository `path`."""
     scheme, _, rest = refusal.headers.get("www-authenticate", "")[:_MAX_CHALLENGE_LENGTH].partition(" ")
-    found = {name.lower(): quoted or plain for name, quoted, plain in _PARAMETER.findall(rest)}
-    scope = found.get("scope") or f"repository:{path}:pull"
-    return Challenge(scheme.lower(), found.get("realm", ""), found.get("service", ""), scope)
+    parameters = {name.lower(): quoted or plain for name, quoted, plain in _PARAMETER.findall(rest)}
+    scope = parameters.get("scope") or f"repository:{path}:pull"
+    return Challenge(scheme.lower(), parameters.get("realm", ""), parameters.get("service", ""), scope)
 
 
 def build_token_request(challenge: Challenge, realm: str, login: Login | None) -> tuple[str, dict[str, str], bytes]:
@@ -131,12 +131,12 @@ def build_token_request(challenge: Challenge, realm: str, login: Login | None) -
     return url, {"Authorization": login.basic} if login else {}, b""
 
 
-def read_token(answer: Response, host: str) -> str:
+def read_token(response: Response, host: str) -> str:
     """Return the header `Authorization` for the token in an answer.
 
     Raises:
         SightlineError: It has none. The error has no secret.
     """
-    body = read_object(answer.data)
+    body = read_object(response.data)
     token = body.get("token") or body.get("access_token")
     return "Bearer " + secret_text(token if isinstance(token, str) else "", f"{host} gave no valid token", "")

@@ -82,24 +82,24 @@ class Registry:
 
     def find_manifest(self, image: Image, limit: int) -> Manifest | None:
         """Return the manifest of a tag or a digest; None if the registry has none."""
-        answer = self.get(Request(image, image.url, ", ".join(TYPES), limit))
-        if answer.status == HTTPStatus.NOT_FOUND:
+        response = self.get(Request(image, image.url, ", ".join(TYPES), limit))
+        if response.status == HTTPStatus.NOT_FOUND:
             return None
-        if answer.status != HTTPStatus.OK:
-            raise self.explain(answer)
-        if expected := image.digest or answer.headers.get("docker-content-digest"):
-            check_digest(expected, compute_digest(answer.data))
-        return parse_manifest(answer.data)
+        if response.status != HTTPStatus.OK:
+            raise self.explain(response)
+        if expected := image.digest or response.headers.get("docker-content-digest"):
+            check_digest(expected, compute_digest(response.data))
+        return parse_manifest(response.data)
 
     def read_blob(self, image: Image, layer: Descriptor) -> bytes:
         """Return a layer from the repository of an image. No more than its stated size is read."""
-        answer = self.get(Request(image, f"{image.api}/blobs/{layer.digest}", "*/*", layer.size))
-        if answer.status == HTTPStatus.NOT_FOUND:
+        response = self.get(Request(image, f"{image.api}/blobs/{layer.digest}", "*/*", layer.size))
+        if response.status == HTTPStatus.NOT_FOUND:
             raise BadResponseError("the blob is missing", why="HTTP 404")
-        if answer.status != HTTPStatus.OK:
-            raise self.explain(answer)
-        check_digest(layer.digest, compute_digest(answer.data))
-        return answer.data
+        if response.status != HTTPStatus.OK:
+            raise self.explain(response)
+        check_digest(layer.digest, compute_digest(response.data))
+        return response.data
 
     def get(self, request: Request) -> Response:
         """Return the answer, with any status.
@@ -108,25 +108,25 @@ class Registry:
         """
         image = request.image
         logged_in = image.path in self._logged_in
-        answer = self._follow(request, self._login if logged_in else None)
-        hidden = answer.status == HTTPStatus.NOT_FOUND and image.path not in self._readable
-        worth_a_login = hidden or answer.status in {*_DENIED, HTTPStatus.TOO_MANY_REQUESTS}
+        response = self._follow(request, self._login if logged_in else None)
+        hidden = response.status == HTTPStatus.NOT_FOUND and image.path not in self._readable
+        worth_a_login = hidden or response.status in {*_DENIED, HTTPStatus.TOO_MANY_REQUESTS}
         if worth_a_login and not logged_in and self._login:
             self._authorizations.pop(image.path, None)
-            answer = self._follow(request, self._login)
-            if answer.ok:
+            response = self._follow(request, self._login)
+            if response.ok:
                 self._logged_in.add(image.path)
-        if answer.ok:
+        if response.ok:
             self._readable.add(image.path)
-        return answer
+        return response
 
-    def explain(self, answer: Response) -> SightlineError:
+    def explain(self, response: Response) -> SightlineError:
         """Return the error for a status that was not expected."""
-        why, log_in = f"HTTP {answer.status}", f"run `docker login {self._host}`"
-        if answer.status in _DENIED:
+        why, log_in = f"HTTP {response.status}", f"run `docker login {self._host}`"
+        if response.status in _DENIED:
             message = "the login was refused" if self._login else "access denied"
             return SightlineError(f"{message}, or there is no such repository", why=why, help=log_in)
-        if answer.status == HTTPStatus.TOO_MANY_REQUESTS:
+        if response.status == HTTPStatus.TOO_MANY_REQUESTS:
             return SightlineError("too many requests", why=why, help=f"try again later, or {log_in}")
         return SightlineError(f"{self._host} failed", why=why, help="try again later")
 
@@ -143,12 +143,12 @@ class Registry:
         url = request.url
         for _ in range(self.limits.redirects + 1):
             if find_origin(url) == find_origin(request.image.api):
-                answer = self._ask(request, url, login, self._authorizations)
+                response = self._ask(request, url, login, self._authorizations)
             else:
-                answer = self._ask(request, url, None, {})
-            target = answer.headers.get("location")
-            if answer.status // 100 != 3 or not target or request.keeps not in target:
-                return answer
+                response = self._ask(request, url, None, {})
+            target = response.headers.get("location")
+            if response.status // 100 != 3 or not target or request.keeps not in target:
+                return response
             url = resolve_target(self._host, url, target)
         raise BadResponseError(f"{self._host} redirects more than {self.limits.redirects} times")
 
@@ -156,10 +156,12 @@ class Registry:
         """Ask with the repository's authorization in `known`; after a challenge, replace it and ask again."""
         image, accept, limit = request.image, {"Accept": request.accept}, request.limit
         authorization = known.get(image.path)
-        answer = self._transport.send(url, accept | ({"Authorization": authorization} if authorization else {}), limit)
-        if answer.status != HTTPStatus.UNAUTHORIZED:
-            return answer
-        challenge = parse_challenge(answer, image.path)
+        response = self._transport.send(
+            url, accept | ({"Authorization": authorization} if authorization else {}), limit
+        )
+        if response.status != HTTPStatus.UNAUTHORIZED:
+            return response
+        challenge = parse_challenge(response, image.path)
         if challenge.scheme == "basic" and login:
             authorization = login.basic
         elif challenge.scheme == "bearer" and challenge.realm:
@@ -168,11 +170,11 @@ class Registry:
             )
             granted = self._transport.send(realm, headers, self.limits.small, form)
             if not granted.ok:
-                return answer if granted.status // 100 == 3 else granted
+                return response if granted.status // 100 == 3 else granted
             authorization = read_token(granted, self._host)
         else:
-            return answer
-        answer = self._transport.send(url, accept | {"Authorization": authorization}, limit)
-        if answer.status not in _DENIED:
+            return response
+        response = self._transport.send(url, accept | {"Authorization": authorization}, limit)
+        if response.status not in _DENIED:
             known[image.path] = authorization
-        return answer
+        return response

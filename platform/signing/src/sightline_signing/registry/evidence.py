@@ -84,9 +84,9 @@ def fetch_evidence(image: Image, environ: Mapping[str, str], limits: Limits = LI
         manifest.digest,
         tuple(StoredBundle(bundle.where, blobs[bundle.key]) for bundle in bundles if bundle.key in blobs),
         tuple(
-            LegacySignature(each.where, blobs[each.key], each.descriptor.annotations)
-            for each in legacy
-            if each.key in blobs
+            LegacySignature(layer.where, blobs[layer.key], layer.descriptor.annotations)
+            for layer in legacy
+            if layer.key in blobs
         ),
         search.list_problems(),
         manifest.platforms,

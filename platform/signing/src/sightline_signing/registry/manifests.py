@@ -49,7 +49,7 @@ class Manifest:
     @property
     def platforms(self) -> tuple[str, ...]:
         """The digests of the images in an index, without BuildKit's attestations."""
-        images = (each.digest for each in self.manifests if each.digest and each.platform.get("os") != "unknown")
+        images = (image.digest for image in self.manifests if image.digest and image.platform.get("os") != "unknown")
         return tuple(dict.fromkeys(images))
 
 
@@ -68,7 +68,7 @@ def parse_manifest(content: bytes) -> Manifest:
 def read_descriptors(body: Mapping[str, Any], key: str) -> tuple[Descriptor, ...]:
     """Return the descriptors in a list. Registries written in Go have `null` for an empty one."""
     entries = body.get(key)
-    return tuple(_read_descriptor(each) for each in entries if isinstance(each, dict)) if type(entries) is list else ()
+    return tuple(_read_descriptor(item) for item in entries if isinstance(item, dict)) if type(entries) is list else ()
 
 
 def read_object(content: bytes) -> dict[str, Any]:

@@ -67,12 +67,12 @@ def parse_image(name: str) -> Image:
     Raises:
         SightlineError: It is not the name of an image.
     """
-    found = _NAME.fullmatch(name) if len(name) <= _MAX_NAME_LENGTH else None
-    if found is None:
+    match = _NAME.fullmatch(name) if len(name) <= _MAX_NAME_LENGTH else None
+    if match is None:
         raise SightlineError("invalid name of an image", where=name[:_MAX_NAME_LENGTH], help=_suggest_form(name))
-    host, path, digest = normalise_host(found["host"] or DOCKER_HUB), found["path"], found["digest"] or ""
+    host, path, digest = normalise_host(match["host"] or DOCKER_HUB), match["path"], match["digest"] or ""
     path = f"library/{path}" if host == DOCKER_HUB and "/" not in path else path
-    return Image(host, path, found["tag"] or ("" if digest else "latest"), digest)
+    return Image(host, path, match["tag"] or ("" if digest else "latest"), digest)
 
 
 def normalise_host(host: str) -> str:

@@ -76,7 +76,7 @@ class Search:
     def download(self, layers: Iterable[Layer]) -> dict[tuple[int, str], bytes]:
         """Return the content of the layers by their keys. The smallest come first, so that large ones hide nothing."""
         chosen, left = [], self._limits.blobs
-        for _, layer in sorted({each.key: each for each in layers}.items()):
+        for _, layer in sorted({layer.key: layer for layer in layers}.items()):
             left -= layer.descriptor.size
             if left >= 0:
                 chosen.append(layer)
@@ -88,7 +88,7 @@ class Search:
     def list_problems(self) -> tuple[str, ...]:
         """Return what was left out, each with its place and its reason."""
         # What concerns a whole list comes before what concerns one referrer.
-        problems = sorted(set(self._problems), key=lambda each: (each.startswith(f"{self._image.repository}@"), each))
+        problems = sorted(set(self._problems), key=lambda text: (text.startswith(f"{self._image.repository}@"), text))
         more = len(problems) - _MAX_PROBLEMS
         return (*problems[:_MAX_PROBLEMS], *([f"{self._image}: and {more} more problems"] if more > 0 else []))
 
@@ -102,8 +102,8 @@ class Search:
         ):
             with self._noting(where):
                 self._collect(where, entries, digests)
-        found = parallel.ordered(self._read_referrer, list(digests), _WORKERS)
-        return list({layer.key: layer for layers in found for layer in layers}.values())
+        by_referrer = parallel.ordered(self._read_referrer, list(digests), _WORKERS)
+        return list({layer.key: layer for layers in by_referrer for layer in layers}.values())
 
     def _read_index(self, tag: Image) -> Iterator[Descriptor]:
         if index := self._registry.find_manifest(tag, self._limits.manifest):
@@ -135,7 +135,7 @@ class Search:
         with self._noting(str(tag)):
             manifest = self._registry.find_manifest(tag, self._limits.manifest)
             numbered = enumerate(manifest.layers if manifest else (), 1)
-            layers = [Layer(f"{tag}, layer {number}", each) for number, each in numbered if each.media_type == _LEGACY]
+            layers = [Layer(f"{tag}, layer {number}", item) for number, item in numbered if item.media_type == _LEGACY]
         return self._keep_valid(self._keep_last(str(tag), layers, self._limits.referrers), self._limits.small)
 
     def _keep_valid(self, layers: Iterable[Layer], limit: int) -> list[Layer]:
@@ -187,16 +187,16 @@ def _list_referrers(registry: Registry, image: Image) -> Iterator[Descriptor]:
     url, seen = f"{image.api}/referrers/{image.digest}", set[str]()
     while url not in seen and len(seen) < registry.limits.pages:
         # GHCR redirects to a page of github.com that has lost the digest, and that soon answers 429.
-        answer = registry.get(Request(image, url, INDEX, registry.limits.manifest, image.digest.partition(":")[2]))
-        if not seen and _lacks_api(answer):
+        response = registry.get(Request(image, url, INDEX, registry.limits.manifest, image.digest.partition(":")[2]))
+        if not seen and _lacks_api(response):
             return
-        if answer.status != HTTPStatus.OK:
-            raise registry.explain(answer)
-        page = read_object(answer.data)
+        if response.status != HTTPStatus.OK:
+            raise registry.explain(response)
+        page = read_object(response.data)
         if not page.keys() & {"manifests", "schemaVersion"}:
             raise BadResponseError("the answer is not a list of referrers")
         yield from read_descriptors(page, "manifests")
-        link = _NEXT.search(answer.headers.get("link", ""))
+        link = _NEXT.search(response.headers.get("link", ""))
         if link is None:
             return
         seen.add(url)
@@ -204,9 +204,9 @@ def _list_referrers(registry: Registry, image: Image) -> Iterator[Descriptor]:
     raise BadResponseError("the pages do not end", why="they form a loop" if url in seen else f"more than {len(seen)}")
 
 
-def _lacks_api(answer: Response) -> bool:
-    is_page = answer.ok and answer.headers.get("content-type", "").startswith("text/html")
-    return answer.status in _WITHOUT_API or answer.status // 100 == 3 or is_page
+def _lacks_api(response: Response) -> bool:
+    is_page = response.ok and response.headers.get("content-type", "").startswith("text/html")
+    return response.status in _WITHOUT_API or response.status // 100 == 3 or is_page
 
 
 def _name_fallback(image: Image, suffix: str = "") -> Image:

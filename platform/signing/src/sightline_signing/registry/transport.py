@@ -77,7 +77,7 @@ class Transport:
             attempt += 1
             exchange = _Exchange(url, headers, form, limit, time.monotonic() + self._limits.answer_s)
             try:
-                answer = self._await(exchange)
+                response = self._await(exchange)
             except NoAnswerError as error:
                 with self._lock:
                     self._timeouts += error.timeout
@@ -86,9 +86,9 @@ class Transport:
                 if pause is None or (error.timeout and error.maybe_done):
                     raise
             else:
-                pause = _RETRY.pause(method, answer.status, answer.headers, attempt, time.time())
+                pause = _RETRY.pause(method, response.status, response.headers, attempt, time.time())
                 if pause is None:
-                    return answer
+                    return response
             time.sleep(max(0, min(pause, self._until - time.monotonic())))
 
     def close(self) -> None:
@@ -125,23 +125,23 @@ class Transport:
     def _receive(self, exchange: _Exchange) -> Response:
         if exchange.form:
             return self._client.request("POST", exchange.url, body=exchange.form, headers=exchange.headers)
-        answer, pieces = self._client.stream("GET", exchange.url, headers=exchange.headers)
+        response, pieces = self._client.stream("GET", exchange.url, headers=exchange.headers)
         with closing(pieces), io.BytesIO() as body:
             # Nothing compressed was asked for, and a few bytes of it can take any time and memory.
-            compressed = answer.headers.get("content-encoding", "").lower() not in {"", "identity"}
-            if compressed and answer.ok:
+            compressed = response.headers.get("content-encoding", "").lower() not in {"", "identity"}
+            if compressed and response.ok:
                 fix = "check whether a proxy changes the answer"
                 raise BadResponseError("the answer is compressed", where=exchange.where, help=fix)
             for piece in () if compressed else pieces:
                 body.write(piece)
                 self._count(exchange, len(piece))
-                if answer.ok and body.tell() > exchange.limit:
+                if response.ok and body.tell() > exchange.limit:
                     why = f"more than {format_size(exchange.limit)}"
                     raise BadResponseError("the answer is too large", where=exchange.where, why=why)
                 # The body of a failure is only read so that the connection can be used again.
-                if exchange.abandoned or (not answer.ok and body.tell() > self._limits.small):
+                if exchange.abandoned or (not response.ok and body.tell() > self._limits.small):
                     break
-            return replace(answer, data=body.getvalue()) if answer.ok else answer
+            return replace(response, data=body.getvalue()) if response.ok else response
 
     def _count(self, exchange: _Exchange, size: int) -> None:
         exchange.until += size / self._limits.bytes_per_s

@@ -105,31 +105,31 @@ def _collect(members: Iterator[tuple[str, Member]]) -> dict[str, Member]:
 
 def _read_zip(file: IO[bytes], hasher: _Hasher) -> Iterator[tuple[str, Member]]:
     with zipfile.ZipFile(cast("IO[bytes]", _ShortReads(file, _MAX_LISTING_BYTES // 4))) as archive:
-        for each in archive.infolist():
+        for info in archive.infolist():
             # zipfile limits how much one read expands only for these methods.
-            if each.compress_type in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED}:
-                with archive.open(each) as opened:
+            if info.compress_type in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED}:
+                with archive.open(info) as opened:
                     content = hasher.describe(opened)
             else:
-                content = f"{each.file_size} bytes, CRC {each.CRC:08x}"
-            time = "{}-{:02}-{:02} {:02}:{:02}:{:02}".format(*each.date_time)
-            mode = f"{stat.S_IMODE(each.external_attr >> 16):04o}"
-            yield each.filename, Member(content, mode, time, attributes=_abridge(each.extra + each.comment))
+                content = f"{info.file_size} bytes, CRC {info.CRC:08x}"
+            time = "{}-{:02}-{:02} {:02}:{:02}:{:02}".format(*info.date_time)
+            mode = f"{stat.S_IMODE(info.external_attr >> 16):04o}"
+            yield info.filename, Member(content, mode, time, attributes=_abridge(info.extra + info.comment))
 
 
 def _read_tar(file: IO[bytes] | gzip.GzipFile, hasher: _Hasher) -> Iterator[tuple[str, Member]]:
     with tarfile.open(fileobj=cast("IO[bytes]", _ShortReads(file, _MIB)), mode="r:") as archive:
-        while (each := archive.next()) is not None:
+        while (info := archive.next()) is not None:
             archive.members.clear()  # type: ignore[attr-defined]  # it would keep every header
-            if each.isreg() and (opened := archive.extractfile(each)):
+            if info.isreg() and (opened := archive.extractfile(info)):
                 content = hasher.describe(opened)
             else:
-                hasher.spend(abs(each.size))
-                content = "a folder" if each.isdir() else f"a link to {each.linkname}" if each.linkname else "a device"
-            owner = f"{each.uid}:{each.gid}" + (f" ({each.uname}:{each.gname})" if each.uname or each.gname else "")
-            extended = sorted(pair for pair in each.pax_headers.items() if pair[0] not in {"path", "linkpath", "mtime"})
+                hasher.spend(abs(info.size))
+                content = "a folder" if info.isdir() else f"a link to {info.linkname}" if info.linkname else "a device"
+            owner = f"{info.uid}:{info.gid}" + (f" ({info.uname}:{info.gname})" if info.uname or info.gname else "")
+            extended = sorted(pair for pair in info.pax_headers.items() if pair[0] not in {"path", "linkpath", "mtime"})
             attributes = _abridge(ascii(extended).encode() if extended else b"")
-            yield each.name, Member(content, f"{each.mode:04o}", _format_time(each.mtime), owner, attributes)
+            yield info.name, Member(content, f"{info.mode:04o}", _format_time(info.mtime), owner, attributes)
 
 
 def _abridge(data: bytes) -> str:

@@ -23,14 +23,14 @@ def find_manifest(folder: Path) -> Path | Diagnostic:
     Raises:
         SightlineError: The folder cannot be read.
     """
-    found = [path for path in list_folder(folder) if path.name.endswith(SUFFIX)]
-    if len(found) > 1:
-        return make_finding(codes.NO_MANIFEST, f"{folder} has several manifests", _name_some(found))
-    if not found or not is_plain_file(found[0]):
+    manifests = [path for path in list_folder(folder) if path.name.endswith(SUFFIX)]
+    if len(manifests) > 1:
+        return make_finding(codes.NO_MANIFEST, f"{folder} has several manifests", _name_some(manifests))
+    if not manifests or not is_plain_file(manifests[0]):
         return make_finding(codes.NO_MANIFEST, f"{folder} has no file NAME{SUFFIX}")
-    if found[0].stat().st_size > MAX_FILE_BYTES:
-        return make_finding(codes.NO_MANIFEST, f"`{found[0].name}` is too large for a manifest")
-    return found[0]
+    if manifests[0].stat().st_size > MAX_FILE_BYTES:
+        return make_finding(codes.NO_MANIFEST, f"`{manifests[0].name}` is too large for a manifest")
+    return manifests[0]
 
 
 def check_file(folder: Path, file: File, manifest: Manifest) -> Diagnostic | None:
@@ -45,10 +45,10 @@ def check_file(folder: Path, file: File, manifest: Manifest) -> Diagnostic | Non
         return make_finding(codes.MISSING, f"`{file.name}` is {'a link, a folder or a device' if there else 'missing'}")
     size = path.stat().st_size
     # A file of no listed size is not read: it may be huge.
-    digest = hash_file(path) if any(each.size == size for each in manifest.files) else ""
+    digest = hash_file(path) if any(listed.size == size for listed in manifest.files) else ""
     if digest == file.digest:
         return None
-    if other := next((each for each in manifest.files if each.digest == digest), None):
+    if other := next((listed for listed in manifest.files if listed.digest == digest), None):
         return make_finding(codes.ALTERED, f"`{file.name}` has the content of `{other.name}`")
     why = f"it has {size} bytes, not {file.size}" if size != file.size else "it has the same size, but another digest"
     return make_finding(codes.ALTERED, f"`{file.name}` is not the file of {manifest.name} {manifest.release}", why)
@@ -82,8 +82,8 @@ def require_complete(folder: Path) -> tuple[Path, Manifest]:
 
 def _is_bundle(path: Path, names: set[str]) -> bool:
     """Whether it is FILE[.TYPE][.SIGNER].sigstore.json of a listed file."""
-    found = _BUNDLE.fullmatch(path.name)
-    return bool(found and is_plain_file(path) and any(found[1].rsplit(".", cuts)[0] in names for cuts in range(3)))
+    match = _BUNDLE.fullmatch(path.name)
+    return bool(match and is_plain_file(path) and any(match[1].rsplit(".", cuts)[0] in names for cuts in range(3)))
 
 
 def _name_some(paths: list[Path]) -> str:

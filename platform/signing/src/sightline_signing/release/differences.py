@@ -46,15 +46,15 @@ def compare_files(first: Path, second: Path, place: Place) -> Iterator[Differenc
     except UnlistableError as error:
         yield Difference(place, "content", f"{detail}; an archive was not listed: {error}")
         return
-    found: Iterator[Difference]
+    differences: Iterator[Difference]
     if members[0] is not None and members[1] is not None:
-        found = _compare_members(members[0], members[1], place)
+        differences = _compare_members(members[0], members[1], place)
         fallback = Difference(place, "packing", f"the members are equal; the compression or headers differ {detail}")
     else:
-        found = compare_values(read_json(first), read_json(second), place)
+        differences = compare_values(read_json(first), read_json(second), place)
         fallback = Difference(place, "content", detail)
-    yield next(found, fallback)
-    yield from found
+    yield next(differences, fallback)
+    yield from differences
 
 
 def compare_values(first: Any, second: Any, place: Place, path: str = "", depth: int = 0) -> Iterator[Difference]:

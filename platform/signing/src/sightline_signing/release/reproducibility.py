@@ -64,7 +64,7 @@ def compare_builds(first: Path, second: Path) -> Comparison:
         raise SightlineError("cannot read a file", where=str(error.filename), why=error.strerror or "") from error
     if not compared and not counts:
         raise SightlineError("nothing to compare", why="neither folder has a file", help="name the builds' output")
-    kept.sort(key=lambda each: KINDS.index(each.kind))
+    kept.sort(key=lambda difference: KINDS.index(difference.kind))
     return Comparison(dict(compared), {kind: counts[kind] for kind in KINDS if counts[kind]}, tuple(kept))
 
 
@@ -140,7 +140,7 @@ def _compare_parts(
     layouts: tuple[Path, Path], documents: tuple[Document, Document], place: Place, seen: set[tuple[Path, Path]]
 ) -> Iterator[Difference]:
     for part in _PARTS:
-        blobs = [_list_parts(layout, each, part) for layout, each in zip(layouts, documents, strict=True)]
+        blobs = [_list_parts(layout, document, part) for layout, document in zip(layouts, documents, strict=True)]
         for number, (first, second) in enumerate(zip_longest(*blobs), 1):
             single = part == "manifests" and max(map(len, blobs)) == 1
             where = place if single else (*place, part if part == "config" else f"{part[:-1]} {number}")
@@ -158,10 +158,10 @@ def _compare_manifests(
     layouts: tuple[Path, Path], first: Path, second: Path, place: Place, seen: set[tuple[Path, Path]]
 ) -> Iterator[Difference]:
     documents = _read_document(first), _read_document(second)
-    found = _compare_parts(layouts, documents, place, seen)
-    if difference := next(found, None):
+    differences = _compare_parts(layouts, documents, place, seen)
+    if difference := next(differences, None):
         yield difference
-        yield from found
+        yield from differences
         rest = [{key: value for key, value in document.items() if key not in _PARTS} for document in documents]
         yield from compare_values(rest[0], rest[1], (*place, "manifest"))
     else:
@@ -171,8 +171,8 @@ def _compare_manifests(
 def _list_parts(layout: Path, document: Document, part: str) -> list[Path]:
     listed = document.get(part) or []
     blobs = []
-    for each in listed if isinstance(listed, list) else [listed]:
-        digest = each.get("digest") if isinstance(each, dict) else None
+    for entry in listed if isinstance(listed, list) else [listed]:
+        digest = entry.get("digest") if isinstance(entry, dict) else None
         if not isinstance(digest, str) or not DIGEST.fullmatch(digest):
             raise _invalid(layout, f"an entry of `{part}` has no SHA-256 digest")
         blobs.append(layout / "blobs" / digest.replace(":", "/"))

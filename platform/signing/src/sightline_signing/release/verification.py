@@ -47,7 +47,7 @@ class ReleaseVerdict:
     @property
     def verified(self) -> bool:
         """Whether nothing was refused."""
-        return bool(self.manifest) and all(each.verified for each in self.verdicts) and not has_errors(self.findings)
+        return bool(self.manifest) and all(item.verified for item in self.verdicts) and not has_errors(self.findings)
 
 
 def verify_release(

@@ -49,10 +49,10 @@ class Comparison:
 
 def compare_sboms(old: Sequence[Sbom], new: Sequence[Sbom], artifact: str) -> Comparison:
     """Compare the SBOMs of an artifact. Its own version is no difference; its licence and its hash are."""
-    changes = list(_compare(*([one for each in side for one in each.components] for side in (old, new))))
-    roots = _compare(*([each.root for each in side if each.root] for side in (old, new)))
+    changes = list(_compare(*([one for sbom in side for one in sbom.components] for side in (old, new))))
+    roots = _compare(*([sbom.root for sbom in side if sbom.root] for side in (old, new)))
     changes += [root for root in roots if root.kind in {"hash changed", "licence changed"}]
-    changes.sort(key=lambda each: (KINDS.index(each.kind), each.package))
+    changes.sort(key=lambda change: (KINDS.index(change.kind), change.package))
     return Comparison(artifact, tuple(changes), "" if old and new else "old" if old else "new")
 
 
@@ -93,12 +93,12 @@ def _compare(old: Iterable[Component], new: Iterable[Component]) -> Iterator[Cha
 
 def _index(components: Iterable[Component]) -> dict[str, dict[str, Component]]:
     """Return the components by key and version; a package that is listed twice is one."""
-    found: dict[str, dict[str, Component]] = defaultdict(dict)
+    index: dict[str, dict[str, Component]] = defaultdict(dict)
     for component in components:
-        same = found[component.key].get(component.version, component)
+        same = index[component.key].get(component.version, component)
         joined = replace(component, licences=component.licences | same.licences, hashes=component.hashes | same.hashes)
-        found[component.key][component.version] = joined
-    return found
+        index[component.key][component.version] = joined
+    return index
 
 
 def _sort(key: str, versions: Iterable[str]) -> list[str]:
@@ -107,8 +107,8 @@ def _sort(key: str, versions: Iterable[str]) -> list[str]:
 
 def _compare_hashes(old: Component, new: Component) -> Iterator[Change]:
     # Hashes of an algorithm that only one side has say nothing about the other.
-    common = {each.partition(":")[0] for each in old.hashes} & {each.partition(":")[0] for each in new.hashes}
-    before, after = ({each for each in side.hashes if each.partition(":")[0] in common} for side in (old, new))
+    common = {text.partition(":")[0] for text in old.hashes} & {text.partition(":")[0] for text in new.hashes}
+    before, after = ({text for text in side.hashes if text.partition(":")[0] in common} for side in (old, new))
     if before != after:
         removed, added = tuple(sorted(before - after)), tuple(sorted(after - before))
         yield Change("hash changed", new.key, old.version, new.version, removed, added)
@@ -131,8 +131,8 @@ def compare_versions(key: str, old: str, new: str) -> int:
             return (Version(new) > Version(old)) - (Version(new) < Version(old))
         except ValueError:
             pass
-    old, new = (re.sub(r"^(v|go)(?=[0-9])", "", each) for each in (old, new))
-    if any(not each[:1].isdigit() or _COMMIT.fullmatch(each) for each in (old, new)):
+    old, new = (re.sub(r"^(v|go)(?=[0-9])", "", version) for version in (old, new))
+    if any(not version[:1].isdigit() or _COMMIT.fullmatch(version) for version in (old, new)):
         return 0
     for before, after in zip(_split(key, old), _split(key, new), strict=True):
         for one, other in zip_longest(_weigh(before), _weigh(after), fillvalue=((0,), 0, "")):
@@ -156,7 +156,7 @@ def _weigh(part: str) -> list[tuple[tuple[int, ...], int, str]]:
     """Return each run of other characters with the number behind it. `~` is before the end, letters before signs."""
     return [
         (
-            (*(-1 if each == "~" else ord(each) + (0 if each.isalpha() else 256) for each in text), 0),
+            (*(-1 if char == "~" else ord(char) + (0 if char.isalpha() else 256) for char in text), 0),
             len(number.lstrip("0")),
             number.lstrip("0"),
         )

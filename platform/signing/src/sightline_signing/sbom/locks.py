@@ -36,7 +36,7 @@ class Pin:
     def line(self) -> str:
         """The requirement with its hashes, without the marker."""
         requirement = f"{self.name} @ {self.url}" if self.url else f"{self.name}=={self.version}"
-        return " ".join([requirement, *(f"--hash={each}" for each in self.hashes)])
+        return " ".join([requirement, *(f"--hash={digest}" for digest in self.hashes)])
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +84,7 @@ def _join_lines(text: str) -> Iterator[tuple[int, str]]:
 
 def _read_pin(line: str, where: str) -> Pin:
     # No error quotes the line, whose URL may have a password.
-    hashes = tuple(sorted({each.lower() for each in _HASH.findall(line)}))
+    hashes = tuple(sorted({digest.lower() for digest in _HASH.findall(line)}))
     if not all(map(_DIGEST.fullmatch, hashes)):
         raise SightlineError("invalid hash", where=where, help="write --hash=sha256: and 64 hexadecimal digits")
     try:
@@ -92,7 +92,9 @@ def _read_pin(line: str, where: str) -> Pin:
     except (InvalidRequirement, RecursionError):
         raise SightlineError("not a requirement", where=where, why="expected NAME==VERSION", help=_EXPORT) from None
     exact = [
-        each.version for each in requirement.specifier if each.operator in {"==", "==="} and "*" not in each.version
+        clause.version
+        for clause in requirement.specifier
+        if clause.operator in {"==", "==="} and "*" not in clause.version
     ]
     if not exact and not requirement.url:
         raise SightlineError(f"{requirement.name} is not pinned to a version", where=where, help=_EXPORT)

@@ -13,7 +13,7 @@ def normalise(bom: dict[str, Any]) -> dict[str, Any]:
     """Return the document sorted, without a time, and with a serial number that is derived from the rest."""
     made = {name: value for name, value in bom.items() if name != "serialNumber"}
     made["metadata"] = {name: value for name, value in bom.get("metadata", {}).items() if name != "timestamp"}
-    made["components"] = sorted(bom.get("components", []), key=lambda each: (each["name"].lower(), each["bom-ref"]))
-    made["dependencies"] = sorted(bom.get("dependencies", []), key=lambda each: each["ref"])
+    made["components"] = sorted(bom.get("components", []), key=lambda entry: (entry["name"].lower(), entry["bom-ref"]))
+    made["dependencies"] = sorted(bom.get("dependencies", []), key=lambda entry: entry["ref"])
     text = json.dumps(made, sort_keys=True)
     return {**json.loads(text), "serialNumber": uuid.uuid5(uuid.NAMESPACE_URL, text).urn}

@@ -38,19 +38,19 @@ def describe_in_markdown(comparisons: Sequence[Comparison]) -> Iterator[str]:
             yield ""
 
 
-def describe_vulnerabilities(found: Sequence[Vulnerability]) -> Iterator[str]:
+def describe_vulnerabilities(vulnerabilities: Sequence[Vulnerability]) -> Iterator[str]:
     """Yield the lines of the open vulnerabilities, and then of those that a VEX statement suppresses."""
     yield from _format_rows(
         [
-            [each.severity, each.id, f"{each.package} {each.version}", _describe_fix(each), each.status]
-            for each in found
-            if not each.suppressed
+            [item.severity, item.id, f"{item.package} {item.version}", _describe_fix(item), item.status]
+            for item in vulnerabilities
+            if not item.suppressed
         ]
     )
-    if suppressed := [each for each in found if each.suppressed]:
+    if suppressed := [item for item in vulnerabilities if item.suppressed]:
         yield "suppressed by VEX:"
         rows = [
-            [each.severity, each.id, f"{each.package} {each.version}", each.status, each.why] for each in suppressed
+            [item.severity, item.id, f"{item.package} {item.version}", item.status, item.why] for item in suppressed
         ]
         yield from _format_rows(rows, "  ")
 

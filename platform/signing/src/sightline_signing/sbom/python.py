@@ -59,11 +59,11 @@ def describe_environment(environment: Path, environ: Mapping[str, str]) -> Json:
 
 def add_hashes(bom: Json, locked: Json) -> list[str]:
     """Give each component the hashes of the same version in a lock's SBOM; return those that the lock does not have."""
-    known = {identify(each): each for each in locked["components"]}
+    known = {identify(component): component for component in locked["components"]}
     unlocked = []
     for component in bom["components"]:
         if pinned := known.get(identify(component)):
-            hashed = [each for each in pinned.get("externalReferences", []) if each.get("hashes")]
+            hashed = [ref for ref in pinned.get("externalReferences", []) if ref.get("hashes")]
             component["externalReferences"] = [*component.get("externalReferences", []), *hashed]
         else:
             unlocked.append(f"{component['name']} {component.get('version', '')}")
@@ -91,11 +91,11 @@ def _clean(bom: Json) -> Json:
     renamed: dict[str, str] = {}
     components: dict[str, Json] = {}
     for component in bom["components"]:
-        references = [each for each in component.pop("externalReferences", []) if _REMOTE.match(each["url"])]
+        references = [ref for ref in component.pop("externalReferences", []) if _REMOTE.match(ref["url"])]
         if references:
-            component["externalReferences"] = [{**each, "url": _clean_url(each["url"])} for each in references]
-        found = PackageURL.from_string(component["purl"]).to_dict()["qualifiers"] if "purl" in component else None
-        qualifiers = {name: _clean_url(url) for name, url in (found or {}).items() if _REMOTE.match(url)}
+            component["externalReferences"] = [{**ref, "url": _clean_url(ref["url"])} for ref in references]
+        stated = PackageURL.from_string(component["purl"]).to_dict()["qualifiers"] if "purl" in component else None
+        qualifiers = {name: _clean_url(url) for name, url in (stated or {}).items() if _REMOTE.match(url)}
         name, version = canonicalize_name(component["name"]), component.get("version")
         purl = PackageURL("pypi", None, name, version, qualifiers).to_string()
         renamed[component["bom-ref"]] = purl
@@ -113,7 +113,7 @@ def _merge(first: Json | None, second: Json) -> Json:
     if first is None:
         return second
     for name in ("properties", "externalReferences"):
-        if added := [each for each in second.get(name, []) if each not in first.get(name, [])]:
+        if added := [entry for entry in second.get(name, []) if entry not in first.get(name, [])]:
             first[name] = [*first.get(name, []), *added]
     return first
 

@@ -51,13 +51,13 @@ def read_sbom(file: Path) -> Sbom:
         documents = read_documents(file)
     except SightlineError as error:
         raise SightlineError(error.message, where=error.where, why=error.why, help=error.help or _FORMATS) from error
-    found = list(_find_sboms(documents, file))
-    if not found:
+    sboms = list(_find_sboms(documents, file))
+    if not sboms:
         kind = next(filter(None, (pick_text(document, "predicateType") for document in documents)), "")
         raise SightlineError("not an SBOM", where=str(file), why=kind and f"it attests {kind}", help=_FORMATS)
-    if any(each.document != found[0].document for each in found):
+    if any(sbom.document != sboms[0].document for sbom in sboms):
         raise SightlineError("several SBOMs in one file", where=str(file), help="save the line that you mean as a file")
-    return found[0]
+    return sboms[0]
 
 
 def read_folder(folder: Path) -> list[Sbom]:
@@ -66,16 +66,16 @@ def read_folder(folder: Path) -> list[Sbom]:
     Raises:
         SightlineError: There is none, or a file that is named like one has none.
     """
-    found: list[Sbom] = []
-    for file in sorted(each for each in folder.rglob("*.json*") if each.is_file()):
+    sboms: list[Sbom] = []
+    for file in sorted(path for path in folder.rglob("*.json*") if path.is_file()):
         try:
-            found += _find_sboms(read_documents(file), file)
+            sboms += _find_sboms(read_documents(file), file)
         except SightlineError:
             if _NAMED_SBOM.search(file.name):
                 raise
-    if not found:
+    if not sboms:
         raise SightlineError("no SBOM in the folder", where=str(folder), help=_FORMATS)
-    return found
+    return sboms
 
 
 def parse_purl(text: str) -> PackageURL | None:
@@ -88,9 +88,9 @@ def parse_purl(text: str) -> PackageURL | None:
 
 
 def _find_sboms(documents: list[Any], file: Path) -> Iterator[Sbom]:
-    for each in documents:
-        attested = bool(pick_text(each, "predicateType"))
-        document = pick(each, "predicate") if attested else each
+    for value in documents:
+        attested = bool(pick_text(value, "predicateType"))
+        document = pick(value, "predicate") if attested else value
         if pick_text(document, "bomFormat") == "CycloneDX":
             described = pick(document, "metadata", "component")
             root = _read_cyclonedx(described, file) if pick_text(described, "name") else None
@@ -102,7 +102,7 @@ def _find_sboms(documents: list[Any], file: Path) -> Iterator[Sbom]:
 
 def _list_objects(parent: Any, name: str, file: Path) -> list[Any]:
     listed = pick(parent, name) or []
-    if not isinstance(listed, list) or not all(pick_text(each, "name") for each in listed):
+    if not isinstance(listed, list) or not all(pick_text(entry, "name") for entry in listed):
         raise SightlineError("invalid SBOM", where=str(file), why=f"`{name}` must be a list of objects with a `name`")
     return listed
 
@@ -117,14 +117,14 @@ def _walk(parent: Any, file: Path) -> Iterator[Any]:
 
 def _read_cyclonedx(component: Any, file: Path) -> Component:
     licences = [
-        pick_text(each, "expression") or pick_text(each, "license", "id") or pick_text(each, "license", "name")
-        for each in pick_list(component, "licenses")
+        pick_text(entry, "expression") or pick_text(entry, "license", "id") or pick_text(entry, "license", "name")
+        for entry in pick_list(component, "licenses")
     ]
-    files = [each for each in pick_list(component, "externalReferences") if pick(each, "type") == "distribution"]
+    files = [ref for ref in pick_list(component, "externalReferences") if pick(ref, "type") == "distribution"]
     hashes = [
-        (pick_text(each, "alg"), pick_text(each, "content"))
+        (pick_text(entry, "alg"), pick_text(entry, "content"))
         for owner in (component, *files)
-        for each in pick_list(owner, "hashes")
+        for entry in pick_list(owner, "hashes")
     ]
     name = "/".join(filter(None, [pick_text(component, "group"), component["name"]]))
     return _make_component(name, component.get("version"), component.get("purl"), licences, hashes, file=file)
@@ -132,23 +132,23 @@ def _read_cyclonedx(component: Any, file: Path) -> Component:
 
 def _split_spdx(document: Any, file: Path) -> tuple[Component | None, tuple[Component, ...]]:
     described = pick_list(document, "documentDescribes") + [
-        pick(each, "relatedSpdxElement")
-        for each in pick_list(document, "relationships")
-        if pick(each, "relationshipType") == "DESCRIBES"
+        pick(relationship, "relatedSpdxElement")
+        for relationship in pick_list(document, "relationships")
+        if pick(relationship, "relationshipType") == "DESCRIBES"
     ]
     packages = _list_objects(document, "packages", file)
     roots = [package for package in packages if package.get("SPDXID") in described]
     root = roots[0] if len(roots) == 1 else None
-    return root and _read_spdx(root, file), tuple(_read_spdx(each, file) for each in packages if each is not root)
+    return root and _read_spdx(root, file), tuple(_read_spdx(item, file) for item in packages if item is not root)
 
 
 def _read_spdx(package: Any, file: Path) -> Component:
     references = pick_list(package, "externalRefs")
-    purl = next((pick(each, "referenceLocator") for each in references if pick(each, "referenceType") == "purl"), "")
+    purl = next((pick(ref, "referenceLocator") for ref in references if pick(ref, "referenceType") == "purl"), "")
     stated = [pick_text(package, name) for name in ("licenseConcluded", "licenseDeclared")]
-    licences = [each for each in stated if each not in {"", "NOASSERTION", "NONE"}][:1]
+    licences = [text for text in stated if text not in {"", "NOASSERTION", "NONE"}][:1]
     sums = pick_list(package, "checksums")
-    hashes = [(pick_text(each, "algorithm"), pick_text(each, "checksumValue")) for each in sums]
+    hashes = [(pick_text(entry, "algorithm"), pick_text(entry, "checksumValue")) for entry in sums]
     return _make_component(package["name"], package.get("versionInfo"), purl, licences, hashes, file=file)
 
 

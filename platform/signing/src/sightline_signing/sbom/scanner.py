@@ -67,7 +67,7 @@ def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age:
         raise SightlineError("nothing to scan", where=str(sbom.file), why=why, help="create it with `sightline sbom`")
     program = require_tool("grype", environ)
     # Other settings of grype, such as `ignore` and `only-fixed`, would hide vulnerabilities without a trace.
-    kept = {name: each for name, each in environ.items() if name.startswith("GRYPE_DB_") or name[:6] != "GRYPE_"}
+    kept = {name: value for name, value in environ.items() if name.startswith("GRYPE_DB_") or name[:6] != "GRYPE_"}
     with tempfile.TemporaryDirectory(prefix="sightline-scan-") as folder:
         file, settings = Path(folder, "sbom.json"), Path(folder, "grype.yaml")
         atomic_files.write_text(file, json.dumps(_include_root(sbom)))
@@ -85,25 +85,25 @@ def scan_sbom(sbom: Sbom, environ: Mapping[str, str], *, now: datetime, max_age:
     report = _parse(output)
     if not pick(report, "descriptor", "db", "providers") or not isinstance(pick(report, "matches"), list):
         raise SightlineError("the vulnerability database has no data", where="grype", help=_UPDATE)
-    if unknown := sorted({each.key for each in packages if not (each.purl and each.version)} - {_name_system(report)}):
+    if unknown := sorted({item.key for item in packages if not (item.purl and item.version)} - {_name_system(report)}):
         warnings.append(f"{len(unknown)} without a package URL or a version may be unchecked: {', '.join(unknown[:5])}")
-    found = sorted(
+    vulnerabilities = sorted(
         set(map(_read_match, report["matches"])),
-        key=lambda each: (SEVERITIES.index(each.severity), each.id, each.purl, each.package),
+        key=lambda item: (SEVERITIES.index(item.severity), item.id, item.purl, item.package),
     )
-    return Scan(pick_text(report, "descriptor", "version"), built, len(known), tuple(found), tuple(warnings))
+    return Scan(pick_text(report, "descriptor", "version"), built, len(known), tuple(vulnerabilities), tuple(warnings))
 
 
 def apply_vex(scan: Scan, sbom: Sbom, statements: Sequence[VexStatement]) -> Scan:
     """Return the scan with the status of each vulnerability, and a warning for statements about other products."""
     assessed, warnings = [], []
-    for each in scan.vulnerabilities:
-        names = {name.upper() for name in (each.id, *each.aliases)}
+    for item in scan.vulnerabilities:
+        names = {name.upper() for name in (item.id, *item.aliases)}
         named = [statement for statement in statements if statement.names & names]
-        chosen = choose_statement([statement for statement in named if statement.concerns(names, each.purl, sbom.root)])
-        assessed.append(replace(each, status=chosen.status, why=chosen.why) if chosen else each)
+        chosen = choose_statement([statement for statement in named if statement.concerns(names, item.purl, sbom.root)])
+        assessed.append(replace(item, status=chosen.status, why=chosen.why) if chosen else item)
         if named and not chosen:
-            warnings.append(f"{named[0].where} names {each.id}, but not for {each.purl} in this product")
+            warnings.append(f"{named[0].where} names {item.id}, but not for {item.purl} in this product")
     return replace(scan, vulnerabilities=tuple(assessed), warnings=(*scan.warnings, *warnings))
 
 
@@ -111,7 +111,7 @@ def describe_result(scan: Scan) -> dict[str, Any]:
     """Return a scan as JSON."""
     return {
         "checked": scan.checked,
-        "vulnerabilities": [asdict(each) for each in scan.vulnerabilities if not each.suppressed],
+        "vulnerabilities": [asdict(item) for item in scan.vulnerabilities if not item.suppressed],
         "suppressed": [asdict(vulnerability) for vulnerability in scan.vulnerabilities if vulnerability.suppressed],
         "warnings": list(scan.warnings),
     }
@@ -159,7 +159,7 @@ def _name_system(report: Any) -> str:
 
 def _read_match(match: Any) -> Vulnerability:
     name, severity = pick_text(match, "vulnerability", "id"), pick_text(match, "vulnerability", "severity").lower()
-    aliases = {pick_text(each, "id") for each in pick_list(match, "relatedVulnerabilities")} - {name}
+    aliases = {pick_text(related, "id") for related in pick_list(match, "relatedVulnerabilities")} - {name}
     return Vulnerability(
         name,
         tuple(sorted(aliases)),

@@ -63,8 +63,8 @@ def read_vex(file: Path) -> list[VexStatement]:
         SightlineError: It is not OpenVEX, or a statement is incomplete.
     """
     statements = []
-    for each in read_documents(file):
-        document = pick(each, "predicate") or each
+    for value in read_documents(file):
+        document = pick(value, "predicate") or value
         listed = pick(document, "statements")
         if not pick_text(document, "@context").startswith(VEX) or not isinstance(listed, list):
             why = f"it needs `statements`, and an `@context` such as {VEX}/v0.2.0"
@@ -75,7 +75,7 @@ def read_vex(file: Path) -> list[VexStatement]:
 
 def choose_statement(statements: Sequence[VexStatement]) -> VexStatement | None:
     """Return the latest statement; of several at one time, one that does not suppress."""
-    return max(statements, key=lambda each: (each.time, each.status not in SUPPRESSING), default=None)
+    return max(statements, key=lambda item: (item.time, item.status not in SUPPRESSING), default=None)
 
 
 def _read_statement(statement: Any, document: Any, where: str) -> VexStatement:
@@ -84,10 +84,10 @@ def _read_statement(statement: Any, document: Any, where: str) -> VexStatement:
 
     # Before version 0.2.0, vulnerabilities and products were strings.
     name = pick_text(statement, "vulnerability", "name") or pick_text(statement, "vulnerability")
-    aliases = [each for each in pick_list(statement, "vulnerability", "aliases") if isinstance(each, str)]
+    aliases = [alias for alias in pick_list(statement, "vulnerability", "aliases") if isinstance(alias, str)]
     status, justification = pick_text(statement, "status"), pick_text(statement, "justification")
     explanation = pick_text(statement, "impact_statement").strip()
-    products = tuple(_read_product(each, statement) for each in pick_list(statement, "products"))
+    products = tuple(_read_product(product, statement) for product in pick_list(statement, "products"))
     if not name:
         raise refuse("add `vulnerability` with its `name`")
     if status not in _STATUSES:
@@ -101,14 +101,14 @@ def _read_statement(statement: Any, document: Any, where: str) -> VexStatement:
     except ValueError:
         raise refuse("add a `timestamp` such as 2027-03-01T12:00:00Z to it, or to the document") from None
     why = ": ".join(filter(None, [justification, explanation or pick_text(statement, "status_notes")]))
-    names = frozenset(each.strip().upper() for each in (name, *aliases))
+    names = frozenset(alias.strip().upper() for alias in (name, *aliases))
     return VexStatement(where, names, products, status, why, time if time.tzinfo else time.replace(tzinfo=UTC))
 
 
 def _read_product(product: Any, statement: Any) -> Product:
     parts = pick(product, "subcomponents") or pick(statement, "subcomponents")
     listed = parts if isinstance(parts, list) else [parts]
-    return Product(_identify(product), tuple(name for each in listed for name in _identify(each)) if parts else None)
+    return Product(_identify(product), tuple(name for part in listed for name in _identify(part)) if parts else None)
 
 
 def _identify(component: Any) -> tuple[str, ...]:
@@ -119,10 +119,10 @@ def _identify(component: Any) -> tuple[str, ...]:
 
 def _covers(general: str, purl: str) -> bool:
     """Whether a package URL has all that a more general one states."""
-    wanted, found = parse_purl(general), parse_purl(purl)
-    if wanted is None or found is None or wanted[:3] != found[:3] or wanted.version not in {None, found.version}:
+    wanted, actual = parse_purl(general), parse_purl(purl)
+    if wanted is None or actual is None or wanted[:3] != actual[:3] or wanted.version not in {None, actual.version}:
         return False
-    stated, given = (each.to_dict()["qualifiers"] or {} for each in (wanted, found))
+    stated, given = (url.to_dict()["qualifiers"] or {} for url in (wanted, actual))
     return bool(stated.items() <= given.items())
 
 

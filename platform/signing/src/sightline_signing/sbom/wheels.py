@@ -44,10 +44,10 @@ def read_wheel(file: Path) -> Wheel:
     """
     try:
         with zipfile.ZipFile(file) as archive:
-            found = list(filter(_METADATA.fullmatch, archive.namelist()))
-            with archive.open(found[0] if len(found) == 1 else "*.dist-info/METADATA") as member:
+            names = list(filter(_METADATA.fullmatch, archive.namelist()))
+            with archive.open(names[0] if len(names) == 1 else "*.dist-info/METADATA") as member:
                 fields = BytesHeaderParser().parsebytes(member.read(MAX_FILE_BYTES))
-        requires = tuple(Requirement(str(each)) for each in fields.get_all("Requires-Dist", []))
+        requires = tuple(Requirement(str(line)) for line in fields.get_all("Requires-Dist", []))
         name, version = canonicalize_name(str(fields.get("Name", "")), validate=True), str(fields.get("Version", ""))
     except (OSError, ValueError, KeyError, RuntimeError, EOFError, zipfile.BadZipFile, zlib.error) as error:
         why = getattr(error, "strerror", None) or str(error).partition("\n")[0]
@@ -76,7 +76,7 @@ def describe_wheel(wheel: Wheel, locked: Json | None) -> Json:
         head = {"bomFormat": "CycloneDX", "specVersion": SPEC_VERSION, "version": 1}
         return {**head, "metadata": {"component": root}, "compositions": [whole]}
     components = [component for component in locked["components"] if component["name"] != wheel.name]
-    direct = {ref for each in wheel.requires for ref in _find_locked(wheel, each, components)}
+    direct = {ref for requirement in wheel.requires for ref in _find_locked(wheel, requirement, components)}
     return {
         **locked,
         "metadata": {**locked["metadata"], "component": root},
@@ -87,17 +87,17 @@ def describe_wheel(wheel: Wheel, locked: Json | None) -> Json:
 
 def _find_locked(wheel: Wheel, requirement: Requirement, components: Sequence[Json]) -> list[str]:
     name = canonicalize_name(requirement.name)
-    found = [
+    references = [
         component["bom-ref"]
         for component in components
         if component["name"] == name
         and ("version" not in component or requirement.specifier.contains(component["version"], prereleases=True))
     ]
     # With a marker, it may be for an extra or a platform that was not locked.
-    if not found and not requirement.marker and name != wheel.name:
+    if not references and not requirement.marker and name != wheel.name:
         why = f"{wheel.name} requires {name}{requirement.specifier}"
         raise SightlineError("the lock does not satisfy the wheel", why=why, help="use the lock of the wheel's commit")
-    return found
+    return references
 
 
 def narrow_to_wheel(bom: Json, wheel: Wheel, environment: Path, installed: Json) -> Json:
@@ -107,20 +107,20 @@ def narrow_to_wheel(bom: Json, wheel: Wheel, environment: Path, installed: Json)
     nothing says who needs it.
     """
     folders = [*environment.glob("lib*/*/site-packages"), *environment.glob("Lib/site-packages")]
-    known = {identify(each): each for each in installed["components"]}
-    present = {each["name"] for each in bom["components"] if identify(each) in known}
+    known = {identify(component): component for component in installed["components"]}
+    present = {item["name"] for item in bom["components"] if identify(item) in known}
     requires: dict[str, tuple[Requirement, ...]] = {
-        canonicalize_name(each.name): tuple(map(Requirement, each.requires or ()))
-        for each in distributions(path=list(map(str, folders)))
-        if canonicalize_name(each.name or "") in present
+        canonicalize_name(package.name): tuple(map(Requirement, package.requires or ()))
+        for package in distributions(path=list(map(str, folders)))
+        if canonicalize_name(package.name or "") in present
     }
     graph = _follow(wheel, requires)
-    kept = [each for each in bom["components"] if each["name"] in graph or each["name"] not in present]
+    kept = [item for item in bom["components"] if item["name"] in graph or item["name"] not in present]
     dependencies = list(bom["dependencies"])
     for component in kept:
         if same := known.get(identify(component)):
             component.update({name: same[name] for name in ("description", "licenses") if name in same})
-            needed = sorted(each["bom-ref"] for each in kept if each["name"] in graph[component["name"]])
+            needed = sorted(item["bom-ref"] for item in kept if item["name"] in graph[component["name"]])
             dependencies.append({"ref": component["bom-ref"], "dependsOn": needed})
     return {**bom, "components": kept, "dependencies": dependencies}
 
@@ -135,9 +135,9 @@ def _follow(wheel: Wheel, requires: Mapping[str, Collection[Requirement]]) -> di
         seen.add(requirement)
         name, extras = canonicalize_name(requirement.name), set(map(canonicalize_name, requirement.extras))
         needed = graph.setdefault(name, set())
-        for each in requires.get(name, ()):
-            conditions = set(map(canonicalize_name, _EXTRA.findall(str(each.marker))))
+        for dependency in requires.get(name, ()):
+            conditions = set(map(canonicalize_name, _EXTRA.findall(str(dependency.marker))))
             if not conditions or conditions & extras:
-                needed |= {canonicalize_name(each.name)} - {name}
-                waiting.append(each)
+                needed |= {canonicalize_name(dependency.name)} - {name}
+                waiting.append(dependency)
     return graph

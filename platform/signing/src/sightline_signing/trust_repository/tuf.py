@@ -58,7 +58,7 @@ def publish(folder: Path, trust: Trust, root_key: Signer, online_key: Signer, no
     old = {role: _read_newest(folder, role) for role in _ROLES}
     if any(old.values()) and not all(old.values()):
         raise SightlineError("the TUF repository is incomplete", where=str(folder), help=_DOWNLOAD)
-    versions = {role: each.signed.version + 1 if each else 1 for role, each in old.items()}
+    versions = {role: metadata.signed.version + 1 if metadata else 1 for role, metadata in old.items()}
     if (earlier := old["root"]) and earlier.signed.roles["root"].keyids != [root_key.public_key.keyid]:
         why, fix = "clients would refuse the new root", "use the account and the region of the instance"
         raise SightlineError("the TUF repository has another root key", where=str(folder), why=why, help=fix)
@@ -121,10 +121,10 @@ def _sign(role: Any, key: Signer) -> bytes:
 
 
 def _read_newest(folder: Path, role: str) -> Metadata[Any] | None:
-    found = list(folder.glob("timestamp.json" if role == "timestamp" else f"[1-9]*.{role}.json"))
-    if not found:
+    files = list(folder.glob("timestamp.json" if role == "timestamp" else f"[1-9]*.{role}.json"))
+    if not files:
         return None
-    file = max(found, key=lambda each: (len(each.name), each.name))
+    file = max(files, key=lambda path: (len(path.name), path.name))
     try:
         metadata: Metadata[Any] = Metadata.from_bytes(read_text(file).encode())
     except RepositoryError as error:

@@ -61,8 +61,8 @@ class Bundle:
         """Return the predicate type for messages, without parsing what anybody may have written."""
         if self.envelope is None:
             return SIGNATURE
-        found = _PREDICATE_TYPE.search(self.envelope.payload)
-        return found[1].decode() if found else ""
+        match = _PREDICATE_TYPE.search(self.envelope.payload)
+        return match[1].decode() if match else ""
 
 
 def read_bundle(content: bytes) -> Bundle:
@@ -109,10 +109,10 @@ def decode(text: str, max_length: int = _MAX_FIELD_LENGTH) -> bytes:
 
 def decode_pem(text: str) -> bytes:
     """Return the DER of one certificate or key."""
-    found = _PEM.fullmatch(text)
-    if not found:
+    match = _PEM.fullmatch(text)
+    if not match:
         raise ValueError("not PEM")
-    return decode(found[1])
+    return decode(match[1])
 
 
 def _read_json(content: bytes) -> Any:

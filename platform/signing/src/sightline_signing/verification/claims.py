@@ -194,7 +194,7 @@ class ClaimCollector:
         # Imported here, because sigstore-python takes long to import, and plain keys do without it.
         from sightline_signing.verification.trusted_root import load_public_root
 
-        return self._pinned_root or load_public_root(offline=not any(each.name in self.update_for for each in signers))
+        return self._pinned_root or load_public_root(offline=not any(item.name in self.update_for for item in signers))
 
     @cached_property
     def _pinned_root(self) -> Root | None:

@@ -33,8 +33,8 @@ def check_signer(claim: Claim, names: Collection[str]) -> None:
 
 def check_repository(claim: Claim, repository: str, rule: Rule) -> None:
     """Check that a claim that names repositories names the image's, or one of `signed_as`."""
-    named = [each for each in map(_parse_repository, claim.repositories) if each]
-    if any(each == repository or any(matches(other, each) for other in rule.signed_as) for each in named):
+    named = [name for name in map(_parse_repository, claim.repositories) if name]
+    if any(name == repository or any(matches(other, name) for other in rule.signed_as) for name in named):
         return
     if named:
         why = f"it is for {quote(named[0])}, not `{repository}`"
@@ -61,7 +61,7 @@ def check_source(claim: Claim, pattern: str) -> None:
     if not pattern:
         return
     stated = _find_source(claim.statement.predicate if claim.statement else {})
-    named = [_trim_source(each) for each in (stated, claim.certificate.get("source_repository_uri")) if each]
+    named = [_trim_source(uri) for uri in (stated, claim.certificate.get("source_repository_uri")) if uri]
     if not named:
         raise RefusalError(codes.OTHER_SOURCE, "names no source", f"expected `{pattern}`")
     for source in named:
@@ -76,8 +76,8 @@ def check_result(claim: Claim) -> None:
     for field in [name for name in fields if predicate.get(name)] or fields:
         result = predicate.get(field)
         if result != "PASSED":
-            found = quote(result) if isinstance(result, str) else "missing" if result is None else "not a string"
-            raise RefusalError(codes.NOT_PASSED, "did not pass", f"`{field}` is {found}, expected `PASSED`")
+            actual = quote(result) if isinstance(result, str) else "missing" if result is None else "not a string"
+            raise RefusalError(codes.NOT_PASSED, "did not pass", f"`{field}` is {actual}, expected `PASSED`")
 
 
 def _parse_repository(name: str) -> str:
@@ -113,5 +113,5 @@ def _find_source(predicate: Any) -> str:
 
 
 def _trim_source(uri: str) -> str:
-    found = _SOURCE.fullmatch(uri) if len(uri) <= _MAX_NAME_LENGTH else None
-    return found[1] if found else uri
+    match = _SOURCE.fullmatch(uri) if len(uri) <= _MAX_NAME_LENGTH else None
+    return match[1] if match else uri

@@ -47,10 +47,10 @@ def verify_file(
     if digest in policy.spec.revoked:
         return Verdict(str(file), digest, names, (), (refuse_revoked(digest, policy),))
     kind: Kind = "payload" if is_signed_payload(_read_start(file, MAX_LEGACY_BYTES)) else "file"
-    found = ClaimCollector(digest, content, kind, policy, now, () if offline else list_signers(rules))
-    _collect(found, find_bundles(file, digest) if bundles is None else bundles, required=bundles is not None)
-    findings = apply_rules(RuleInput(str(file), "", found.claims, found.problems, policy, now), rules)
-    return Verdict(str(file), digest, names, tuple(found.claims), findings)
+    collector = ClaimCollector(digest, content, kind, policy, now, () if offline else list_signers(rules))
+    _collect(collector, find_bundles(file, digest) if bundles is None else bundles, required=bundles is not None)
+    findings = apply_rules(RuleInput(str(file), "", collector.claims, collector.problems, policy, now), rules)
+    return Verdict(str(file), digest, names, tuple(collector.claims), findings)
 
 
 def read_claims(
@@ -74,9 +74,9 @@ def read_claims(
         raise SightlineError("not a digest", where=digest, help="write sha256: and 64 hexadecimal digits")
     if digest in policy.spec.revoked:
         return (), (refuse_revoked(digest, policy),)
-    found = ClaimCollector(digest, artifact, "any", policy, now, () if offline else policy.signers.keys())
-    _collect(found, bundles, required=False)
-    return tuple(found.claims), tuple(problem.report(Severity.WARNING) for problem in found.problems)
+    collector = ClaimCollector(digest, artifact, "any", policy, now, () if offline else policy.signers.keys())
+    _collect(collector, bundles, required=False)
+    return tuple(collector.claims), tuple(problem.report(Severity.WARNING) for problem in collector.problems)
 
 
 def find_bundles(file: Path, digest: str) -> list[Path]:
@@ -88,16 +88,16 @@ def find_bundles(file: Path, digest: str) -> list[Path]:
     ours = rf"{re.escape(file.name)}(\..+)?\.(sigstore\.json|sigstore|bundle|jsonl)"
     pattern = re.compile(rf"{ours}|{digest.replace(':', '[:-]')}\.jsonl")
     try:
-        found = [each for each in file.parent.iterdir() if pattern.fullmatch(each.name)]
+        paths = [path for path in file.parent.iterdir() if pattern.fullmatch(path.name)]
     except OSError as error:
         why, fix = error.strerror or "", "name the bundles with --bundle"
         raise SightlineError("cannot list a folder", where=str(file.parent), why=why, help=fix) from error
-    return sorted(found, key=lambda each: (len(each.name), each.name))
+    return sorted(paths, key=lambda path: (len(path.name), path.name))
 
 
-def _collect(found: ClaimCollector, paths: Sequence[Path], *, required: bool) -> None:
+def _collect(collector: ClaimCollector, paths: Sequence[Path], *, required: bool) -> None:
     def skip(why: str, where: object) -> None:
-        found.problems.append(EvidenceProblem(codes.UNREADABLE, CANNOT_READ, why, str(where)))
+        collector.problems.append(EvidenceProblem(codes.UNREADABLE, CANNOT_READ, why, str(where)))
 
     paths = list(dict.fromkeys(paths))
     if len(paths) > MAX_FILES:
@@ -119,7 +119,7 @@ def _collect(found: ClaimCollector, paths: Sequence[Path], *, required: bool) ->
                 skip(f"only the first {MAX_BUNDLES} bundles were read", path.parent)
                 return
             left -= 1
-            found.add(where, partial(read_bundle, bundle))
+            collector.add(where, partial(read_bundle, bundle))
 
 
 def _split_bundles(content: bytes, where: str) -> Iterator[tuple[str, bytes]]:

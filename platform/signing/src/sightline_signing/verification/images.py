@@ -44,13 +44,13 @@ def verify_evidence(
     if not rules:
         return Verdict(name, evidence.digest, (), (), (refuse_unmatched(repository, "images", policy),))
     # An index stands for its images, of which a runtime pulls one.
-    if revoked := [each for each in (evidence.digest, *evidence.platforms) if each in policy.spec.revoked]:
+    if revoked := [digest for digest in (evidence.digest, *evidence.platforms) if digest in policy.spec.revoked]:
         return Verdict(name, evidence.digest, names, (), (refuse_revoked(revoked[0], policy),))
-    found = ClaimCollector(evidence.digest, None, "image", policy, now, () if offline else list_signers(rules))
+    collector = ClaimCollector(evidence.digest, None, "image", policy, now, () if offline else list_signers(rules))
     for bundle in evidence.bundles:
-        found.add(bundle.where, partial(read_bundle, bundle.content))
+        collector.add(bundle.where, partial(read_bundle, bundle.content))
     for legacy in evidence.legacy:
-        found.add(legacy.where, partial(read_legacy_signature, legacy.payload, legacy.annotations))
-    found.problems += [EvidenceProblem(codes.UNREADABLE, CANNOT_READ, problem, "") for problem in evidence.problems]
-    findings = apply_rules(RuleInput(name, repository, found.claims, found.problems, policy, now), rules)
-    return Verdict(name, evidence.digest, names, tuple(found.claims), findings)
+        collector.add(legacy.where, partial(read_legacy_signature, legacy.payload, legacy.annotations))
+    collector.problems += [EvidenceProblem(codes.UNREADABLE, CANNOT_READ, problem, "") for problem in evidence.problems]
+    findings = apply_rules(RuleInput(name, repository, collector.claims, collector.problems, policy, now), rules)
+    return Verdict(name, evidence.digest, names, tuple(collector.claims), findings)

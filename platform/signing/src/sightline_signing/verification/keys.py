@@ -41,7 +41,7 @@ def verify_signature(key: PublicKeyTypes, signature: bytes, message: Message) ->
     if isinstance(key, ec.EllipticCurvePublicKey) and key.curve.name in _CURVES:
         if message.content is not None and key.curve.name == "secp256r1":
             return _verify_content(key, None, signature, message.content)
-        return any(_verify_digest(key, each, signature, message) for each in _CURVES[key.curve.name])
+        return any(_verify_digest(key, algorithm, signature, message) for algorithm in _CURVES[key.curve.name])
     if isinstance(key, rsa.RSAPublicKey) and key.key_size >= _MIN_RSA_BITS:
         if message.content is not None:
             schemes = ("rsa-pkcs1v15-sha256", "rsassa-pss-sha256")
@@ -79,10 +79,10 @@ def _verify_digest(
     if digest is None:
         return False
     paddings = (padding.PKCS1v15(), padding.PSS(padding.MGF1(hashed), padding.PSS.AUTO))
-    for each in paddings if isinstance(key, rsa.RSAPublicKey) else paddings[:1]:
+    for scheme in paddings if isinstance(key, rsa.RSAPublicKey) else paddings[:1]:
         try:
             if isinstance(key, rsa.RSAPublicKey):
-                key.verify(signature, digest, each, Prehashed(hashed))
+                key.verify(signature, digest, scheme, Prehashed(hashed))
             else:
                 key.verify(signature, digest, ec.ECDSA(Prehashed(hashed)))
         except InvalidSignature:

@@ -61,7 +61,7 @@ def _read_record(body: dict[str, Any]) -> _Record:
         case "intoto", "0.0.2":
             # This kind has the signature in base64 twice.
             listed = spec["content"]["envelope"]["signatures"]
-            signatures = [_read_v1(decode(each["sig"]).decode(), each["publicKey"]) for each in listed]
+            signatures = [_read_v1(decode(entry["sig"]).decode(), entry["publicKey"]) for entry in listed]
             return _Record(*_read_hex(spec["content"]["payloadHash"]), signatures, of_payload=True)
         case "hashedrekord", "0.0.2":
             spec = spec["hashedRekordV002"]

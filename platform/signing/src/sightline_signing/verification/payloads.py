@@ -47,9 +47,9 @@ def read_statement(envelope: dsse.Envelope, digest: str) -> Payload:
         digests = [f"{algorithm}:{subject.digest.get(algorithm, '')}" for subject in subjects]
         if digest not in digests:
             raise refuse_other_digest(digests[0], digest)
-        ours = [each for each, found in zip(value["subject"], digests, strict=True) if found == digest]
-        annotations = [each.get("annotations") or {} for each in ours]
-        names = [_name_subject(each.get("name", ""), more) for each, more in zip(ours, annotations, strict=True)]
+        ours = [subject for subject, stated in zip(value["subject"], digests, strict=True) if stated == digest]
+        annotations = [subject.get("annotations") or {} for subject in ours]
+        names = [_name_subject(item.get("name", ""), more) for item, more in zip(ours, annotations, strict=True)]
         # cosign attests SPDX in its text format as a string.
         content = {"text": predicate} if isinstance(predicate, str) else {**(predicate or {})}
         statement = intoto.Statement(subjects, kind, content)

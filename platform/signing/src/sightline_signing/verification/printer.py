@@ -24,10 +24,10 @@ def print_verdicts(verdicts: Sequence[Verdict], console: Console, *, as_json: bo
 
     Without `as_json`, stdout has the artifacts, one a line, only if all are verified: a pipe loses the exit code.
     """
-    verified = bool(verdicts) and all(each.verified for each in verdicts)
+    verified = bool(verdicts) and all(verdict.verified for verdict in verdicts)
     if as_json:
-        data = {"verified": verified, "artifacts": [describe_verdict(each) for each in verdicts]}
-        findings = [replace(finding, label=each.artifact) for each in verdicts for finding in each.findings]
+        data = {"verified": verified, "artifacts": [describe_verdict(verdict) for verdict in verdicts]}
+        findings = [replace(finding, label=verdict.artifact) for verdict in verdicts for finding in verdict.findings]
         console.out(dumps(envelope(data, findings)), end="")
     else:
         for verdict in verdicts:

@@ -46,16 +46,16 @@ class RuleInput:
 
 def apply_rules(case: RuleInput, rules: Sequence[Rule]) -> tuple[Diagnostic, ...]:
     """Return the reasons for a refusal, or else the warnings and, as information, the evidence that was ignored."""
-    findings = [each for rule in rules for each in _check_signatures(case, rule)]
-    findings += [each for rule in rules for need in rule.attestations for each in _check_attestation(case, rule, need)]
+    findings = [finding for rule in rules for finding in _check_signatures(case, rule)]
+    findings += [item for rule in rules for need in rule.attestations for item in _check_attestation(case, rule, need)]
     if has_errors(findings):
         return tuple(dict.fromkeys(finding for finding in findings if finding.is_error))
-    return tuple(dict.fromkeys([*findings, *(each.report(Severity.INFO) for each in _choose(case.problems))]))
+    return tuple(dict.fromkeys([*findings, *(problem.report(Severity.INFO) for problem in _choose(case.problems))]))
 
 
 def refuse_unmatched(name: str, field: str, policy: Policy) -> Diagnostic:
     """Return the refusal of an artifact that no pattern in `field`, `images` or `files`, matches."""
-    patterns = list(dict.fromkeys(each for rule in policy.spec.rules for each in getattr(rule, field)))
+    patterns = list(dict.fromkeys(pattern for rule in policy.spec.rules for pattern in getattr(rule, field)))
     listed = ", ".join(patterns[:10]) + (", …" if len(patterns) > 10 else "")
     note = f"{policy.file} has rules for {listed}" if patterns else f"{policy.file} has no rule with `{field}`"
     fix = f"correct the name, or add a pattern for it to `{field}` of a rule"
@@ -71,7 +71,7 @@ def _check_signatures(case: RuleInput, rule: Rule) -> Iterator[Diagnostic]:
     accepted, rejected = _sort_claims(case, rule, None)
     count = _count_signers(accepted, rule.signers, case.policy)
     if count >= rule.threshold:
-        bound = [each for each in accepted if each.repositories]
+        bound = [claim for claim in accepted if claim.repositories]
         if case.repository and _count_signers(bound, rule.signers, case.policy) < rule.threshold:
             note = "it also holds for a copy of the image in any other repository"
             yield make_finding(codes.UNBOUND, "the signature names no repository", note, severity=Severity.WARNING)
@@ -84,7 +84,7 @@ def _check_signatures(case: RuleInput, rule: Rule) -> Iterator[Diagnostic]:
     # What cannot be read may be the signature, and nobody must be told to sign an artifact that was tampered with.
     is_absent = not rejected and all(problem.predicate_type for problem in case.problems)
     if count:
-        signed = ", ".join(f"`{name}`" for name in rule.signers if any(name in each.signers for each in accepted))
+        signed = ", ".join(f"`{name}`" for name in rule.signers if any(name in claim.signers for claim in accepted))
         message = f"only {count} of the {rule.threshold} required signers signed"
         yield make_finding(codes.BELOW_THRESHOLD, message, f"signed by {signed}; {expected}")
     elif attested and is_absent:
@@ -150,7 +150,7 @@ def _check_claim(case: RuleInput, claim: Claim, rule: Rule, need: Attestation | 
 def _warn_of_age(
     case: RuleInput, accepted: Sequence[Claim], rule: Rule, need: Attestation | None
 ) -> Iterator[Diagnostic]:
-    dated = [each for each in accepted if each.certificate or each.stated_time]
+    dated = [claim for claim in accepted if claim.certificate or claim.stated_time]
     proven = bool(dated) if need else _count_signers(dated, rule.signers, case.policy) >= rule.threshold
     if (need or rule).max_age is not None and not proven:
         message = f"{name_evidence(accepted[0].predicate_type)} may be older than its timestamp"
@@ -160,14 +160,14 @@ def _warn_of_age(
 
 def _report(case: RuleInput, rejected: Sequence[EvidenceProblem], expected: str) -> Iterator[Diagnostic]:
     unknown = [problem for problem in case.problems if not problem.predicate_type]
-    for each in _choose([*rejected, *unknown]):
-        yield each.report(Severity.ERROR, expected if each.code == codes.OTHER_SIGNER else "")
+    for problem in _choose([*rejected, *unknown]):
+        yield problem.report(Severity.ERROR, expected if problem.code == codes.OTHER_SIGNER else "")
 
 
 def _choose(problems: Sequence[EvidenceProblem]) -> list[EvidenceProblem]:
     """Return the most useful reasons, each once."""
-    different = {(each.text, each.why, each.predicate_type): each for each in reversed(problems)}
-    ranked = sorted(different.values(), key=lambda each: _LATE.index(each.code) if each.code in _LATE else -1)
+    different = {(item.text, item.why, item.predicate_type): item for item in reversed(problems)}
+    ranked = sorted(different.values(), key=lambda item: _LATE.index(item.code) if item.code in _LATE else -1)
     return ranked[:_MAX_REASONS]
 
 
@@ -185,7 +185,7 @@ def _count_signers(claims: Iterable[Claim], names: Collection[str], policy: Poli
     for claim in claims:
         marks = {claim.key, f"{claim.certificate.get('issuer')} {claim.identity}"} - {""}
         roles = {identify_signer(policy.signers[name]) for name in claim.signers if name in names}
-        for party in [each for each in parties if each[0] & marks]:
+        for party in [party for party in parties if party[0] & marks]:
             parties.remove(party)
             marks, roles = marks | party[0], roles | party[1]
         parties.append((marks, roles))
@@ -205,7 +205,7 @@ def _count_signers(claims: Iterable[Claim], names: Collection[str], policy: Poli
 
 def list_signers(rules: Iterable[Rule]) -> set[str]:
     """Return the names of all signers whose signatures or attestations the rules ask for."""
-    return {name for rule in rules for name in chain(rule.signers, *(each.signers for each in rule.attestations))}
+    return {name for rule in rules for name in chain(rule.signers, *(need.signers for need in rule.attestations))}
 
 
 def _describe_signer(signer: TrustedSigner) -> str:

@@ -118,7 +118,7 @@ class Root:
             for period, keyring in self._logs:
                 known = [time] if time else times
                 # Without any time, nothing shows that a retired key signed before it was retired.
-                if any(_covers(period, each) for each in known) if known else not (period and period.end):
+                if any(_covers(period, at) for at in known) if known else not (period and period.end):
                     try:
                         if entry.proof:
                             converted._verify(RekorKeyring(keyring))
@@ -156,7 +156,7 @@ class Root:
             )
             raise RefusalError(codes.CERTIFICATE, "has a certificate that was expired or not yet valid", why)
         valid = [authority for authority in self._authorities if _covers(authority._inner.valid_for, time)]
-        steps = _Steps(self._root, [one for each in valid for one in each.certificates(allow_expired=True)])
+        steps = _Steps(self._root, [one for ca in valid for one in ca.certificates(allow_expired=True)])
         at = TimestampVerificationResult(TimestampSource.TIMESTAMP_AUTHORITY, time)
         return steps._verify_chain_at_time(certificate, at)
 
@@ -185,10 +185,10 @@ def _fill_defaults(content: Mapping[str, Any]) -> dict[str, Any]:
     """Add what the JSON of protobuf leaves out when it is empty, and sigstore-python demands."""
     filled = dict(content)
     for name in ("tlogs", "ctlogs"):
-        filled[name] = [{"baseUrl": "", **each} for each in content.get(name, ())]
+        filled[name] = [{"baseUrl": "", **entry} for entry in content.get(name, ())]
     for name in ("certificateAuthorities", "timestampAuthorities"):
         unnamed = {"subject": {"organization": "", "commonName": ""}}
-        filled[name] = [{"uri": "", **each, **unnamed} for each in content.get(name, ())]
+        filled[name] = [{"uri": "", **entry, **unnamed} for entry in content.get(name, ())]
     return filled
 
 

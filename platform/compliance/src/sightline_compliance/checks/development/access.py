@@ -62,16 +62,16 @@ def check_access(project: Project) -> Result:
     """Count the administrators, including the organisation's owners."""
     repository = Repository(project)
     people, max_admins = repository.list_all("collaborators"), repository.settings.max_admins
-    admins = sorted(pick_text(each, "login") for each in people if pick(each, "permissions", "admin"))
+    admins = sorted(pick_text(person, "login") for person in people if pick(person, "permissions", "admin"))
     problems = [] if admins else ["the token sees no administrator, so it does not see everybody"]
     problems += [f"{len(admins)} administrators; the limit is {max_admins}"] if len(admins) > max_admins else []
-    keys = [each for each in repository.list_all("keys") if each.get("enabled") is not False]
+    keys = [key for key in repository.list_all("keys") if key.get("enabled") is not False]
     problems += [f"the deploy key {key.get('id')} can write" for key in keys if key.get("read_only") is not True]
     if (organisation := _read_organisation(repository)) is not None:
         base = pick_text(organisation, "default_repository_permission")
         if base not in {"read", "none"}:
             problems.append(f"every member has {base} access" if base else "the token may not see the base permission")
-    writers = sum(bool(pick(each, "permissions", "push")) for each in people)
+    writers = sum(bool(pick(person, "permissions", "push")) for person in people)
     summary = f"{count_of(len(admins), 'administrator')} among {count_of(writers, 'writer')} of {repository.label}"
     return Result(summary, shorten(problems), {"administrators": shorten(admins), "deploy_keys": len(keys)})
 
@@ -91,8 +91,10 @@ def check_environments(project: Project) -> Result:
     """Read the protection rules of each named environment."""
     settings = require(project.development.github, "development.github")
     names, repository = require(settings.environments, "development.github.environments"), Repository(project)
-    known = {pick_text(each, "name").lower(): each for each in repository.list_all("environments", "environments")}
-    problems = [f"{name}: {each}" for name in names for each in _check_environment(repository, known.get(name.lower()))]
+    known = {pick_text(env, "name").lower(): env for env in repository.list_all("environments", "environments")}
+    problems = [
+        f"{name}: {problem}" for name in names for problem in _check_environment(repository, known.get(name.lower()))
+    ]
     return Result(f"{count_of(len(names), 'environment')} of {repository.label}", problems)
 
 
@@ -100,7 +102,7 @@ def _check_environment(repository: Repository, environment: Any) -> Iterator[str
     if environment is None:
         yield "there is no such environment"
         return
-    rules = [each for each in pick_list(environment, "protection_rules") if pick_list(each, "reviewers")]
+    rules = [rule for rule in pick_list(environment, "protection_rules") if pick_list(rule, "reviewers")]
     if not rules:
         yield "no reviewer is required"
     elif not any(rule.get("prevent_self_review") is True for rule in rules):
@@ -109,8 +111,8 @@ def _check_environment(repository: Repository, environment: Any) -> Iterator[str
         yield "administrators can deploy without approval"
     if pick(environment, "deployment_branch_policy", "custom_branch_policies") is True:
         path = f"environments/{quote(environment['name'], safe='')}/deployment-branch-policies"
-        for each in repository.list_all(path, "branch_policies"):
-            pattern, kind = pick_text(each, "name"), "tag" if each.get("type") == "tag" else "branch"
+        for policy in repository.list_all(path, "branch_policies"):
+            pattern, kind = pick_text(policy, "name"), "tag" if policy.get("type") == "tag" else "branch"
             if not _WILDCARD.sub("", pattern):
                 yield f"the pattern {pattern} lets any {kind} deploy"
     elif pick(environment, "deployment_branch_policy", "protected_branches") is not True:

@@ -84,13 +84,13 @@ def check_code_scanning(project: Project) -> Result:
     repository = _open_repository(project, "code-scanning")
     ref = quote(f"refs/heads/{repository.find_branch()}", safe="")
     analyses = next(repository.list_pages(f"code-scanning/analyses?ref={ref}"))
-    times = [parse_time(each.get("created_at")) for each in analyses if not each.get("error")]
+    times = [parse_time(analysis.get("created_at")) for analysis in analyses if not analysis.get("error")]
     latest = max(filter(None, times), default=None)
     problems = check_time(project, "the latest analysis", latest) if latest else ["no analysis has succeeded"]
     rated = [
-        (each, pick_text(each, "rule", "security_severity_level") or "high")
-        for each in repository.list_all(f"code-scanning/alerts?state=open&ref={ref}")
-        if pick(each, "rule", "security_severity_level") or pick_text(each, "rule", "severity") in {"error", ""}
+        (alert, pick_text(alert, "rule", "security_severity_level") or "high")
+        for alert in repository.list_all(f"code-scanning/alerts?state=open&ref={ref}")
+        if pick(alert, "rule", "security_severity_level") or pick_text(alert, "rule", "severity") in {"error", ""}
     ]
     return _check_deadlines(project, repository, rated, problems)
 
@@ -143,6 +143,6 @@ def check_reporting(project: Project) -> Result:
         problems.append("the token may not see unpublished reports")
     waiting = repository.list_all("security-advisories?state=triage")
     limit = project.development.vulnerabilities.deadlines.triage
-    for each in waiting:
-        problems += _check_age(project, each, f"the report {pick_text(each, 'ghsa_id')}", limit)
+    for report in waiting:
+        problems += _check_age(project, report, f"the report {pick_text(report, 'ghsa_id')}", limit)
     return Result(f"{count_of(len(waiting), 'report')} in triage in {repository.label}", shorten(problems))

@@ -40,8 +40,8 @@ def _check_reports(project: Project, kind: str, patterns: Sequence[str]) -> Resu
                 if finding.severity in failing and not finding.suppressed
             ]
             tools[run.tool] = describe_time(run.time)
-    found = f"{count_of(counts.total(), 'finding')}, {counts['suppressed']} of them suppressed"
-    summary = f"{', '.join(dict.fromkeys(scopes))}: {found}"
+    totals = f"{count_of(counts.total(), 'finding')}, {counts['suppressed']} of them suppressed"
+    summary = f"{', '.join(dict.fromkeys(scopes))}: {totals}"
     version, facts = describe_version(project) if kind == "static" else ("", {})
     facts |= {"findings": dict(counts), "fail_on": fail_on, "times": tools}
     return conclude(project, f"{kind}-analysis", summary + version, problems, **facts)

@@ -136,7 +136,7 @@ def _find_approvals(repository: Repository, pull: Pull) -> dict[str, Any]:
 
 def _list_writers(repository: Repository) -> set[str]:
     people = repository.list_all("collaborators")
-    return {pick_text(each, "login") for each in people if pick(each, "permissions", "push") is True}
+    return {pick_text(person, "login") for person in people if pick(person, "permissions", "push") is True}
 
 
 @check(
@@ -187,7 +187,7 @@ def check_passed(project: Project) -> Result:
         outcomes = {where: _find_outcome(repository, shas, name) for where, shas in commits.items()}
         counts.update(outcomes.values())
         problems += [
-            Problem(where, f"{name} {each}") for where, each in outcomes.items() if each in {"failed", "did not run"}
+            Problem(where, f"{name} {state}") for where, state in outcomes.items() if state in {"failed", "did not run"}
         ]
         problems += [f"{name} was skipped on every change"] if set(outcomes.values()) == {"skipped"} else []
     summary = f"{count_of(len(names), 'check')} on {count_of(len(commits), 'change')} of {repository.label}"
@@ -198,15 +198,15 @@ def _find_outcome(repository: Repository, commits: Iterable[str], name: str) -> 
     outcome = "did not run"
     for sha in (quote(commit, safe="") for commit in commits if commit):
         runs = repository.list_all(f"commits/{sha}/check-runs", "check_runs")
-        found = {pick_text(run, "conclusion") for run in runs if run.get("name") == name}
-        if not found:
+        states = {pick_text(run, "conclusion") for run in runs if run.get("name") == name}
+        if not states:
             statuses = repository.list_all(f"commits/{sha}/status", "statuses")
-            found = {pick_text(status, "state") for status in statuses if status.get("context") == name}
+            states = {pick_text(status, "state") for status in statuses if status.get("context") == name}
         # A run is cancelled when a later one replaces it.
-        found = found - {"cancelled"} or found
-        if found - {"success", "skipped", "neutral"}:
+        states = states - {"cancelled"} or states
+        if states - {"success", "skipped", "neutral"}:
             return "failed"
-        if "success" in found:
+        if "success" in states:
             return "passed"
-        outcome = "skipped" if found else outcome
+        outcome = "skipped" if states else outcome
     return outcome

@@ -32,24 +32,24 @@ def _read_sboms(project: Project) -> dict[str, list[Component]]:
     patterns = require(project.development.dependencies.sboms, "development.dependencies.sboms")
     from sightline_signing.sbom.reader import read_sbom
 
-    found = {}
+    sboms = {}
     for name in expand(project, patterns):
         read_content(project, name)
-        found[name] = _list_packages(read_sbom(project.root / name))
-        if not found[name]:
+        sboms[name] = _list_packages(read_sbom(project.root / name))
+        if not sboms[name]:
             raise SightlineError("the SBOM has no components", where=name, help="create it with `sightline sbom`")
-    return found
+    return sboms
 
 
 def _list_packages(sbom: Sbom) -> list[Component]:
     """Leave out the entries that scanners add for files, for the distribution, and for lock files."""
     others = {
-        pick_text(each, "name")
-        for each in (*pick_list(sbom.document, "components"), *pick_list(sbom.document, "packages"))
-        if (kind := pick_text(each, "type") or pick_text(each, "primaryPackagePurpose")) in _NO_PACKAGES
-        or (kind.lower() == "application" and is_lock(pick_text(each, "name")))
+        pick_text(entry, "name")
+        for entry in (*pick_list(sbom.document, "components"), *pick_list(sbom.document, "packages"))
+        if (kind := pick_text(entry, "type") or pick_text(entry, "primaryPackagePurpose")) in _NO_PACKAGES
+        or (kind.lower() == "application" and is_lock(pick_text(entry, "name")))
     }
-    return [replace(each, key=unquote(each.key)) for each in sbom.components if each.purl or each.key not in others]
+    return [replace(item, key=unquote(item.key)) for item in sbom.components if item.purl or item.key not in others]
 
 
 @check(
@@ -66,14 +66,16 @@ def _list_packages(sbom: Sbom) -> list[Component]:
 def check_complete(project: Project) -> Result:
     """Compare the SBOMs with the lock files."""
     sboms = project.once(_read_sboms)
-    components = [each for listed in sboms.values() for each in listed]
+    components = [component for listed in sboms.values() for component in listed]
     problems = [
-        Problem(each.key, f"has no {'version' if each.purl else 'package URL'} in {name}")
+        Problem(component.key, f"has no {'version' if component.purl else 'package URL'} in {name}")
         for name, listed in sboms.items()
-        for each in listed
-        if not (each.purl and each.version)
+        for component in listed
+        if not (component.purl and component.version)
     ]
-    known = {(each.key.lower(), version) for each in components for version in ("", each.version.lstrip("v"))}
+    known = {
+        (component.key.lower(), version) for component in components for version in ("", component.version.lstrip("v"))
+    }
     locks = expand(project, project.development.dependencies.shipped)
     for name in locks:
         for package in read_packages(project, name):
@@ -99,8 +101,8 @@ def check_licences(project: Project) -> Result:
     named = require(project.development.dependencies.licences, "development.dependencies.licences")
     from license_expression import Licensing
 
-    components = dict.fromkeys(each for listed in project.once(_read_sboms).values() for each in listed)
-    allowed, licensing = {each.lower() for each in named}, Licensing()
+    components = dict.fromkeys(component for listed in project.once(_read_sboms).values() for component in listed)
+    allowed, licensing = {licence.lower() for licence in named}, Licensing()
     # Python's classifiers repeat the licence in other words.
     stated = {
         component: {text for text in component.licences if not text.startswith("License ::")} or component.licences
@@ -108,10 +110,10 @@ def check_licences(project: Project) -> Result:
     }
     counts = Counter(text for texts in stated.values() for text in texts)
     refused = {text for text in counts if not _is_allowed(text, allowed, licensing)}
-    problems = [Problem(each.key, "states no licence") for each, texts in stated.items() if not texts]
+    problems = [Problem(component.key, "states no licence") for component, texts in stated.items() if not texts]
     problems += [
-        Problem(each.key, f"{text[:100]} is not allowed")
-        for each, texts in stated.items()
+        Problem(component.key, f"{text[:100]} is not allowed")
+        for component, texts in stated.items()
         for text in sorted(refused & texts)
     ]
     used = {text[:100]: count for text, count in sorted(counts.items())[:100]}

@@ -80,20 +80,24 @@ def check_age(project: Project) -> Result:
     require(indexes, "development.dependencies.pypi")
     locked = project.once(find_locked)
     everything = dict.fromkeys(package for packages in locked.locks.values() for package in packages)
-    packages = [each for each in everything if each.kind in indexes and each.version]
+    packages = [package for package in everything if package.kind in indexes and package.version]
     if not packages:
         return Result("0 packages", [f"no lock file has a package of {' or '.join(indexes)}"])
     # Accepted packages are not asked for, so that the names of private ones stay private.
     skipped = {
-        each: entry for each in packages if (entry := find_acceptance(project, "dependency-age", _format_purl(each)))
+        package: entry
+        for package in packages
+        if (entry := find_acceptance(project, "dependency-age", _format_purl(package)))
     }
     packages = [package for package in packages if package not in skipped]
     releases = {
         kind: fetch_releases(project, kind, index, (package.name for package in packages if package.kind == kind))
         for kind, index in indexes.items()
     }
-    lags = [(each, *_measure_lag(project, each, releases[each.kind].get(each.name, {}))) for each in packages]
-    outdated = [f"{_format_purl(each)}: {why}" for each, _, why in sorted(lags, key=lambda one: -one[1]) if why]
+    lags = [
+        (package, *_measure_lag(project, package, releases[package.kind].get(package.name, {}))) for package in packages
+    ]
+    outdated = [f"{_format_purl(package)}: {why}" for package, _, why in sorted(lags, key=lambda one: -one[1]) if why]
     share = 100 * len(outdated) / max(len(packages), 1)
     summary = f"{len(outdated)} of {count_of(len(packages), 'package')} outdated ({share:.1f} %)"
     summary += f"; {others} more not examined" if (others := len(everything) - len(packages)) else ""
@@ -102,7 +106,7 @@ def check_age(project: Project) -> Result:
         [f"more than {settings.max_outdated:g} % are outdated", *outdated] if share > settings.max_outdated else []
     )
     facts = {"max_lag": format_duration(settings.max_lag), "outdated": shorten(outdated)}
-    facts |= {"accepted": shorten(f"{_format_purl(each)} ({entry.reason})" for each, entry in skipped.items())}
+    facts |= {"accepted": shorten(f"{_format_purl(package)} ({entry.reason})" for package, entry in skipped.items())}
     return Result(summary, shorten(problems if packages else ["all packages are accepted"]), facts)
 
 
@@ -116,7 +120,9 @@ def _measure_lag(project: Project, package: Package, releases: Mapping[Version, 
     if version is None or version not in releases:
         return 0, f"the index has no date for {package.version}"
     newer = {
-        key: each.time for key, each in releases.items() if key > version and not (key.is_prerelease or each.withdrawn)
+        key: release.time
+        for key, release in releases.items()
+        if key > version and not (key.is_prerelease or release.withdrawn)
     }
     days = count_days(min(newer.values()), project.now) if newer else 0
     if days * DAY > project.development.dependencies.max_lag:
@@ -169,10 +175,10 @@ def _list_instructions(text: str) -> Iterator[tuple[int, list[str]]]:
             if words and not line.endswith(escape):
                 yield start, words
                 ends = [
-                    each
+                    delimiter
                     for word in words
-                    if (found := _HEREDOC.match(word.lstrip("0123456789")))
-                    for each in found.groups()
+                    if (heredoc := _HEREDOC.match(word.lstrip("0123456789")))
+                    for delimiter in heredoc.groups()
                 ]
                 words = []
 
@@ -182,9 +188,7 @@ def _list_images(text: str) -> Iterator[tuple[int, str]]:
     stages: set[str] = set()
 
     def resolve(word: str) -> str:
-        return _VARIABLE.sub(lambda each: arguments.get(each[1] or each[3]) or each[2] or each[0], word.strip("\"'"))[
-            :1000
-        ]
+        return _VARIABLE.sub(lambda use: arguments.get(use[1] or use[3]) or use[2] or use[0], word.strip("\"'"))[:1000]
 
     for line, (instruction, *words) in _list_instructions(text):
         plain = [word for word in words if not word.startswith("--")]
@@ -194,7 +198,9 @@ def _list_images(text: str) -> Iterator[tuple[int, str]]:
         elif instruction.upper() == "FROM":
             used = plain[:1]
         elif instruction.upper() in {"COPY", "RUN"}:
-            used = [each for word in words if word.startswith("--") for each in re.findall(r"[-,=]from=([^,]+)", word)]
+            used = [
+                image for word in words if word.startswith("--") for image in re.findall(r"[-,=]from=([^,]+)", word)
+            ]
         for image in map(resolve, used):
             # A name such as `build-$TARGETARCH` chooses among stages.
             chosen = _VARIABLE.sub("*", image).lower()

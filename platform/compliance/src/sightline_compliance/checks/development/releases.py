@@ -29,10 +29,10 @@ from sightline_signing.unverified_json import pick_list
 def check_signatures(project: Project) -> Result:
     """Verify each artifact."""
     artifacts = project.once(verify_artifacts)
-    problems = [f"{each.name}: {error}" for each in artifacts for error in list_errors(each.verdict.findings)]
+    problems = [f"{item.name}: {error}" for item in artifacts for error in list_errors(item.verdict.findings)]
     signers = {
-        each.name: sorted({claim.identity for claim in each.verdict.claims if claim.predicate_type == SIGNATURE})
-        for each in artifacts
+        item.name: sorted({claim.identity for claim in item.verdict.claims if claim.predicate_type == SIGNATURE})
+        for item in artifacts
     }
     return Result(count_of(len(artifacts), "artifact"), shorten(problems), {"signed_by": signers})
 
@@ -123,7 +123,7 @@ def check_archive(project: Project) -> Result:
     policy = replace(policy, spec=replace(policy.spec, rules=rules))
     problems, releases = [], {}
     for name in folders:
-        found = verify_release(
+        result = verify_release(
             project.root / name,
             policy,
             ExpectedRelease(),
@@ -131,12 +131,12 @@ def check_archive(project: Project) -> Result:
             environ=project.environ,
             offline=settings.offline,
         )
-        problems += [f"{name}: {error}" for error in list_errors(found.findings)]
-        for verdict in found.verdicts:
+        problems += [f"{name}: {error}" for error in list_errors(result.findings)]
+        for verdict in result.verdicts:
             problems += [f"{name}: {Path(verdict.artifact).name}: {error}" for error in list_errors(verdict.findings)]
-        if found.manifest:
-            releases[name] = f"{found.manifest.name} {found.manifest.release} of commit {found.manifest.commit}"
-            project.inputs[f"{name} (manifest)"] = found.verdicts[0].digest[-64:]
+        if result.manifest:
+            releases[name] = f"{result.manifest.name} {result.manifest.release} of commit {result.manifest.commit}"
+            project.inputs[f"{name} (manifest)"] = result.verdicts[0].digest[-64:]
     return Result(count_of(len(folders), "release"), shorten(problems), {"releases": releases})
 
 

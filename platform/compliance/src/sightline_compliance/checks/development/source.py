@@ -49,8 +49,8 @@ def check_secrets(project: Project) -> Result:
             searched += 1
             content, before = start + file.read(MAX_FILE_BYTES), 0
             while content:
-                found = find_secrets(decode(content), by_name=name in own)
-                problems += [Problem(f"{name}:{before + line}", kind) for line, kind in found]
+                secrets = find_secrets(decode(content), by_name=name in own)
+                problems += [Problem(f"{name}:{before + line}", kind) for line, kind in secrets]
                 # The end of a piece is searched again, as a credential may lie across the cut.
                 more = file.read(MAX_FILE_BYTES)
                 before += content.count(b"\n", 0, max(len(content) - _OVERLAP, 0))
@@ -70,18 +70,18 @@ def check_secrets(project: Project) -> Result:
 def check_owners(project: Project) -> Result:
     """Apply CODEOWNERS to each file: in each section, the last line that matches counts."""
     source = find_source(project)
-    name = next((each for each in _OWNER_FILES if each in source.files), None)
+    name = next((path for path in _OWNER_FILES if path in source.files), None)
     if name is None:
         raise NotConfiguredError(source.describe_lack("CODEOWNERS"), help="add .github/CODEOWNERS")
     sections = _read_owners(read_text(project, source.locate(name)))
     owners: set[str] = set()
     problems = []
     for file in source.files:
-        found = [
+        by_section = [
             next((named for pattern, named in reversed(rules) if pattern.fullmatch(file)), []) for rules in sections
         ]
-        owners.update(*found)
-        problems += [] if any(found) else [Problem(file, "has no owner")]
+        owners.update(*by_section)
+        problems += [] if any(by_section) else [Problem(file, "has no owner")]
     summary = f"{count_of(len(source.files), 'file')}, {count_of(len(owners), 'owner')} in {name}"
     return conclude(project, "code-owners", summary, problems if owners else [f"{name} names no owner of any file"])
 
@@ -110,7 +110,7 @@ def _translate(pattern: str) -> re.Pattern[str]:
         if part == "**" and index < len(parts):
             expression += "" if expression.endswith("(?:.*/)?") else "(?:.*/)?"
         else:
-            first, *pieces = (re.escape(each).replace(r"\?", "[^/]") for each in re.split(r"\*+", part))
+            first, *pieces = (re.escape(text).replace(r"\?", "[^/]") for text in re.split(r"\*+", part))
             # Atomic groups, so that many stars take linear time.
             middle = "".join(f"(?>[^/]*?{piece})" for piece in pieces[:-1])
             expression += first + middle + "".join(f"[^/]*{piece}" for piece in pieces[-1:])

@@ -55,7 +55,10 @@ def check_coverage(project: Project) -> Result:
     names = expand(project, require(settings.coverage, "development.tests.coverage"))
     reports = {name: read_coverage(project, name) for name in names}
     problems = [problem for name, report in reports.items() for problem in check_report(project, name, report.time)]
-    covered, total = sum(report.covered for report in reports.values()), sum(each.total for each in reports.values())
+    covered, total = (
+        sum(report.covered for report in reports.values()),
+        sum(report.total for report in reports.values()),
+    )
     share = f"{1000 * covered // total / 10:g} %"
     if 100 * covered < settings.min_coverage * total:
         problems.append(f"{share} is below {settings.min_coverage:g} %")
@@ -72,12 +75,12 @@ def _trace(project: Project, groups: Mapping[str, Sequence[str]]) -> tuple[dict[
     for group, patterns in groups.items():
         passed = set()
         for pattern in patterns:
-            found = [(report, case) for report in reports for case in report.cases if match(case.name, pattern)]
-            problems += [problem for report, _ in found for problem in report.problems]
-            problems += [f"{group}: {case.label} failed" for _, case in found if case.outcome == "failed"]
-            passed |= {case.name for _, case in found if case.outcome == "passed"}
-            if all(case.outcome == "skipped" for _, case in found):
-                problems.append(f"{group}: {'only skipped tests match' if found else 'no test matches'} {pattern}")
+            tests = [(report, case) for report in reports for case in report.cases if match(case.name, pattern)]
+            problems += [problem for report, _ in tests for problem in report.problems]
+            problems += [f"{group}: {case.label} failed" for _, case in tests if case.outcome == "failed"]
+            passed |= {case.name for _, case in tests if case.outcome == "passed"}
+            if all(case.outcome == "skipped" for _, case in tests):
+                problems.append(f"{group}: {'only skipped tests match' if tests else 'no test matches'} {pattern}")
         counts[group] = len(passed)
     return counts, problems
 

@@ -19,11 +19,11 @@ from sightline_core.outputs.times import format_elapsed
 from sightline_core.quantities import count_of
 
 
-def _describe_overdue(project: Project, each: Match, limit: int) -> str:
+def _describe_overdue(project: Project, match: Match, limit: int) -> str:
     """Return how it exceeds a limit; empty if it does not."""
-    if each.since is None:
+    if match.since is None:
         return "no earlier scan shows that it is new"
-    age = count_days(each.since, project.now) * DAY
+    age = count_days(match.since, project.now) * DAY
     return (
         f"known for up to {format_elapsed(age, precise=True)}; the limit is {format_duration(limit)}"
         if age > limit
@@ -72,12 +72,12 @@ def check_scans(project: Project) -> Result:
 )
 def check_triage(project: Project) -> Result:
     """Demand a decision on each vulnerability of critical, high or unknown severity."""
-    found, problems = _list_open(project)
-    serious = [(product, each) for product, each in found if each.severity in {"critical", "high", "unknown"}]
+    matches, problems = _list_open(project)
+    serious = [(product, match) for product, match in matches if match.severity in {"critical", "high", "unknown"}]
     limit = project.development.vulnerabilities.deadlines.triage
-    for product, each in serious:
-        if each.status != "affected" and (late := _describe_overdue(project, each, limit)):
-            problems.append(f"{each.names[0]}: not assessed for {each.package} of {product}; {late}")
+    for product, match in serious:
+        if match.status != "affected" and (late := _describe_overdue(project, match, limit)):
+            problems.append(f"{match.names[0]}: not assessed for {match.package} of {product}; {late}")
     return Result(f"{len(serious)} open of critical, high or unknown severity", shorten(problems))
 
 
@@ -95,18 +95,18 @@ def check_triage(project: Project) -> Result:
 )
 def check_deadlines(project: Project) -> Result:
     """Compare the age of each open vulnerability with its deadline."""
-    (found, stale), deadlines = _list_open(project), project.development.vulnerabilities.deadlines
+    (matches, stale), deadlines = _list_open(project), project.development.vulnerabilities.deadlines
     problems = [
-        Problem(each.names[0], f"{each.severity} in {each.package} of {product}; {late}")
-        for product, each in found
-        if (late := _describe_overdue(project, each, deadlines.find(each.severity)))
+        Problem(match.names[0], f"{match.severity} in {match.package} of {product}; {late}")
+        for product, match in matches
+        if (late := _describe_overdue(project, match, deadlines.find(match.severity)))
     ]
     ruled_out = sum(not match.is_open for scan in project.once(read_scans).values() for match in scan.matches)
     return conclude(
         project,
         "vulnerability-deadlines",
-        f"{len(found)} open, {ruled_out} ruled out by VEX",
+        f"{len(matches)} open, {ruled_out} ruled out by VEX",
         [*stale, *problems],
-        open=dict(Counter(each.severity for _, each in found)),
+        open=dict(Counter(match.severity for _, match in matches)),
         deadlines={name: format_duration(deadlines.find(name)) for name in SEVERITIES},
     )

@@ -82,7 +82,7 @@ def check_pinned(project: Project) -> Result:
 def check_permissions(project: Project) -> Result:
     """Find the permissions that each job gets."""
     everything, invalid = project.once(read_workflows)
-    workflows = [each for each in everything if not each.is_action]
+    workflows = [workflow for workflow in everything if not workflow.is_action]
     problems, count = list(invalid), 0
     for workflow in workflows:
         jobs, shared = list(workflow.list_jobs()), pick(workflow.document.value, "permissions")
@@ -127,8 +127,8 @@ def check_injection(project: Project) -> Result:
                     change = tainted.add if _find_untrusted(str(value), tainted) else tainted.discard
                     change(f"env.{name.lower()}")
             script = pick_text(step, "with", "script") if action.startswith("actions/github-script@") else ""
-            found = _find_untrusted(pick_text(step, "run") or script, tainted)
-            problems += [Problem(workflow.locate(path), f"{each} is expanded in a script") for each in found]
+            untrusted = _find_untrusted(pick_text(step, "run") or script, tainted)
+            problems += [Problem(workflow.locate(path), f"{text} is expanded in a script") for text in untrusted]
             target = f"{pick(step, 'with', 'ref')} {pick(step, 'with', 'repository')}"
             fetches = action.startswith("actions/checkout@") and _PROPOSED.search(target)
             events = sorted(workflow.triggers & _PRIVILEGED)
@@ -145,9 +145,9 @@ def _checks_out_proposal(script: str) -> bool:
 
 
 def _find_untrusted(text: str, tainted: set[str]) -> list[str]:
-    found = []
+    untrusted = []
     for expression in _EXPRESSION.findall(text):
         dotted = re.sub(r"\[\s*'?([\w*-]+)'?\s*\]", r".\1", expression.lower())
         used = _TEST.sub("", re.sub(r"'[^']*'", "''", dotted))
-        found += _UNTRUSTED.findall(used) + sorted(tainted.intersection(re.findall(r"env\.[\w-]+", used)))
-    return found
+        untrusted += _UNTRUSTED.findall(used) + sorted(tainted.intersection(re.findall(r"env\.[\w-]+", used)))
+    return untrusted

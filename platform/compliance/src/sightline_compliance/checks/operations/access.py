@@ -45,12 +45,13 @@ def check_privileges(project: Project) -> Result:
 
     declared = {env.summary.name: read_declaration(env) for env in list_environments(project)}
     administrators = {
-        name: [grant.role for grant in each.grants if grant.persona == BREAK_GLASS] for name, each in declared.items()
+        name: [grant.role for grant in access.grants if grant.persona == BREAK_GLASS]
+        for name, access in declared.items()
     }
     waivers = [
         f"{name}: {waiver.persona} has {', '.join(waiver.escalations)} until {waiver.until}: {waiver.why}"
-        for name, each in declared.items()
-        for waiver in each.waivers
+        for name, access in declared.items()
+        for waiver in access.waivers
     ]
     clusters = list_eks_clusters(project)
     return report_findings("privileged-access", clusters, administrators=administrators, waivers=waivers)
@@ -115,10 +116,10 @@ def check_workloads(project: Project) -> Result:
     """Report the findings about service accounts and roles."""
     clusters = list_clusters(project)
     bound = [
-        f"{cluster.name}: {found}"
+        f"{cluster.name}: {problem}"
         for cluster in clusters
         if not cluster.environment
-        for found in _find_open_bindings(cluster.bundle)
+        for problem in _find_open_bindings(cluster.bundle)
     ]
     return report_findings("workload-permissions", clusters, bound)
 
@@ -143,14 +144,16 @@ def _find_conflicts(env: Rendered) -> Iterator[str]:
     from sightline_eks.access.matrix import compute_matrix
 
     entries, emergency = list_entries(env), PREFIX + BREAK_GLASS
-    administrators = {each.principal for each in entries if emergency in each.groups or CLUSTER_ADMIN in each.policies}
+    administrators = {
+        entry.principal for entry in entries if emergency in entry.groups or CLUSTER_ADMIN in entry.policies
+    }
     for column in compute_matrix(entries, (manifest.get() for manifest in env.bundle.manifests), ()):
-        found = sorted(_BYPASSES.intersection(column.escalations))
+        bypasses = sorted(_BYPASSES.intersection(column.escalations))
         for role in column.roles if column.group != emergency else ():
             if role in administrators:
                 yield f"{role} is both an administrator and {column.group}"
-            elif found:
-                yield f"{role} has, as {column.group}, the escalations {', '.join(found)}"
+            elif bypasses:
+                yield f"{role} has, as {column.group}, the escalations {', '.join(bypasses)}"
 
 
 def _find_open_bindings(bundle: Bundle) -> Iterator[str]:

@@ -75,7 +75,7 @@ def check_backups(project: Project) -> Result:
     """Report the findings about Velero, and production without it."""
     environments = list_environments(project)
     covered = [environment.summary.name for environment in environments if "velero" in environment.values]
-    missing = [each.summary.name for each in environments if each.summary.production and "velero" not in each.values]
+    missing = [env.summary.name for env in environments if env.summary.production and "velero" not in env.values]
     problems = [f"{name} has no Velero" for name in missing]
     if not missing and not covered:
         problems.append("no environment has Velero")

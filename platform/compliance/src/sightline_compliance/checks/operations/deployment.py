@@ -106,7 +106,9 @@ def check_gitops(project: Project) -> Result:
 def check_secrets(project: Project) -> Result:
     """Report secrets by their place, never by their value."""
     clusters = list_clusters(project)
-    literal = [problem for each in clusters if each.environment is None for problem in _find_literals(each.bundle)]
+    literal = [
+        problem for cluster in clusters if cluster.environment is None for problem in _find_literals(cluster.bundle)
+    ]
     return report_findings("manifest-secrets", clusters, literal)
 
 

@@ -126,15 +126,16 @@ def check_triage(project: Project) -> Result:
     limit, now = project.operations.limits.triage, project.now.timestamp()
     raised = [incident for incident in incidents if incident.status == "raised"]
     problems = [] if raised else ["the console has no incident that was raised: does the detector send them there?"]
-    for each in raised:
-        if each.triaged_at is None:
-            if now - each.received_at > limit:
-                problems.append(f"{each.id} has waited for a verdict for more than {format_duration(limit)}")
-        elif each.triaged_at - each.received_at > limit and now - each.triaged_at < _TRIAGE_DAYS * DAY:
-            problems.append(f"{each.id} got its verdict after {(each.triaged_at - each.received_at) / 3600:.1f} hours")
+    for incident in raised:
+        if incident.triaged_at is None:
+            if now - incident.received_at > limit:
+                problems.append(f"{incident.id} has waited for a verdict for more than {format_duration(limit)}")
+        elif incident.triaged_at - incident.received_at > limit and now - incident.triaged_at < _TRIAGE_DAYS * DAY:
+            hours = (incident.triaged_at - incident.received_at) / 3600
+            problems.append(f"{incident.id} got its verdict after {hours:.1f} hours")
     facts = {
         "statuses": dict(Counter(incident.status for incident in incidents)),
-        "verdicts": dict(Counter(each.verdict for each in raised)),
+        "verdicts": dict(Counter(incident.verdict for incident in raised)),
     }
     return Result(f"{count_of(len(raised), 'raised incident')}; the limit is {format_duration(limit)}", problems, facts)
 

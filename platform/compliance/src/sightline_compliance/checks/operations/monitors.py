@@ -68,7 +68,7 @@ def check_deployed(project: Project) -> Result:
         planned = plan(
             documents, read_remote(connect(project), documents, kinds, project=name), project=name, kinds=kinds
         )
-        problems += [f"{name}: {each.name} {states.get(each.action, 'differs')}" for each in planned.pending]
+        problems += [f"{name}: {change.name} {states.get(change.action, 'differs')}" for change in planned.pending]
         problems += [f"{name}: {problem.message}" for problem in planned.problems if problem.is_error]
         counts[name] = len(documents)
     return Result(f"{count_of(sum(counts.values()), 'document')} of {', '.join(counts)}", problems, counts)
@@ -98,9 +98,9 @@ def check_recipients(project: Project) -> Result:
         if all(handle.text in {"@here", "@channel"} for handle in handles(str(monitor.get("message") or "")))
     ]
     rules = list(list_entries(connect(project), Kind.NOTIFICATION_RULE)) if silent else []
-    problems = [f"{_name(each)} notifies nobody" for each in silent if not any(_routes(rule, each) for rule in rules)]
+    problems = [f"{_name(item)} notifies nobody" for item in silent if not any(_routes(rule, item) for rule in rules)]
     muted = {
-        _name(each): is_muted_indefinitely(each, find_settings(project).env) for each in monitors if list_mutes(each)
+        _name(item): is_muted_indefinitely(item, find_settings(project).env) for item in monitors if list_mutes(item)
     }
     problems += [f"{name} is muted without an end" for name, indefinitely in muted.items() if indefinitely]
     others = [name for name, indefinitely in muted.items() if not indefinitely]
@@ -121,19 +121,19 @@ def check_runbooks(project: Project) -> Result:
     """Check the runbooks, and find one for each monitor but tickets and those with a priority of 3 to 5."""
     paths = require(project.operations.runbooks, "operations.runbooks")
     urgent = [
-        each
-        for each in _list_notifying(project)
-        if each.get("priority") not in {3, 4, 5} and "severity:ticket" not in (each.get("tags") or ())
+        monitor
+        for monitor in _list_notifying(project)
+        if monitor.get("priority") not in {3, 4, 5} and "severity:ticket" not in (monitor.get("tags") or ())
     ]
 
     from sightline_kube import runbooks
     from sightline_kube.runbooks.links import Folder
 
     texts = {str(project.root / name): text for name, text in read_files(project, paths, {".md"})}
-    findings = [each for each in runbooks.check(texts, Folder()) if each.is_error]
+    findings = [finding for finding in runbooks.check(texts, Folder()) if finding.is_error]
     problems = [describe(finding).removeprefix(f"{project.root}/") for finding in findings]
     pages = {PurePosixPath(name).stem for name in texts if PurePosixPath(name).name != runbooks.INDEX}
-    problems += [f"{_name(each)} names none of the runbooks" for each in urgent if not pages & _list_pages(each)]
+    problems += [f"{_name(item)} names none of the runbooks" for item in urgent if not pages & _list_pages(item)]
     if not urgent:
         problems.append("no monitor is urgent")
     return Result(f"{count_of(len(urgent), 'urgent monitor')}, {count_of(len(pages), 'runbook')}", problems)
@@ -149,7 +149,7 @@ def check_runbooks(project: Project) -> Result:
 def check_alerts(project: Project) -> Result:
     """Check the age of the open alerts."""
     monitors, limit = _list_notifying(project), project.operations.limits.alert
-    alerting = [each for each in monitors if each.get("overall_state") == "Alert"]
+    alerting = [item for item in monitors if item.get("overall_state") == "Alert"]
     problems = []
     for monitor in alerting:
         try:
@@ -160,7 +160,7 @@ def check_alerts(project: Project) -> Result:
         if (project.now - since).total_seconds() > limit:
             problems.append(f"{_name(monitor)} has been alerting since {format_time(since)}")
     summary = f"{len(alerting)} of {count_of(len(monitors), 'monitor')} alerting; the limit is {format_duration(limit)}"
-    blind = [_name(each) for each in monitors if each.get("overall_state") == "No Data"]
+    blind = [_name(item) for item in monitors if item.get("overall_state") == "No Data"]
     return Result(summary, problems, {"alerting": list(map(_name, alerting)), "without_data": blind})
 
 

@@ -35,7 +35,7 @@ def check_policies(project: Project) -> Result:
     """Report unrestricted pods and undeclared flows; without declared flows, also rules that allow everything."""
     clusters, plain = list_clusters(project), project.operations.clusters
     undeclared = [cluster for cluster in clusters if cluster.environment is None and not plain[cluster.name].flows]
-    problems = [problem for each in undeclared for problem in _find_open_rules(each.bundle)]
+    problems = [problem for cluster in undeclared for problem in _find_open_rules(cluster.bundle)]
     return report_findings("network-policies", clusters, problems, without_declared_flows=[c.name for c in undeclared])
 
 
@@ -93,12 +93,12 @@ def _is_everybody(peer: object) -> bool:
 
 
 def _find_shared(summaries: Sequence[Summary]) -> Iterator[str]:
-    production = [each for each in summaries if each.production]
+    production = [env for env in summaries if env.production]
     if not production:
         yield "no environment is production"
     for summary in production:
         # An environment that was not examined may be anything, so it counts as not production.
-        others = sorted(summary.networks.keys() - {summary.hub, *(each.name for each in production)})
+        others = sorted(summary.networks.keys() - {summary.hub, *(env.name for env in production)})
         if not others:
             yield f"{summary.name}: there is no environment for development or tests"
         for other in others:

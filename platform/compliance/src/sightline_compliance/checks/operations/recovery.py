@@ -41,7 +41,7 @@ def check_snapshots(project: Project) -> Result:
             problems.append(f"{where}: {error.message}")
     if not valid:
         return Result("no valid manifest", problems)
-    newest = max(valid, key=lambda each: each.taken_at)
+    newest = max(valid, key=lambda snapshot: snapshot.taken_at)
     problems += _check_newest(
         project, "snapshot", newest.cluster_name, newest.taken_at, project.operations.limits.snapshot
     )
@@ -79,7 +79,7 @@ def check_drills(project: Project) -> Result:
             problems.append(f"{where}: incomplete report")
     if not reports:
         return Result("no valid report", problems)
-    began, cluster, report = max(reports, key=lambda each: each[0])
+    began, cluster, report = max(reports, key=lambda entry: entry[0])
     problems += _check_newest(project, "drill", cluster, began, project.operations.limits.drill)
     if report.get("ok") is not True:
         reasons = "; ".join(f"{finding['message']} ({finding['code']})" for finding in report.get("findings") or ())

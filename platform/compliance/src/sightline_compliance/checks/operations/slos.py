@@ -56,10 +56,10 @@ def check_met(project: Project) -> Result:
     from sightline_slo.status import datadog
     from sightline_slo.status.model import State, worst_first
 
-    found = datadog.read(transport, None).values()
-    statuses = worst_first([each for each in found if each.service in services and is_in_scope(project, each.tags)])
+    deployed = datadog.read(transport, None).values()
+    statuses = worst_first([slo for slo in deployed if slo.service in services and is_in_scope(project, slo.tags)])
     problems = [f"{name} has no SLO there" for name in services if all(status.service != name for status in statuses)]
-    problems += [f"{each.key}: {each.state}" for each in statuses if each.state in {State.BREACHED, State.NO_DATA}]
+    problems += [f"{slo.key}: {slo.state}" for slo in statuses if slo.state in {State.BREACHED, State.NO_DATA}]
     facts = {status.key: {"objective": status.objective, "reached": status.sli} for status in statuses}
     return Result(f"{count_of(len(statuses), 'SLO')} of {count_of(len(services), 'critical service')}", problems, facts)
 
@@ -73,14 +73,14 @@ def _run_scenarios(texts: Texts, today: date) -> Result:
 
     alerting = [(slo, backend) for slo in slos for backend in slo.sli if burn_rate_alerts(slo, backend)]
     outcomes = [outcome for slo, backend in alerting for outcome in run(slo, slo.tests, backend)]
-    untested = {slo.key for slo, _ in alerting} - {each.slo.key for each in outcomes}
+    untested = {slo.key for slo, _ in alerting} - {outcome.slo.key for outcome in outcomes}
     problems = [f"{key} has no scenario" for key in sorted(untested)]
     if not alerting:
         problems.append("no SLO has an alert")
     problems += [
-        f"{each.slo.key} ({each.backend}): {each.test.name}: {problem}"
-        for each in outcomes
-        for problem in each.problems
+        f"{outcome.slo.key} ({outcome.backend}): {outcome.test.name}: {problem}"
+        for outcome in outcomes
+        for problem in outcome.problems
     ]
     facts = {"without_alerts": sorted({slo.key for slo in slos} - {slo.key for slo, _ in alerting})}
     return Result(f"{count_of(len(outcomes), 'scenario')} of {count_of(len(slos), 'SLO')}", problems, facts)

@@ -60,7 +60,9 @@ def check_seal(project: Project) -> Result:
 def check_audit(project: Project) -> Result:
     """Report the findings about audit devices. Vault's manifests do not name them, so a spec is required."""
     devices = {spec.name: [device.name for device in spec.audit] for spec in list_specs(project)}
-    problems = [f"{name} has {count_of(len(each), 'audit device')}" for name, each in devices.items() if len(each) < 2]
+    problems = [
+        f"{name} has {count_of(len(names), 'audit device')}" for name, names in devices.items() if len(names) < 2
+    ]
     return report_findings("vault-audit", project, problems, devices=devices)
 
 
@@ -129,12 +131,14 @@ def check_network(project: Project) -> Result:
 def check_storage(project: Project) -> Result:
     """Report the findings about volumes and snapshots. Only a spec names the bucket."""
     kept = {
-        spec.name: {"schedule": each.schedule, "lock_days": each.lock_days, "replica_region": each.replica_region}
+        spec.name: {"schedule": backup.schedule, "lock_days": backup.lock_days, "replica_region": backup.replica_region}
         for spec in list_specs(project)
-        for each in [spec.snapshots]
+        for backup in [spec.snapshots]
     }
     # The linter accepts this if the spec asks for it.
-    problems = [f"the snapshots of {name} have no replica" for name, each in kept.items() if not each["replica_region"]]
+    problems = [
+        f"the snapshots of {name} have no replica" for name, backup in kept.items() if not backup["replica_region"]
+    ]
     return report_findings("vault-storage", project, problems, snapshots=kept)
 
 
@@ -180,7 +184,9 @@ def check_drift(project: Project) -> Result:
 
     spec, findings = read_spec(text, vault.spec)
     if spec is None:
-        raise SightlineError("Vault's spec has errors", why=describe(next(each for each in findings if each.is_error)))
+        raise SightlineError(
+            "Vault's spec has errors", why=describe(next(finding for finding in findings if finding.is_error))
+        )
     planned = PlanRequest(vault.spec, text, spec, now=project.now).find_drift(_connect(project))
     states = {Action.CREATE: "is missing", Action.UNMANAGED: "is not in the spec", Action.DELETE: "is not in the spec"}
     problems = [

@@ -167,7 +167,7 @@ def _read_versions(project: Project) -> Versions:
     from sightline_eks.model import versions
 
     table, folder = versions.read_builtin_versions(), project.root / project.operations.eks
-    for file in (each / "versions.yaml" for each in (folder, folder.parent, folder.parent.parent)):
+    for file in (parent / "versions.yaml" for parent in (folder, folder.parent, folder.parent.parent)):
         text = project.read(file).decode(errors="replace") if file.is_file() else ""
         if versions.VERSION in text:
             name, codes = project.shorten(file), Codes(versions.INVALID)

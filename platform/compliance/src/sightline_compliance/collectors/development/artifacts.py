@@ -62,13 +62,13 @@ def list_files(project: Project) -> list[str]:
     Raises:
         SightlineError: A pattern matches no file, or only bundles.
     """
-    found: dict[str, None] = {}
+    files: dict[str, None] = {}
     for pattern in project.development.releases.files:
         names = [name for name in expand(project, [pattern]) if not name.endswith(_EVIDENCE)]
         if not names:
             raise SightlineError("only bundles match", where=pattern, help="name the released files")
-        found |= dict.fromkeys(names)
-    return list(found)
+        files |= dict.fromkeys(names)
+    return list(files)
 
 
 def verify_artifacts(project: Project) -> list[Artifact]:
@@ -80,10 +80,10 @@ def verify_artifacts(project: Project) -> list[Artifact]:
     settings = project.development.releases
     require(settings.files or settings.images, "development.releases.files")
     policy = project.once(read_policy)
-    found = [_verify_file(project, name, policy) for name in list_files(project)]
-    found += [_verify_image(project, name, policy) for name in settings.images]
-    project.inputs.update({each.name: each.verdict.digest[-64:] for each in found if each.verdict.digest})
-    return found
+    artifacts = [_verify_file(project, name, policy) for name in list_files(project)]
+    artifacts += [_verify_image(project, name, policy) for name in settings.images]
+    project.inputs.update({item.name: item.verdict.digest[-64:] for item in artifacts if item.verdict.digest})
+    return artifacts
 
 
 def _verify_file(project: Project, name: str, policy: Policy) -> Artifact:

@@ -47,7 +47,7 @@ class Protection:
         if not layers:
             yield "; ".join([f"{self.branch}: {missing}", *self.unread])
             return
-        best = min(layers, key=lambda each: (each.bypass is None, len(each.bypass or ())))
+        best = min(layers, key=lambda layer: (layer.bypass is None, len(layer.bypass or ())))
         if best.bypass is None:
             yield f"the token may not see who can bypass {best.name}; that needs write access to it"
         for actor in best.bypass or ():
@@ -81,8 +81,8 @@ def read_protection(repository: Repository) -> Protection:
 
 
 def _count(value: Any, *path: str) -> int:
-    found = pick(value, *path)
-    return found if isinstance(found, int) else 0
+    number = pick(value, *path)
+    return number if isinstance(number, int) else 0
 
 
 def _read_classic(body: Any) -> list[Layer]:
@@ -91,12 +91,12 @@ def _read_classic(body: Any) -> list[Layer]:
     rules = frozenset(rule for rule, field in forbidden.items() if pick(body, field, "enabled") is False)
     status = pick(body, "required_status_checks")
     checks = {*map(pick_text, pick_list(status, "contexts"))}
-    checks |= {pick_text(each, "context") for each in pick_list(status, "checks")}
+    checks |= {pick_text(check, "context") for check in pick_list(status, "checks")}
     admins = () if pick(body, "enforce_admins", "enabled") is True else ("administrators",)
     allowed = tuple(
-        f"{kind[:-1]} {pick_text(each, 'login') or pick_text(each, 'slug')}"
+        f"{kind[:-1]} {pick_text(actor, 'login') or pick_text(actor, 'slug')}"
         for kind in ("users", "teams", "apps")
-        for each in pick_list(reviews, "bypass_pull_request_allowances", kind)
+        for actor in pick_list(reviews, "bypass_pull_request_allowances", kind)
     )
     return [
         Layer(name, rules, 0, fresh=False, checks=frozenset(checks), bypass=admins),

@@ -49,9 +49,9 @@ def read_changes(repository: Repository) -> Changes:
     direct = []
     for sha in _list_commits(repository, branch):
         listed = repository.list_all(f"commits/{quote(sha, safe='')}/pulls")
-        merged = [pull for each in listed if pick(each, "base", "ref") == branch and (pull := _read_pull(each))]
+        merged = [pull for entry in listed if pick(entry, "base", "ref") == branch and (pull := _read_pull(entry))]
         if merged:
-            pull = min(merged, key=lambda each: (each.merge != sha, each.merged))
+            pull = min(merged, key=lambda pull: (pull.merge != sha, pull.merged))
             pulls[pull.number] = pull
         else:
             direct.append(sha)
@@ -65,10 +65,10 @@ def _list_commits(repository: Repository, branch: str) -> list[str]:
     recent: set[str] = set()
     for page in repository.list_pages(f"commits?sha={quote(branch, safe='')}"):
         before = len(recent)
-        for each in page:
-            parents[pick_text(each, "sha")] = pick_text(next(iter(pick_list(each, "parents")), None), "sha")
-            if (parse_time(pick(each, "commit", "committer", "date")) or start) >= start:
-                recent.add(pick_text(each, "sha"))
+        for commit in page:
+            parents[pick_text(commit, "sha")] = pick_text(next(iter(pick_list(commit, "parents")), None), "sha")
+            if (parse_time(pick(commit, "commit", "committer", "date")) or start) >= start:
+                recent.add(pick_text(commit, "sha"))
         if len(recent) == before:
             break
     chain, sha = [], next(iter(parents), "")
@@ -77,12 +77,12 @@ def _list_commits(repository: Repository, branch: str) -> list[str]:
         sha = parents.pop(sha)
     if not chain:
         raise SightlineError("the branch has no commits", where=branch)
-    return chain[: max((index for index, each in enumerate(chain) if each in recent), default=0) + 1]
+    return chain[: max((index for index, commit in enumerate(chain) if commit in recent), default=0) + 1]
 
 
-def _read_pull(each: Any) -> Pull | None:
-    number, merged = each.get("number"), parse_time(each.get("merged_at"))
+def _read_pull(entry: Any) -> Pull | None:
+    number, merged = entry.get("number"), parse_time(entry.get("merged_at"))
     if merged is None or not isinstance(number, int):
         return None
-    author, head = pick_text(each, "user", "login"), pick_text(each, "head", "sha")
-    return Pull(number, author, merged, head, pick_text(each, "merge_commit_sha"))
+    author, head = pick_text(entry, "user", "login"), pick_text(entry, "head", "sha")
+    return Pull(number, author, merged, head, pick_text(entry, "merge_commit_sha"))

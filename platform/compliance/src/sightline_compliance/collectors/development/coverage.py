@@ -56,8 +56,8 @@ def read_coverage(project: Project, name: str) -> Coverage:
 
 
 def _read_time(root: Element) -> datetime | None:
-    stated = [root.get("timestamp"), *(each.get("start") for each in root.iterfind("sessioninfo"))]
-    number = min((float(each) for each in stated if each), default=0)
+    stated = [root.get("timestamp"), *(session.get("start") for session in root.iterfind("sessioninfo"))]
+    number = min((float(text) for text in stated if text), default=0)
     # Some tools write seconds, and others milliseconds.
     return datetime.fromtimestamp(number / 1000 if number > 1e11 else number, UTC) if number else None
 
@@ -75,8 +75,8 @@ def _read_xml(root: Element) -> Iterator[_Entry]:
 
 def _read_go(text: str) -> Iterator[_Entry]:
     for line in map(str.strip, text.split("\n")):
-        if found := _GO.fullmatch(line):
-            yield found[1], found[2], int(found[3]), int(found[4]) > 0
+        if match := _GO.fullmatch(line):
+            yield match[1], match[2], int(match[3]), int(match[4]) > 0
         elif line and not line.startswith("mode:"):
             raise ValueError(line)
 

@@ -45,35 +45,35 @@ def find_secrets(text: str, *, by_name: bool = True) -> list[tuple[int, str]]:
 
     `by_name` also finds values of no known form that are assigned to a name such as `password`.
     """
-    found: dict[int, str] = {}
+    kinds: dict[int, str] = {}
     line, counted = 1, 0
     for position, kind in sorted([*_search_forms(text), *(_search_names(text) if by_name else ())]):
         line, counted = line + text.count("\n", counted, position), position
-        if line not in found or kind in _PATTERNS:
-            found[line] = kind
-    return list(found.items())
+        if line not in kinds or kind in _PATTERNS:
+            kinds[line] = kind
+    return list(kinds.items())
 
 
 def _search_forms(text: str) -> Iterator[tuple[int, str]]:
     for kind, pattern in _PATTERNS.items():
-        for each in pattern.finditer(text):
-            inside_word = each.start() and text[each.start() - 1].isalnum() and text[each.start() - 2] != "\\"
-            if not inside_word and len(set(each[1])) >= _MIN_DISTINCT_CHARACTERS and not _PLACEHOLDER.search(each[1]):
-                yield each.start(), kind
-    for each in _IN_URL.finditer(text):
-        if not _LOCAL_HOST.fullmatch(each[2]) and _is_random(each[1]):
-            yield each.start(), "a password in a URL"
+        for match in pattern.finditer(text):
+            inside_word = match.start() and text[match.start() - 1].isalnum() and text[match.start() - 2] != "\\"
+            if not inside_word and len(set(match[1])) >= _MIN_DISTINCT_CHARACTERS and not _PLACEHOLDER.search(match[1]):
+                yield match.start(), kind
+    for match in _IN_URL.finditer(text):
+        if not _LOCAL_HOST.fullmatch(match[2]) and _is_random(match[1]):
+            yield match.start(), "a password in a URL"
 
 
 def _search_names(text: str) -> Iterator[tuple[int, str]]:
-    for each in _ASSIGNED.finditer(text.lower() if text.isascii() else text.translate(_LOWER)):
-        if _is_random(text[slice(*each.span(each.lastindex or 0))]):
-            yield each.start(), "a random value that is named like a secret"
+    for match in _ASSIGNED.finditer(text.lower() if text.isascii() else text.translate(_LOWER)):
+        if _is_random(text[slice(*match.span(match.lastindex or 0))]):
+            yield match.start(), "a random value that is named like a secret"
 
 
 def _is_random(value: str) -> bool:
     """Whether it changes between digits, capitals and small letters more often than names and phrases do."""
-    kinds = [(each.isdigit(), each.isupper()) for each in value if each.isalnum()]
+    kinds = [(character.isdigit(), character.isupper()) for character in value if character.isalnum()]
     changes = sum(one != other for one, other in pairwise(kinds))
     varied = len(set(value)) >= _MIN_DISTINCT_CHARACTERS and any(map(str.isdigit, value))
     return varied and changes >= _MIN_CHANGES_PER_CHARACTER * len(value) and not _PLACEHOLDER.search(value)

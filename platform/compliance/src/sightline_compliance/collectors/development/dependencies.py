@@ -71,7 +71,7 @@ def _can_skip(project: Project, name: str) -> bool:
     if not name.endswith(".txt"):
         return name.endswith("requirements.lock") and read_text(project, name).startswith("dependencies:")
     text = read_text(project, name)
-    included = [str(PurePosixPath(name).parent / each) for each in _INCLUDED.findall(text)]
+    included = [str(PurePosixPath(name).parent / path) for path in _INCLUDED.findall(text)]
     return all(map(_LISTS_NOTHING.fullmatch, text.split("\n"))) and all(map(is_lock, included))
 
 
@@ -93,7 +93,9 @@ def _find_unlocked(
 
 def _read_gradle(project: Project, name: str) -> Iterator[Package]:
 
-    for each in parse_xml(read_content(project, name), name).iterfind(".//{*}component"):
-        kinds = [{one.tag.rpartition("}")[2] for one in file} for file in each]
-        pinned = bool(kinds) and all(found & {"sha256", "sha512", "pgp"} for found in kinds)
-        yield Package("maven", f"{each.get('group')}/{each.get('name')}", each.get("version", ""), pinned)
+    for component in parse_xml(read_content(project, name), name).iterfind(".//{*}component"):
+        kinds = [{one.tag.rpartition("}")[2] for one in file} for file in component]
+        pinned = bool(kinds) and all(tags & {"sha256", "sha512", "pgp"} for tags in kinds)
+        yield Package(
+            "maven", f"{component.get('group')}/{component.get('name')}", component.get("version", ""), pinned
+        )

@@ -47,7 +47,7 @@ def check_report(
     yield from check_time(project, name, time or written)
     if source is None or source.time is None or commits is None:
         return
-    named = sorted(filter(_COMMIT.fullmatch, {each.strip().lower() for each in commits}))
+    named = sorted(filter(_COMMIT.fullmatch, {commit.strip().lower() for commit in commits}))
     for commit in named:
         if not (source.commit.startswith(commit) or source.revision.startswith(commit)):
             yield f"{name} is about commit {commit[:12]}, but {source.commit[:12]} is checked out"

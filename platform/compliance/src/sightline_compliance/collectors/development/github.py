@@ -95,13 +95,13 @@ def _reduce(value: Any) -> Any:
     if isinstance(value, dict):
         people = {"committer", "user", "owner"}
         return {
-            name: {key: one for key, one in each.items() if key in {"date", "login", "type"}}
-            if name in people and isinstance(each, dict)
-            else _reduce(each)
-            for name, each in value.items()
+            name: {key: one for key, one in item.items() if key in {"date", "login", "type"}}
+            if name in people and isinstance(item, dict)
+            else _reduce(item)
+            for name, item in value.items()
             if name in _FIELDS
         }
-    return [_reduce(each) for each in value] if isinstance(value, list) else value
+    return [_reduce(item) for item in value] if isinstance(value, list) else value
 
 
 def connect(project: Project) -> Responses:
@@ -159,7 +159,7 @@ class Repository:
 
     def list_all(self, path: str, key: str = "") -> list[Any]:
         """Return the entries of all pages."""
-        return [each for page in self.list_pages(path, key) for each in page]
+        return [entry for page in self.list_pages(path, key) for entry in page]
 
     def find_branch(self) -> str:
         """Return the name of the branch that is released."""

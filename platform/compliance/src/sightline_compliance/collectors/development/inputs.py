@@ -29,7 +29,7 @@ def expand(project: Project, patterns: Sequence[str], *, folders: bool = False) 
     Raises:
         SightlineError: A pattern matches nothing.
     """
-    found: dict[str, None] = {}
+    paths: dict[str, None] = {}
     wanted = Path.is_dir if folders else Path.is_file
     for pattern in patterns:
         listed = glob.glob(pattern, root_dir=project.root, recursive=True)  # noqa: PTH207 - `Path.glob` refuses absolute patterns
@@ -37,8 +37,8 @@ def expand(project: Project, patterns: Sequence[str], *, folders: bool = False) 
         if not names:
             fix = "create it before the run, or correct compliance.yaml"
             raise SightlineError(f"no such {'folder' if folders else 'file'}", where=pattern, help=fix)
-        found |= dict.fromkeys(names)
-    return list(found)
+        paths |= dict.fromkeys(names)
+    return list(paths)
 
 
 def read_content(project: Project, name: str) -> bytes:

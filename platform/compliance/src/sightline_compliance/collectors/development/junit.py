@@ -58,35 +58,35 @@ def read_reports(project: Project) -> list[Report]:
 
 def _read_report(project: Project, name: str) -> Report:
     root = parse_xml(read_content(project, name), name)
-    for each in root.iter():
-        each.tag = each.tag.rpartition("}")[2]
+    for element in root.iter():
+        element.tag = element.tag.rpartition("}")[2]
     if root.tag not in {"testsuites", "testsuite"}:
         raise SightlineError("not a JUnit report", where=name, why="its root is not <testsuites> or <testsuite>")
     suites = [*root.iter("testsuites"), *root.iter("testsuite")]
-    time = min(filter(None, (parse_time(each.get("timestamp")) for each in suites)), default=None)
+    time = min(filter(None, (parse_time(suite.get("timestamp")) for suite in suites)), default=None)
     commits = [
-        each.get("value", "")
+        entry.get("value", "")
         for suite in suites
-        for each in suite.iterfind("properties/property")
-        if _COMMIT.fullmatch(each.get("name", "").lower())
+        for entry in suite.iterfind("properties/property")
+        if _COMMIT.fullmatch(entry.get("name", "").lower())
     ]
     cases = tuple(_read_case(case, suite) for suite in suites for case in suite.iterfind("testcase"))
-    zoned = any(_ZONE.search(each.get("timestamp", "").strip()) for each in suites)
+    zoned = any(_ZONE.search(suite.get("timestamp", "").strip()) for suite in suites)
     problems = list(check_report(project, name, time, commits, zoned=zoned))
     # A suite that cannot be loaded may have an error, but no test case.
     stated = any(
-        each.get(kind, "").strip().strip("0") or each.find(kind[:-1]) is not None
-        for each in suites
+        suite.get(kind, "").strip().strip("0") or suite.find(kind[:-1]) is not None
+        for suite in suites
         for kind in ("failures", "errors")
     )
-    if stated and not any(each.outcome == "failed" for each in cases):
+    if stated and not any(case.outcome == "failed" for case in cases):
         problems.append(f"{name} counts failures or errors that belong to no test")
     return Report(name, time, cases, tuple(problems))
 
 
 def _read_case(case: Element, suite: Element) -> Case:
     name = ".".join(filter(None, [case.get("classname") or suite.get("name"), case.get("name")]))
-    parts = {each.tag for each in case}
+    parts = {child.tag for child in case}
     states = {case.get("status", "").lower(), case.get("result", "").lower()}
     if parts & {"failure", "error"} or states & {"fail", "failed", "error"}:
         return Case(name, "failed")

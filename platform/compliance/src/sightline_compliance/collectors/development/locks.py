@@ -78,30 +78,30 @@ def _read_python(text: str, _name: str) -> Iterator[Package]:
     document = tomllib.loads(text)
     if not document.keys() & {"package", "packages", "metadata"}:
         raise ValueError("no packages")
-    for each in document.get("package") or document.get("packages") or ():
-        source = each.get("source", {})
+    for entry in document.get("package") or document.get("packages") or ():
+        source = entry.get("source", {})
         if source.keys() & {"editable", "virtual", "directory"} or source.get("type") == "directory":
             continue
-        if each.keys() & {"directory", "path"}:
+        if entry.keys() & {"directory", "path"}:
             continue
         files = [
-            *each.get("wheels", ()),
-            *each.get("files", ()),
-            *filter(None, [each.get("sdist"), each.get("archive")]),
+            *entry.get("wheels", ()),
+            *entry.get("files", ()),
+            *filter(None, [entry.get("sdist"), entry.get("archive")]),
         ]
-        files += pick_list(document, "metadata", "files", each["name"])
+        files += pick_list(document, "metadata", "files", entry["name"])
         hashed = bool(files) and all(_has_hash(file.get("hash"), file.get("hashes")) for file in files)
-        commit = _has_hash(source.get("git"), source.get("resolved_reference"), each.get("vcs"), each.get("revision"))
-        yield Package("pypi", canonicalize_name(each["name"]), str(each.get("version", "")), hashed or commit)
+        commit = _has_hash(source.get("git"), source.get("resolved_reference"), entry.get("vcs"), entry.get("revision"))
+        yield Package("pypi", canonicalize_name(entry["name"]), str(entry.get("version", "")), hashed or commit)
 
 
 def _read_pipenv(text: str, name: str) -> Iterator[Package]:
     document = parse_json(text, name)
     for group in {"default", *document} - {"_meta"}:
-        for package, each in document[group].items():
-            if "path" not in each:
-                pinned = _has_hash(each.get("hashes"), each.get("ref"))
-                yield Package("pypi", canonicalize_name(package), each.get("version", "").lstrip("="), pinned)
+        for package, entry in document[group].items():
+            if "path" not in entry:
+                pinned = _has_hash(entry.get("hashes"), entry.get("ref"))
+                yield Package("pypi", canonicalize_name(package), entry.get("version", "").lstrip("="), pinned)
 
 
 def _read_go(text: str, sums: str = "") -> Iterator[Package]:
@@ -115,61 +115,61 @@ def _read_go(text: str, sums: str = "") -> Iterator[Package]:
         elif words:
             directive, *rest = [block, *words] if block else words
             directives.get(directive, []).append(rest)
-    replaced = {each[0]: each[each.index("=>") + 1 :] for each in directives["replace"] if "=>" in each}
-    for each in filter(None, directives["require"]):
-        used = replaced.get(each[0], each)
+    replaced = {rule[0]: rule[rule.index("=>") + 1 :] for rule in directives["replace"] if "=>" in rule}
+    for required in filter(None, directives["require"]):
+        used = replaced.get(required[0], required)
         if len(used) == 2:
             yield Package("golang", used[0], used[1], (used[0], used[1]) in known)
 
 
 def _read_cargo(text: str, _name: str) -> Iterator[Package]:
-    for each in tomllib.loads(text)["package"]:
-        if "source" in each:
-            pinned = bool(each.get("checksum")) or _has_hash(each["source"].partition("#")[2])
-            yield Package("cargo", str(each["name"]), str(each["version"]), pinned)
+    for entry in tomllib.loads(text)["package"]:
+        if "source" in entry:
+            pinned = bool(entry.get("checksum")) or _has_hash(entry["source"].partition("#")[2])
+            yield Package("cargo", str(entry["name"]), str(entry["version"]), pinned)
 
 
 def _read_bundler(text: str, _name: str) -> Iterator[Package]:
-    sections = [each.strip("\n").partition("\n")[::2] for each in re.split(r"\n(?=[A-Z])", text)]
+    sections = [section.strip("\n").partition("\n")[::2] for section in re.split(r"\n(?=[A-Z])", text)]
     if "DEPENDENCIES" not in dict(sections):
         raise ValueError("no dependencies")
     hashed = set(re.findall(r"^  (\S+) \((\S+)\) sha256=", dict(sections).get("CHECKSUMS", ""), re.MULTILINE))
     for title, body in sections:
-        for each in re.findall(r"^    (\S+) \((\S+)\)", body, re.MULTILINE) if title in {"GEM", "GIT"} else ():
-            yield Package("gem", each[0], each[1].partition("-")[0], title == "GIT" or each in hashed)
+        for gem in re.findall(r"^    (\S+) \((\S+)\)", body, re.MULTILINE) if title in {"GEM", "GIT"} else ():
+            yield Package("gem", gem[0], gem[1].partition("-")[0], title == "GIT" or gem in hashed)
 
 
 def _read_composer(text: str, name: str) -> Iterator[Package]:
     document = parse_json(text, name)
-    for each in [*document["packages"], *pick_list(document, "packages-dev")]:
-        if pick(each, "dist", "type") != "path" and each.get("type") != "metapackage":
-            pinned = _has_hash(*(pick_text(each, a, b) for a in ("dist", "source") for b in ("shasum", "reference")))
-            yield Package("composer", str(each["name"]), str(each["version"]), pinned)
+    for entry in [*document["packages"], *pick_list(document, "packages-dev")]:
+        if pick(entry, "dist", "type") != "path" and entry.get("type") != "metapackage":
+            pinned = _has_hash(*(pick_text(entry, a, b) for a in ("dist", "source") for b in ("shasum", "reference")))
+            yield Package("composer", str(entry["name"]), str(entry["version"]), pinned)
 
 
 def _read_nuget(text: str, name: str) -> Iterator[Package]:
     targets: dict[str, Any] = parse_json(text, name)["dependencies"]
     for target in targets.values():
-        for package, each in target.items():
-            if each["type"] != "Project":
-                yield Package("nuget", package, str(each["resolved"]), bool(each.get("contentHash")))
+        for package, entry in target.items():
+            if entry["type"] != "Project":
+                yield Package("nuget", package, str(entry["resolved"]), bool(entry.get("contentHash")))
 
 
 def _read_npm(text: str, name: str) -> Iterator[Package]:
     """Read `package-lock.json`, in all three versions."""
     document = parse_json(text, name)
     if document["lockfileVersion"] > 1:
-        listed = [(path, each) for path, each in document["packages"].items() if "node_modules/" in path]
+        listed = [(path, entry) for path, entry in document["packages"].items() if "node_modules/" in path]
     else:
         listed = list(document.get("dependencies", {}).items())
-        for _, each in listed:
-            listed.extend(each.get("dependencies", {}).items())  # the list is the queue
-    for path, each in listed:
-        version = each.get("version", "")
+        for _, entry in listed:
+            listed.extend(entry.get("dependencies", {}).items())  # the list is the queue
+    for path, entry in listed:
+        version = entry.get("version", "")
         # A bundled package is inside another, whose hash covers it.
-        if not (each.get("link") or each.get("inBundle") or each.get("bundled") or version.startswith("file:")):
-            pinned = _has_hash(each.get("integrity"), f"{each.get('resolved', version)}".partition("#")[2])
-            package = each.get("name") or path.rpartition("node_modules/")[2]
+        if not (entry.get("link") or entry.get("inBundle") or entry.get("bundled") or version.startswith("file:")):
+            pinned = _has_hash(entry.get("integrity"), f"{entry.get('resolved', version)}".partition("#")[2])
+            package = entry.get("name") or path.rpartition("node_modules/")[2]
             yield Package("npm", str(package), _keep_version(version), pinned)
 
 
@@ -198,13 +198,13 @@ def _read_pnpm(text: str, name: str) -> Iterator[Package]:
     """Read `pnpm-lock.yaml`."""
     document = parse_yaml(text, name)[-1].value
     old = float(document["lockfileVersion"]) < 6
-    for key, each in (document.get("packages") or {}).items():
-        resolution, plain = each["resolution"], key.lstrip("/").partition("(")[0]
+    for key, entry in (document.get("packages") or {}).items():
+        resolution, plain = entry["resolution"], key.lstrip("/").partition("(")[0]
         if resolution.get("type") != "directory":
             package, version = re.findall(r"(.+)/([^_/]*)[^/]*$" if old else r"(@?[^@]+)@?(.*)", plain)[0]
             commit = re.findall(r"tar\.gz/(\w+)$", resolution.get("tarball", ""))
             pinned = _has_hash(resolution.get("integrity"), resolution.get("commit"), commit)
-            yield Package("npm", each.get("name") or package, _keep_version(version), pinned)
+            yield Package("npm", entry.get("name") or package, _keep_version(version), pinned)
 
 
 def _read_bun(text: str, name: str) -> Iterator[Package]:

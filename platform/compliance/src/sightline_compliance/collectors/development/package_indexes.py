@@ -78,9 +78,9 @@ def fetch_releases(project: Project, kind: str, index: str, names: Iterable[str]
         return hashlib.sha256(content).digest(), _merge(_list_pypi(document) if kind == "pypi" else _list_npm(document))
 
     with closing(http):
-        found = list(ordered(fetch, wanted, 8))
-    project.record(f"{shown} (responses)", b"".join(digest for digest, _ in found))
-    return {name: releases for name, (_, releases) in zip(wanted, found, strict=True)}
+        fetched = list(ordered(fetch, wanted, 8))
+    project.record(f"{shown} (responses)", b"".join(digest for digest, _ in fetched))
+    return {name: releases for name, (_, releases) in zip(wanted, fetched, strict=True)}
 
 
 def _download(http: HttpClient, kind: str, index: str, name: str) -> bytes:

@@ -34,10 +34,10 @@ class Problem:
 def find_acceptance(project: Project, check: str, where: str) -> Accepted | None:
     """Return the entry of `development.accepted` that holds for a place today. A file stands for all of its lines."""
     places = (where, _LINE.sub("", where))
-    for each in project.development.accepted:
-        valid = each.check == check and (each.expires is None or project.now.date() <= each.expires)
-        if valid and any(match(place, each.where) for place in places):
-            return each
+    for entry in project.development.accepted:
+        valid = entry.check == check and (entry.expires is None or project.now.date() <= entry.expires)
+        if valid and any(match(place, entry.where) for place in places):
+            return entry
     return None
 
 

@@ -67,19 +67,19 @@ def _read_run(run: Any) -> Run:
     driver, invocations = pick(run, "tool", "driver"), pick_list(run, "invocations")
     parts = [driver, *pick_list(run, "tool", "extensions")]
     rules = {pick_text(rule, "id"): rule for part in parts for rule in pick_list(part, "rules")}
-    times = [parse_time(pick(each, field)) for each in invocations for field in ("startTimeUtc", "endTimeUtc")]
+    times = [parse_time(pick(call, field)) for call in invocations for field in ("startTimeUtc", "endTimeUtc")]
     failed = any(pick(invocation, "executionSuccessful") is False for invocation in invocations)
     results = [
-        each
-        for each in pick_list(run, "results")
-        if pick_text(each, "kind") not in {"pass", "notApplicable", "informational"}
-        and pick(each, "baselineState") != "absent"
+        result
+        for result in pick_list(run, "results")
+        if pick_text(result, "kind") not in {"pass", "notApplicable", "informational"}
+        and pick(result, "baselineState") != "absent"
     ]
     files = len(pick_list(run, "artifacts")) if isinstance(pick(run, "artifacts"), list) else None
     return Run(
         f"{driver['name']} {pick_text(driver, 'semanticVersion') or pick_text(driver, 'version')}".strip(),
         min(filter(None, times), default=None),
-        tuple(pick_text(each, "revisionId") for each in pick_list(run, "versionControlProvenance")[:1]),
+        tuple(pick_text(entry, "revisionId") for entry in pick_list(run, "versionControlProvenance")[:1]),
         isinstance(pick(run, "results"), list) and not failed and all(isinstance(result, dict) for result in results),
         tuple(_read_result(result, rules, pick_list(driver, "rules")) for result in results),
         files,
@@ -93,7 +93,7 @@ def _read_result(result: Any, rules: dict[str, Any], listed: list[Any]) -> Findi
     if rule is None and isinstance(index, int) and 0 <= index < len(listed):
         rule = listed[index]
     level = pick_text(result, "level") or pick_text(rule, "defaultConfiguration", "level") or "warning"
-    states = [pick_text(each, "status") or "accepted" for each in pick_list(result, "suppressions")]
+    states = [pick_text(entry, "status") or "accepted" for entry in pick_list(result, "suppressions")]
     severity = _rate(result) or _rate(rule) or _LEVELS.get(level, "high")
     return Finding(name or pick_text(rule, "id") or "a rule", severity, _locate(result), set(states) == {"accepted"})
 

@@ -73,8 +73,8 @@ def read_scans(project: Project) -> dict[str, Scan]:
     statements: list[VexStatement] = []
     for name in expand(project, settings.vex):
         read_content(project, name)
-        statements += [each for each in read_vex(project.root / name) if each.time <= project.now]
-    found = {}
+        statements += [statement for statement in read_vex(project.root / name) if statement.time <= project.now]
+    scans = {}
     for product, pattern in products.items():
         *earlier, latest = sorted(
             (_read(project, name) for name in expand(project, [pattern])), key=lambda one: one.time
@@ -83,13 +83,13 @@ def read_scans(project: Project) -> dict[str, Scan]:
             (scan.time, {(name, match.package) for match in scan.matches for name in match.names}) for scan in earlier
         ]
         matches = (_apply_vex(_date(match, known), product, statements) for match in latest.matches)
-        found[product] = replace(latest, matches=tuple(matches))
-    return found
+        scans[product] = replace(latest, matches=tuple(matches))
+    return scans
 
 
 def _date(match: Match, known: Sequence[tuple[datetime, set[tuple[str, str]]]]) -> Match:
     """Start the clock at the last scan before the first that shows it, so that deleting scans never gains time."""
-    years = [int(found[1]) for name in match.names if (found := _CVE.match(name))]
+    years = [int(cve[1]) for name in match.names if (cve := _CVE.match(name))]
     # A CVE's id has the year in which it was reserved or became public, so nobody knew of it earlier.
     published = match.since or (datetime(min(years), 1, 1, tzinfo=UTC) if years else None)
     clean = None
@@ -106,7 +106,7 @@ def _apply_vex(match: Match, product: str, statements: Sequence[VexStatement]) -
     from sightline_signing.sbom.vex import choose_statement
 
     root = Component(product, "", product if product.startswith("pkg:") else "")
-    chosen = choose_statement([each for each in statements if each.concerns(match.names, match.purl, root)])
+    chosen = choose_statement([vex for vex in statements if vex.concerns(match.names, match.purl, root)])
     return replace(match, status=chosen.status) if chosen else match
 
 
@@ -119,16 +119,16 @@ def _read(project: Project, name: str) -> Scan:
     if pick(document, "scanner", "result", "checked") and isinstance(pick(inner, "vulnerabilities"), list):
         scanner, time = pick_text(document, "scanner", "uri"), pick(document, "metadata", "scanStartedOn")
         database = pick(document, "scanner", "db", "version")
-        matches = [_read_ours(each) for each in (*inner["vulnerabilities"], *pick_list(inner, "suppressed"))]
+        matches = [_read_ours(entry) for entry in (*inner["vulnerabilities"], *pick_list(inner, "suppressed"))]
     elif pick(document, "descriptor", "name") == "grype" and isinstance(pick(document, "matches"), list):
         about = document["descriptor"]
         scanner, time = f"grype {pick_text(about, 'version')}", pick(about, "timestamp")
         database = pick(about, "db", "status", "built") or pick(about, "db", "built")
-        hidden = [each for each in pick_list(document, "ignoredMatches") if not _is_explained(each)]
-        matches = [_read_grype(each) for each in (*document["matches"], *hidden)]
+        hidden = [entry for entry in pick_list(document, "ignoredMatches") if not _is_explained(entry)]
+        matches = [_read_grype(entry) for entry in (*document["matches"], *hidden)]
     elif pick(document, "SchemaVersion") == 2 and (targets := _list_trivy_targets(document)):
         scanner, time, database = "trivy", pick(document, "CreatedAt"), None
-        matches = [_read_trivy(each) for target in targets for each in pick_list(target, "Vulnerabilities")]
+        matches = [_read_trivy(entry) for target in targets for entry in pick_list(target, "Vulnerabilities")]
     else:
         raise SightlineError("not a vulnerability scan, or one of no packages", where=name, help=_FORMATS)
     if not (parsed := parse_time(time)) or not all(match.names[0] for match in matches):
@@ -140,10 +140,10 @@ def _rate(text: str) -> str:
     return text.lower() if text.lower() in _SEVERITIES else "unknown"
 
 
-def _read_ours(each: Any) -> Match:
-    names = (pick_text(each, "id"), *map(pick_text, pick_list(each, "aliases")))
-    severity, status = _rate(pick_text(each, "severity")), pick_text(each, "status")
-    return Match(names, pick_text(each, "package"), pick_text(each, "purl"), severity, status=status)
+def _read_ours(entry: Any) -> Match:
+    names = (pick_text(entry, "id"), *map(pick_text, pick_list(entry, "aliases")))
+    severity, status = _rate(pick_text(entry, "severity")), pick_text(entry, "status")
+    return Match(names, pick_text(entry, "package"), pick_text(entry, "purl"), severity, status=status)
 
 
 def _is_explained(ignored: Any) -> bool:
@@ -152,17 +152,19 @@ def _is_explained(ignored: Any) -> bool:
     return any(pick(rule, "vex-status") or pick(rule, "match-type") for rule in rules)
 
 
-def _read_grype(each: Any) -> Match:
-    aliases = (pick_text(one, "id") for one in pick_list(each, "relatedVulnerabilities"))
-    names, severity = (pick_text(each, "vulnerability", "id"), *aliases), pick_text(each, "vulnerability", "severity")
-    return Match(names, pick_text(each, "artifact", "name"), pick_text(each, "artifact", "purl"), _rate(severity))
+def _read_grype(entry: Any) -> Match:
+    aliases = (pick_text(one, "id") for one in pick_list(entry, "relatedVulnerabilities"))
+    names, severity = (pick_text(entry, "vulnerability", "id"), *aliases), pick_text(entry, "vulnerability", "severity")
+    return Match(names, pick_text(entry, "artifact", "name"), pick_text(entry, "artifact", "purl"), _rate(severity))
 
 
 def _list_trivy_targets(document: Any) -> list[Any]:
-    return [each for each in pick_list(document, "Results") if pick_text(each, "Class") in {"os-pkgs", "lang-pkgs"}]
+    return [
+        result for result in pick_list(document, "Results") if pick_text(result, "Class") in {"os-pkgs", "lang-pkgs"}
+    ]
 
 
-def _read_trivy(each: Any) -> Match:
-    names = (pick_text(each, "VulnerabilityID"), *map(pick_text, pick_list(each, "VendorIDs")))
-    purl, severity = pick_text(each, "PkgIdentifier", "PURL"), _rate(pick_text(each, "Severity"))
-    return Match(names, pick_text(each, "PkgName"), purl, severity, parse_time(pick(each, "PublishedDate")))
+def _read_trivy(entry: Any) -> Match:
+    names = (pick_text(entry, "VulnerabilityID"), *map(pick_text, pick_list(entry, "VendorIDs")))
+    purl, severity = pick_text(entry, "PkgIdentifier", "PURL"), _rate(pick_text(entry, "Severity"))
+    return Match(names, pick_text(entry, "PkgName"), purl, severity, parse_time(pick(entry, "PublishedDate")))

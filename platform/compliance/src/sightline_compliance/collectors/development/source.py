@@ -68,16 +68,16 @@ def _collect(project: Project) -> Source:
     folder, commit = (project.root / name).resolve(), ""
     if not folder.is_dir():
         raise SightlineError("no such folder", where=name, help="correct `development.source`")
-    if any((each / ".git").exists() for each in (folder, *folder.parents)):
+    if any((parent / ".git").exists() for parent in (folder, *folder.parents)):
         commit = _read_git(folder, "rev-parse", "--verify", "HEAD").strip()
         listed = set(_read_git(folder, "ls-files", "-z").split("\0"))
     else:
         listed = {Path(at, file).relative_to(folder).as_posix() for at, _, files in os.walk(folder) for file in files}
     evidence = Path(os.path.relpath((project.root / project.evidence).resolve(), folder)).as_posix()
-    signed = {each for each in listed if each.startswith(f"{evidence}/") and each.endswith(".dsse.json")}
+    signed = {path for path in listed if path.startswith(f"{evidence}/") and path.endswith(".dsse.json")}
     _check_complete(folder, listed - signed, name)
     files = tuple(
-        sorted(each for each in listed - signed if (folder / each).is_file() and not (folder / each).is_symlink())
+        sorted(path for path in listed - signed if (folder / path).is_file() and not (folder / path).is_symlink())
     )
     if not files:
         raise SightlineError("no source files", where=name, help="name a checkout in `development.source`")
@@ -92,14 +92,14 @@ def _collect(project: Project) -> Source:
     if source.changed or not commit:
         # One digest for all, since that of a small file could reveal a secret in it.
         names = sorted(files, key=os.fsencode)
-        listing = "".join(f"{_hash_file(folder / each, 'sha256')}  ./{each}\0" for each in names)
+        listing = "".join(f"{_hash_file(folder / path, 'sha256')}  ./{path}\0" for path in names)
         project.record(f"{name} (files)", os.fsencode(listing))
     return source
 
 
 def _list_changed(folder: Path, commit: str, files: tuple[str, ...], listed: set[str]) -> tuple[str, ...]:
     """Compare the bytes with the commit's. `git diff` could run the repository's filters."""
-    rows = (each.partition("\t") for each in _read_git(folder, "ls-tree", "-rz", commit).split("\0") if each)
+    rows = (row.partition("\t") for row in _read_git(folder, "ls-tree", "-rz", commit).split("\0") if row)
     blobs = {path: fields.split()[2] for fields, _, path in rows}
     algorithm = "sha1" if len(commit) == 40 else "sha256"
     changed = [
@@ -117,7 +117,7 @@ def _hash_file(path: Path, algorithm: str, prefix: bytes = b"") -> str:
 
 def _check_complete(folder: Path, listed: set[str], name: str) -> None:
     """Refuse a sparse checkout, or one with deleted files: what is missing would pass every check."""
-    if missing := sorted(each for each in listed if each and not os.path.lexists(folder / each)):
+    if missing := sorted(path for path in listed if path and not os.path.lexists(folder / path)):
         why = f"{len(missing)} tracked files are missing, such as {missing[0]}"
         raise SightlineError("incomplete checkout", where=name, why=why, help="check out all files, or commit")
 

@@ -32,7 +32,7 @@ class Workflow:
     def triggers(self) -> set[str]:
         """The events that start it."""
         events = pick(self.document.value, "on")
-        return {str(each) for each in (events if isinstance(events, dict | list) else [events])}
+        return {str(event) for event in (events if isinstance(events, dict | list) else [events])}
 
     def list_jobs(self) -> Iterator[tuple[Path, Any]]:
         """Yield each job with its path."""
@@ -61,17 +61,17 @@ def read_workflows(project: Project) -> tuple[list[Workflow], tuple[Problem, ...
     source = find_source(project)
     if not any(map(_WORKFLOW.fullmatch, source.files)):
         raise NotConfiguredError(source.describe_lack("workflow of GitHub Actions"), help="declare how it is built")
-    found: list[Workflow] = []
+    workflows: list[Workflow] = []
     invalid = []
     for name in source.list_own():
         if _WORKFLOW.fullmatch(name) or _ACTION.fullmatch(name):
             try:
-                found += _parse(read_text(project, source.locate(name)), name)
+                workflows += _parse(read_text(project, source.locate(name)), name)
             except SightlineError as error:
                 invalid.append(Problem(error.where, error.message))
-    if all(each.is_action for each in found):
+    if all(workflow.is_action for workflow in workflows):
         raise SightlineError("no valid workflow", where=".github/workflows", why="; ".join(map(str, invalid[:5])))
-    return found, tuple(invalid)
+    return workflows, tuple(invalid)
 
 
 def _parse(text: str, name: str) -> Iterator[Workflow]:

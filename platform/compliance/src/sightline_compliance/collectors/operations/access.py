@@ -89,12 +89,12 @@ def list_entries(env: Rendered) -> list[Entry]:
 
     return [
         Entry(
-            str(each["PrincipalArn"].value),
-            tuple(group.text for group in each["KubernetesGroups"]),
-            tuple(policy["PolicyArn"].text.removeprefix(POLICY_ARN) for policy in each["AccessPolicies"]),
+            str(entry["PrincipalArn"].value),
+            tuple(group.text for group in entry["KubernetesGroups"]),
+            tuple(policy["PolicyArn"].text.removeprefix(POLICY_ARN) for policy in entry["AccessPolicies"]),
         )
-        for each in (env.template.properties("EKS::AccessEntry") if env.template else ())
-        if each["Type"].text in {"", "STANDARD"}
+        for entry in (env.template.properties("EKS::AccessEntry") if env.template else ())
+        if entry["Type"].text in {"", "STANDARD"}
     ]
 
 

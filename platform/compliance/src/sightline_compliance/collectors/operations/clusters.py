@@ -88,16 +88,16 @@ def list_eks_clusters(project: Project) -> list[CheckedCluster]:
 
 def list_environments(project: Project) -> list[Rendered]:
     """Return the environments of `sightline eks`; the errors are those of `list_clusters`."""
-    return [each.environment for each in list_eks_clusters(project) if each.environment]
+    return [cluster.environment for cluster in list_eks_clusters(project) if cluster.environment]
 
 
 def _collect_plain(project: Project) -> list[CheckedCluster]:
-    found = []
+    clusters = []
     for name, cluster in project.operations.clusters.items():
         flows = read_files(project, [cluster.flows])[0] if cluster.flows else None
         texts = tuple(file for file in read_files(project, cluster.manifests) if file != flows)
-        found.append(_check_plain(name, texts, flows, cluster.pod_security, project.now.date()))
-    return found
+        clusters.append(_check_plain(name, texts, flows, cluster.pod_security, project.now.date()))
+    return clusters
 
 
 @lru_cache(maxsize=4)
@@ -113,7 +113,7 @@ def _check_plain(name: str, texts: Texts, flows: tuple[str, str] | None, profile
         raise SightlineError(f"the manifests of the cluster {name} have no workload", help="name all of its manifests")
     proved = prove_bundle(checked.bundle, flows[1], flows[0]).findings if flows else ()
     # A declaration that is not YAML has a code of another family, but concerns the flows alone.
-    proved = [each if each.code.startswith("FLOW") else replace(each, code="FLOW003") for each in proved]
+    proved = [item if item.code.startswith("FLOW") else replace(item, code="FLOW003") for item in proved]
     return CheckedCluster(name, checked.bundle, [*checked.findings, *proved])
 
 
@@ -126,20 +126,22 @@ def _collect_eks(project: Project) -> list[CheckedCluster]:
     for name, text in chosen.sources.items():
         project.record(project.shorten(name), text.encode())
     of_specs = [
-        replace(each, span=replace(each.span, file=project.shorten(each.span.file))) if each.span else each
-        for each in chosen.findings
+        replace(item, span=replace(item.span, file=project.shorten(item.span.file))) if item.span else item
+        for item in chosen.findings
     ]
     require_readable(of_specs, "the specs of EKS")
-    found = []
+    clusters = []
     for files in chosen.folders:
         near = replace(files, folder=Path(project.shorten(files.folder)))
         for path, text in near.texts.items():
             project.record(near.locate(path), text.encode())
         texts, unreadable = tuple(near.texts.items()), tuple(near.unreadable.items())
-        found.append(_check_eks(near.folder, near.name, (texts, unreadable), find_tool("kubectl"), project.now.date()))
-    if not found:
+        clusters.append(
+            _check_eks(near.folder, near.name, (texts, unreadable), find_tool("kubectl"), project.now.date())
+        )
+    if not clusters:
         raise SightlineError("no environment found", where=project.operations.eks, help="run `sightline eks render`")
-    return [replace(found[0], findings=[*of_specs, *found[0].findings]), *found[1:]]
+    return [replace(clusters[0], findings=[*of_specs, *clusters[0].findings]), *clusters[1:]]
 
 
 @lru_cache(maxsize=8)
@@ -175,13 +177,15 @@ def report_findings(name: str, clusters: Sequence[CheckedCluster], further: Iter
         for suppression in list_suppressions(cluster.bundle, lambda code: _find_check(code) == name)
     ]
     counts = [
-        count_of(sum(len(each.bundle.manifests) for each in clusters), "object"),
-        count_of(sum(1 for each in clusters for _ in templates(each.bundle)), "workload"),
+        count_of(sum(len(cluster.bundle.manifests) for cluster in clusters), "object"),
+        count_of(sum(1 for cluster in clusters for _ in templates(cluster.bundle)), "workload"),
     ]
-    stacks = [each.environment.template for each in clusters if each.environment and each.environment.template]
+    stacks = [
+        cluster.environment.template for cluster in clusters if cluster.environment and cluster.environment.template
+    ]
     if stacks:
         counts.append(count_of(sum(len(stack.resources) for stack in stacks), "AWS resource"))
-    summary = f"{', '.join(counts)} of {', '.join(each.name for each in clusters)}"
+    summary = f"{', '.join(counts)} of {', '.join(cluster.name for cluster in clusters)}"
     if suppressed:
         summary += f"; {count_of(len(suppressed), 'suppression')}"
         facts["suppressed"] = suppressed

@@ -98,11 +98,11 @@ def query_metric(project: Project, query: str, seconds: int) -> dict[str, list[f
 
 
 def _read_series(body: Any) -> dict[str, list[float]]:
-    found: dict[str, list[float]] = {}
+    by_scope: dict[str, list[float]] = {}
     for series in body["series"]:
-        if values := [each[1] for each in series["pointlist"] if each[1] is not None and math.isfinite(each[1])]:
-            found.setdefault(str(series["scope"]), []).extend(values)
-    return found
+        if values := [point[1] for point in series["pointlist"] if point[1] is not None and math.isfinite(point[1])]:
+            by_scope.setdefault(str(series["scope"]), []).extend(values)
+    return by_scope
 
 
 def _open_transport(project: Project) -> Transport:
@@ -145,8 +145,8 @@ def list_mutes(monitor: Mapping[str, Any]) -> list[Mute]:
     silenced = pick(monitor, "options", "silenced")
     mutes = [Mute(scope, bool(end)) for scope, end in silenced.items()] if isinstance(silenced, dict) else []
     return mutes + [
-        Mute(",".join(map(str, pick_list(each, "scope"))), bool(pick(each, "end")))
-        for each in pick_list(monitor, "matching_downtimes")
+        Mute(",".join(map(str, pick_list(downtime, "scope"))), bool(pick(downtime, "end")))
+        for downtime in pick_list(monitor, "matching_downtimes")
     ]
 
 

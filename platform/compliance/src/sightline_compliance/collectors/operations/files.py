@@ -25,10 +25,10 @@ def read_files(project: Project, paths: Sequence[str], suffixes: Collection[str]
     texts: dict[str, str] = {}
     for path in paths:
         # With a folder before it, `-` is not standard input.
-        found = read_texts([f"{project.root}/-" if path == "-" else str(project.root / path)], suffixes)
-        if not found:
+        contents = read_texts([f"{project.root}/-" if path == "-" else str(project.root / path)], suffixes)
+        if not contents:
             raise SightlineError("no files found", where=path, why=f"none ends in {' or '.join(sorted(suffixes))}")
-        texts |= {project.shorten(name): text for name, text in found.items()}
+        texts |= {project.shorten(name): text for name, text in contents.items()}
     for name, text in texts.items():
         project.record(name, text.encode())
     return tuple(texts.items())

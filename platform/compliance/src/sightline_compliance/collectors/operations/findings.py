@@ -44,7 +44,7 @@ def list_suppressions(bundle: Bundle, concerns: Callable[[str], bool]) -> Iterat
     """Yield the suppressions of some codes, each with its reason."""
     from sightline_kube.suppressions import suppressions
 
-    for each in suppressions(bundle):
-        if concerns(each.code):
-            until = f" (until {each.until})" if each.until else ""
-            yield f"{each.span}: {each.code} of {each.manifest}: {each.reason}{until}"
+    for entry in suppressions(bundle):
+        if concerns(entry.code):
+            until = f" (until {entry.until})" if entry.until else ""
+            yield f"{entry.span}: {entry.code} of {entry.manifest}: {entry.reason}{until}"

@@ -43,13 +43,13 @@ def read_envelopes(project: Project, paths: Sequence[str]) -> Iterator[tuple[str
     """
     for name, text in read_files(project, paths, _SUFFIXES):
         lines = enumerate(text.split("\n"), 1)
-        found = [(f"{name}:{number}", match[1]) for number, line in lines if (match := _IN_LOG.search(line))]
+        envelopes = [(f"{name}:{number}", match[1]) for number, line in lines if (match := _IN_LOG.search(line))]
         with suppress(ValueError, RecursionError):
             match json.loads(text):
                 case {"data": {"report": dict(report)}}:
-                    found = [(name, json.dumps(report))]
+                    envelopes = [(name, json.dumps(report))]
                 case {"payload": _}:
-                    found = [(name, text)]
-        if not found:
+                    envelopes = [(name, text)]
+        if not envelopes:
             raise SightlineError("nothing signed found", where=name, help="name the log of a job that has completed")
-        yield from ((where, content.encode()) for where, content in found)
+        yield from ((where, content.encode()) for where, content in envelopes)

@@ -25,7 +25,7 @@ def name_catalogue(framework: Framework) -> str:
 
 def describe_catalogue(assessment: Assessment, framework: Framework) -> Json:
     """Return a framework's controls in our wording."""
-    controls = [each.control for each in assessment.select(framework.id)]
+    controls = [verdict.control for verdict in assessment.select(framework.id)]
     document = common.begin_document(assessment, framework.name)
     document["metadata"] |= {"title": escape(framework.name), "remarks": escape(framework.source)}
     groups = [
@@ -42,7 +42,8 @@ def describe_catalogue(assessment: Assessment, framework: Framework) -> Json:
 def describe_profile(assessment: Assessment) -> Json:
     """Return the selection of all controls of the frameworks in scope."""
     imports = [
-        {"href": common.refer_in_workspace(name_catalogue(each)), "include-all": {}} for each in assessment.frameworks
+        {"href": common.refer_in_workspace(name_catalogue(framework)), "include-all": {}}
+        for framework in assessment.frameworks
     ]
     return common.begin_document(assessment, "Frameworks in scope") | {"imports": imports, "merge": {"as-is": True}}
 
@@ -82,11 +83,14 @@ def describe_plan(assessment: Assessment) -> Json:
         {
             "uuid": identify(assessment, "activity", name),
             "title": name,
-            "description": escape(each.check.title),
-            "props": [{"name": "method", "value": "TEST"}, *list_properties(max_age_seconds=str(each.check.max_age))],
+            "description": escape(evidence.check.title),
+            "props": [
+                {"name": "method", "value": "TEST"},
+                *list_properties(max_age_seconds=str(evidence.check.max_age)),
+            ],
             "related-controls": select_controls(assessment.list_affected(name)),
         }
-        for name, each in assessment.evidence.items()
+        for name, evidence in assessment.evidence.items()
         if assessment.list_affected(name)
     ]
     return common.begin_document(assessment, "Assessment plan") | {

@@ -87,8 +87,8 @@ def escape(text: str) -> str:
 def drop_empty(value: Any) -> Any:
     """Return a value without empty lists and mappings, which OSCAL forbids, and without None."""
     if isinstance(value, list):
-        return [drop_empty(each) for each in value]
+        return [drop_empty(item) for item in value]
     if isinstance(value, dict):
-        pairs = ((key, drop_empty(each)) for key, each in value.items())
-        return {key: each for key, each in pairs if each not in ([], {}, None) or key == "include-all"}
+        pairs = ((key, drop_empty(item)) for key, item in value.items())
+        return {key: item for key, item in pairs if item not in ([], {}, None) or key == "include-all"}
     return value

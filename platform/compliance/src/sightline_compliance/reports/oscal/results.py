@@ -47,7 +47,9 @@ def describe_results(assessment: Assessment) -> Json:
                 "title": title,
                 "description": description,
                 "start": assessment.time,
-                "reviewed-controls": select_controls([each.control.id for each in verdicts] or assessment.verdicts),
+                "reviewed-controls": select_controls(
+                    [verdict.control.id for verdict in verdicts] or assessment.verdicts
+                ),
                 "remarks": "\n\n".join(map(escape, [*assessment.warnings, *list_notices(assessment)])) or None,
             }
             results.append(result | content)
@@ -65,14 +67,14 @@ def describe_poam(assessment: Assessment) -> Json | None:
         return None
     items = [
         {
-            "uuid": identify(assessment, "item", each.check.id),
-            "title": escape(f"{each.check.id}: {spell(each.state)}"),
-            "description": escape(each.remedy),
-            "related-findings": _refer_to_findings(assessment, assessment.list_affected(each.check.id)),
-            "related-observations": [{"observation-uuid": _identify_observation(assessment, each)}],
-            "related-risks": [{"risk-uuid": identify(assessment, "risk", each.check.id)}],
+            "uuid": identify(assessment, "item", evidence.check.id),
+            "title": escape(f"{evidence.check.id}: {spell(evidence.state)}"),
+            "description": escape(evidence.remedy),
+            "related-findings": _refer_to_findings(assessment, assessment.list_affected(evidence.check.id)),
+            "related-observations": [{"observation-uuid": _identify_observation(assessment, evidence)}],
+            "related-risks": [{"risk-uuid": identify(assessment, "risk", evidence.check.id)}],
         }
-        for each in assessment.list_adverse()
+        for evidence in assessment.list_adverse()
     ]
     items += [
         {
@@ -105,17 +107,17 @@ def _describe_findings(
             own = [_describe_declaration(assessment, declaration) for declaration in verdict.declarations]
             files += [assessment.record] if assessment.record else []
         else:
-            evidence = [each for each in verdict.evidence if each.state is not State.NOT_RUN]
-            own = [_describe_observation(assessment, each) for each in evidence]
-            files += [each.file for each in evidence if each.file]
-        observations |= {each["uuid"]: each for each in own}
-        risks = [identify(assessment, "risk", each.check.id) for each in adverse if each in verdict.evidence]
+            evidence = [item for item in verdict.evidence if item.state is not State.NOT_RUN]
+            own = [_describe_observation(assessment, item) for item in evidence]
+            files += [item.file for item in evidence if item.file]
+        observations |= {observation["uuid"]: observation for observation in own}
+        risks = [identify(assessment, "risk", item.check.id) for item in adverse if item in verdict.evidence]
         related = {
-            "related-observations": [{"observation-uuid": each["uuid"]} for each in own],
+            "related-observations": [{"observation-uuid": observation["uuid"]} for observation in own],
             "related-risks": [{"risk-uuid": risk} for risk in risks],
         }
         findings.append(_describe_finding(assessment, verdict) | related)
-    described = [_describe_risk(assessment, each) for each in adverse]
+    described = [_describe_risk(assessment, item) for item in adverse]
     return {"observations": list(observations.values()), "risks": described, "findings": findings}, files
 
 
@@ -125,8 +127,8 @@ def _describe_finding(assessment: Assessment, verdict: Verdict) -> Json:
     status = {"state": "not-satisfied" if verdict.status in _OPEN else "satisfied", "reason": reason}
     remarks = [
         *(
-            f"{each.check.id} ({spell(each.state)}) is about: {each.check.controls[control.id]}"
-            for each in verdict.evidence
+            f"{item.check.id} ({spell(item.state)}) is about: {item.check.controls[control.id]}"
+            for item in verdict.evidence
         ),
         f"Remains for people: {verdict.remains}",
         *(
@@ -195,18 +197,18 @@ def _describe_problems(evidence: Evidence) -> str:
 def _describe_files(assessment: Assessment, files: Sequence[SignedFile]) -> Json:
     resources = [
         {
-            "uuid": identify(assessment, "file", each.digest),
-            "title": each.path,
-            "props": list_properties(statement_sha256=each.digest, key=each.keyid),
+            "uuid": identify(assessment, "file", file.digest),
+            "title": file.path,
+            "props": list_properties(statement_sha256=file.digest, key=file.keyid),
             "rlinks": [
                 {
-                    "href": f"../../../signed/{each.path}",
+                    "href": f"../../../signed/{file.path}",
                     "media-type": "application/vnd.dsse.envelope.v1+json",
-                    "hashes": [{"algorithm": "SHA-256", "value": hashlib.sha256(each.content).hexdigest()}],
+                    "hashes": [{"algorithm": "SHA-256", "value": hashlib.sha256(file.content).hexdigest()}],
                 }
             ],
         }
-        for each in dict.fromkeys(files)
+        for file in dict.fromkeys(files)
     ]
     return {"resources": resources}
 

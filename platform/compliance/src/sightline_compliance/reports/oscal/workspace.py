@@ -28,8 +28,12 @@ def render_oscal(assessment: Assessment) -> dict[str, str]:
         (common.RESULTS, AssessmentResults, results.describe_results(assessment)),
         (common.POAM, PlanOfActionAndMilestones, results.describe_poam(assessment)),
         *(
-            (base_documents.name_catalogue(each), Catalog, base_documents.describe_catalogue(assessment, each))
-            for each in assessment.frameworks
+            (
+                base_documents.name_catalogue(framework),
+                Catalog,
+                base_documents.describe_catalogue(assessment, framework),
+            )
+            for framework in assessment.frameworks
         ),
     ]
     return {

@@ -42,6 +42,6 @@ def command(old: Path, new: Path, form: str, *, as_json: bool) -> int:
     else:
         for line in (describe_in_markdown if form == "markdown" else describe_comparisons)(comparisons):
             console.out(line)
-        if any(each.attested for each in (*before, *after)):
+        if any(sbom.attested for sbom in (*before, *after)):
             console.note("signatures were not verified; `sightline verify` does that")
-    return ExitCode.FAILED if any(each.changes or each.only_in for each in comparisons) else ExitCode.OK
+    return ExitCode.FAILED if any(result.changes or result.only_in for result in comparisons) else ExitCode.OK

@@ -57,21 +57,21 @@ def command(
     from sightline_signing.sbom.vex import read_vex
 
     console, sbom, started = Console.detect(), read_sbom(file), datetime.now(UTC)
-    statements = [statement for each in vex_files for statement in read_vex(each)]
+    statements = [statement for path in vex_files for statement in read_vex(path)]
     scan = apply_vex(scan_sbom(sbom, os.environ, now=started, max_age=max_age, update=update), sbom, statements)
     if out:
         write_document(make_predicate(scan, started, datetime.now(UTC)), out, console)
-    found = [vulnerability.severity for vulnerability in scan.vulnerabilities if not vulnerability.suppressed]
+    severities = [vulnerability.severity for vulnerability in scan.vulnerabilities if not vulnerability.suppressed]
     failing = () if fail_on == "never" else SEVERITIES[: SEVERITIES.index(fail_on or "unknown") + 1]
     if as_json:
         console.out(dumps(envelope({"database_built": scan.built.isoformat(), **describe_result(scan)})), end="")
     else:
         for line in describe_vulnerabilities(scan.vulnerabilities):
             console.out(line)
-        counts = f"{len(found)} open, {len(scan.vulnerabilities) - len(found)} suppressed"
+        counts = f"{len(severities)} open, {len(scan.vulnerabilities) - len(severities)} suppressed"
         console.out(f"{counts}; packages: {scan.checked}; database of {scan.built:%Y-%m-%d}")
         for warning in scan.warnings:
             console.warn(warning)
-    if failing and "unknown" in found and "unknown" not in failing:
+    if failing and "unknown" in severities and "unknown" not in failing:
         console.warn("vulnerabilities of unknown severity do not count for --fail-on")
-    return ExitCode.FAILED if set(found) & set(failing) else ExitCode.OK
+    return ExitCode.FAILED if set(severities) & set(failing) else ExitCode.OK

@@ -78,7 +78,7 @@ def sign_artifacts(
     done: list[dict[str, Any]] = []
     findings = []
     try:
-        artifacts = {(str(each), each.tag if legacy else ""): each for each in find(policy)}.values()
+        artifacts = {(str(artifact), artifact.tag if legacy else ""): artifact for artifact in find(policy)}.values()
         name, dry_run = options.signer, options.dry_run
         jobs = [
             job

@@ -54,7 +54,7 @@ def command(
         commit = commit or head
         build = describe_other(name_repository(repository or "") or origin, ref if commit == head else "", commit)
     build = replace(build, builder=builder_id or build.builder)
-    predicate = make_predicate(build, checkout, [describe_dependency(each) for each in dict.fromkeys(dependencies)])
+    predicate = make_predicate(build, checkout, [describe_dependency(name) for name in dict.fromkeys(dependencies)])
     if not build.repository:
         console.warn("the provenance names no repository, because git's origin is no URL; give --repository")
     if checkout and (differences := list_differences(build, checkout)):

@@ -83,7 +83,9 @@ def _print_text(result: ReleaseVerdict, console: Console) -> None:
     if not (result.verified and (manifest := result.manifest)):
         console.note(f"{console.paint('refused', 'red')} the release")
         return
-    for identity in sorted({each.identity for each in result.verdicts[0].claims if each.predicate_type == SIGNATURE}):
+    for identity in sorted(
+        {claim.identity for claim in result.verdicts[0].claims if claim.predicate_type == SIGNATURE}
+    ):
         console.note(f"signed by {identity}")
     images = [verdict.artifact for verdict in result.verdicts[1 + len(manifest.files) :]]
     counts = f"{count_of(len(manifest.files), 'file')}, {count_of(len(images), 'image')}"

@@ -23,8 +23,8 @@ def read_script(name: str) -> str:
 def render_scripts(instance: Instance) -> dict[str, str]:
     """Return the operator's scripts, with the instance's settings for each `@NAME@`."""
     settings = {"DOMAIN": instance.domain, "REGION": instance.region, "NAMESPACE": instance.namespace}
-    settings |= {each.kind.upper(): each.version for each in (FULCIO, TSA, REKOR)}
+    settings |= {server.kind.upper(): server.version for server in (FULCIO, TSA, REKOR)}
     return {
-        name: re.sub(r"@([A-Z]+)@", lambda found: shell.command(settings[found[1]]), read_script(name))
+        name: re.sub(r"@([A-Z]+)@", lambda match: shell.command(settings[match[1]]), read_script(name))
         for name in _FOR_OPERATORS
     }
