@@ -23,8 +23,7 @@ from tests.vault.observability.events import events, scrubber, secrets
 
 from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.observability.audit.follower import Follower
-from sightline_vault.observability.audit.shipper import DENIED, Shipper, count_events
-from sightline_vault.observability.audit.sinks import Lines
+from sightline_vault.observability.audit.shipper import DENIED, Lines, Shipper, count_events
 
 WANTED_PER_S = 2000
 

@@ -70,7 +70,7 @@ def check(path: Path) -> None:
 
 
 def store(path: Path) -> None:
-    from sightline_vault.snapshots.s3 import S3Store
+    from sightline_vault.snapshots.aws import S3Store
 
     class Client:
         """Takes parts and forgets them."""
@@ -97,7 +97,7 @@ def measured(what: str, path: Path) -> None:
     import boto3  # type: ignore[import-untyped]  # noqa: F401 - boto3 ships no types; it belongs to the idle process
     import cryptography.hazmat.primitives.ciphers.aead
 
-    from sightline_vault.snapshots import aws, s3, sealed_data, verification  # noqa: F401 - part of the idle process
+    from sightline_vault.snapshots import aws, sealed_data, verification  # noqa: F401 - part of the idle process
 
     del cryptography
     idle, began = memory("VmRSS"), time.process_time()

@@ -169,7 +169,7 @@ OWN_FILES = {
     "sightline_synthetics/journeys/capture.py": "new files in the new folder of a run",
     "sightline_synthetics/recorder/": "a new journey, never over a file; the log of the recorder",
     "sightline_synthetics/suites/session.py": "the null device",
-    "sightline_vault/observability/audit/sinks.py": "appends, and leaves what is no file to `atomic`",
+    "sightline_vault/observability/audit/shipper.py": "appends, and leaves what is no file to `atomic_files`",
     "sightline_vault/snapshots/temporary_server.py": "the folder of a temporary server",
 }
 

@@ -13,22 +13,21 @@ from sightline_core.diagnostic_printer import render
 from sightline_core.diagnostics import Diagnostic
 from sightline_core.yaml_document import load_all
 from sightline_signing.key_files import load_verifier
-from sightline_vault.auth.diagnoses import diagnoses
+from sightline_vault.auth.explanation import DIAGNOSES, read_evidence
 from sightline_vault.auth.explanation import findings as login_findings
-from sightline_vault.auth.explanation import read_evidence
 from sightline_vault.client import Secret
 from sightline_vault.configuration.plan_file import PlanInputs, find_stale
 from sightline_vault.configuration.plan_request import PlanRequest
 from sightline_vault.lint import lint
-from sightline_vault.lint.rules import rules
+from sightline_vault.lint.runner import RULES
 from sightline_vault.model import read_spec, read_spec_file
 from sightline_vault.model.cluster import Operator
 from sightline_vault.seal.operator_keys import read_keys
-from sightline_vault.snapshots.drill import Restored, judged, late
+from sightline_vault.snapshots.cluster_api import ServerStatus
+from sightline_vault.snapshots.drill import RestoredData, check_objectives, check_restored
 from sightline_vault.snapshots.errors import SnapshotError
 from sightline_vault.snapshots.manifest import SUFFIX, Canary, read
 from sightline_vault.snapshots.restore import Plan, refusals
-from sightline_vault.snapshots.source import ServerStatus
 from sightline_vault.snapshots.verification import check, read_pieces
 from tests.support.check_pages import EXAMPLES, assert_finding, examples, good, hold_answer, run_example
 from tests.vault.configuration.canned import Canned, hub
@@ -57,7 +56,7 @@ def apply_diff(text: str, diff: str) -> str:
     return text
 
 
-@pytest.mark.parametrize("code", [rule.code for rule in rules()])
+@pytest.mark.parametrize("code", [rule.code for rule in RULES])
 def test_the_examples_of_lint_rules(code: str) -> None:
     """One fault gives one finding, at the place that the page shows; with the page's change it is gone."""
     (path,) = EXAMPLES.glob(f"{code}.*")
@@ -112,7 +111,7 @@ def explain_login(text, name):
 
 
 def test_every_reason_for_a_denied_login_has_an_example():
-    assert [f"{diagnosis.code}.yaml" for diagnosis in diagnoses()] == examples("VLT", 250, 299)
+    assert [f"{diagnosis.code}.yaml" for diagnosis in DIAGNOSES] == examples("VLT", 250, 299)
 
 
 @pytest.mark.parametrize("name", examples("VLT", 250, 299))
@@ -141,10 +140,10 @@ def check_restore(code: str, example: dict[str, Any]) -> list[Diagnostic]:
     if code == "VLT305":
         restored, spec = example["restored"], replace(hub(), policies=(), mounts=())
         policies = frozenset({*restored["policies"]})
-        return judged(
-            Restored("c1", "vault", policies, restored["mounts"], restored["canary"]), manifest, spec, "raft.snap"
+        return check_restored(
+            RestoredData("c1", "vault", policies, restored["mounts"], restored["canary"]), manifest, spec, "raft.snap"
         )
-    return late(hub(), "raft.snap", example["age_s"], example["took_s"])
+    return check_objectives(hub(), "raft.snap", example["age_s"], example["took_s"])
 
 
 @pytest.mark.parametrize("code", examples("VLT", 300, 303))

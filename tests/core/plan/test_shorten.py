@@ -6,8 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_core.plan.diff import ABSENT, FieldChange
-from sightline_core.plan.excerpts import shorten_pair
+from sightline_core.plan.diff import ABSENT, FieldChange, shorten_pair
 
 LONG = "Look at the consumers, then at the disk of the broker. " * 9
 

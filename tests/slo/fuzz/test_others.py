@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import yaml
 
-from sightline_core.spec.annotations import shape_of
+from sightline_core.spec.reader import shape_of
 from sightline_core.yaml_document import load_all
 from sightline_slo.compiler import compile_specs
 from sightline_slo.gate import policy

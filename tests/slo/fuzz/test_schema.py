@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from sightline_core.spec import json_schema, read_spec
-from sightline_core.spec.annotations import shape_of
+from sightline_core.spec.reader import shape_of
 from sightline_core.yaml_document import load_all
 from sightline_slo.compiler import Options, compile_specs
 from sightline_slo.model import Backend

@@ -13,9 +13,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_core.cli import run
-from sightline_vault.auth import claims
 from sightline_vault.auth.collector import review
-from sightline_vault.auth.evidence import Evidence, Login, Mount, Role, Token
+from sightline_vault.auth.evidence import Evidence, Login, Mount, Role, Token, read_claims
 from sightline_vault.auth.explanation import findings, read_evidence, verdict
 from sightline_vault.cli import main
 from sightline_vault.client import Secret
@@ -36,12 +35,12 @@ def token(body: Any) -> str:
 def test_both_forms_of_tokens_are_read() -> None:
     """Bound tokens, and those of old Secrets, which know no audience and no end."""
     bound = {"namespace": "shop", "serviceaccount": {"name": "payments", "uid": "1"}}
-    told = claims.read(token({"iss": "i", "aud": "vault", "exp": 7, "nbf": 5, "kubernetes.io": bound}))
+    told = read_claims(token({"iss": "i", "aud": "vault", "exp": 7, "nbf": 5, "kubernetes.io": bound}))
     assert told == Token(
         issuer="i", audiences=("vault",), namespace="shop", service_account="payments", uid="1", expires=7, not_before=5
     )
     old = "kubernetes.io/serviceaccount/"
-    told = claims.read(token({f"{old}namespace": "shop", f"{old}service-account.name": "payments"}))
+    told = read_claims(token({f"{old}namespace": "shop", f"{old}service-account.name": "payments"}))
     assert (told.namespace, told.service_account, told.audiences, told.expires) == ("shop", "payments", (), 0)
 
 
@@ -53,7 +52,7 @@ DEEP = f"a.{base64.urlsafe_b64encode(b'[' * 9000).decode()}.c"
 )
 def test_what_is_no_such_token_has_a_problem_and_is_not_repeated(text: str) -> None:
     """The problem is words of ours: a token that was cut in two is still a secret."""
-    told = claims.read(text)
+    told = read_claims(text)
     assert told.problem
     assert text not in repr(told) or len(text) < 3
 
@@ -70,7 +69,7 @@ JSON = st.recursive(
 )
 def test_claims_of_any_sort_are_no_surprise(body: dict[str, Any]) -> None:
     """Nobody has checked them: each may be of any type."""
-    assert isinstance(claims.read(token(body)), Token)
+    assert isinstance(read_claims(token(body)), Token)
 
 
 @pytest.mark.parametrize(
@@ -160,7 +159,7 @@ def test_the_command_explains_evidence_without_a_network(tmp_path: Path) -> None
 @pytest.mark.parametrize("times", [{"nbf": 1_798_000_000_000}, {"exp": -(2**50)}])
 def test_a_time_outside_of_the_calendar_is_a_reason_too(times: dict[str, int]) -> None:
     """Such as milliseconds instead of seconds."""
-    told = claims.read(token({"sub": "system:serviceaccount:n:a", **times}))
+    told = read_claims(token({"sub": "system:serviceaccount:n:a", **times}))
     evidence = Evidence(now=1_798_000_000, role=Role("r", "yes", ("a",), ("n",)), token=told)
     assert [each.code for each in findings(evidence)] == ["VLT254"]
 

@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from sightline_core.plan.changes import Action
-from sightline_vault.auth import claims
 from sightline_vault.auth.collector import Question, gather
+from sightline_vault.auth.evidence import read_claims
 from sightline_vault.auth.explanation import findings, verdict
 from sightline_vault.client import Secret, VaultClient
-from sightline_vault.client.kubernetes import login
+from sightline_vault.client.kubernetes_login import login
 from sightline_vault.configuration.apply import apply
 from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.plan import plan
@@ -132,7 +132,7 @@ def why(
     """Ask why a token is refused; `asks` is whether Vault's configuration may be read."""
     text = world.tokens.get(token, token)
     kube_token = Secret(world.kube.token if by == "admin" else world.tokens[by]) if by else None
-    question = Question(cluster, role, claims.read(text), Secret(text), kube_token, path)
+    question = Question(cluster, role, read_claims(text), Secret(text), kube_token, path)
     client = world.client if asks else world.client.with_token(None)
     evidence = gather(question, world.model, client, int(time.time()))
     reasons = findings(evidence)

@@ -246,7 +246,7 @@ class _Failing(io.BytesIO):
 def test_the_jobs_may_make_the_calls_of_their_code_and_no_others(region: Region) -> None:
     """The calls are recorded. The toolbox has the snapshot job's role, and only lists and reads, like the drill."""
     from sightline_vault.seal.probe import probe
-    from sightline_vault.snapshots.s3 import PART, S3Store
+    from sightline_vault.snapshots.aws import PART, S3Store
 
     calls: list[tuple[str, dict[str, Any]]] = []
 

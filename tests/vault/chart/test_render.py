@@ -13,7 +13,7 @@ from click.testing import CliRunner
 from sightline_core.errors import SightlineError
 from sightline_core.rendered_folder import Difference, compare, write
 from sightline_vault.cli import main
-from sightline_vault.client.kubernetes import TOKEN_FILE
+from sightline_vault.client.kubernetes_login import TOKEN_FILE
 from sightline_vault.model import Naming, read_spec
 from sightline_vault.render import parts
 from sightline_vault.render.documents import spec_text
@@ -94,10 +94,10 @@ def test_a_run_that_was_killed_is_finished_by_the_next(tmp_path: Path, monkeypat
         remember(folder, names)  # type: ignore[arg-type]
         raise KeyboardInterrupt
 
-    from sightline_core import rendered_folder as writing
+    from sightline_core import rendered_folder
 
-    remember = writing._write_manifest
-    monkeypatch.setattr(writing, "_write_manifest", killed)
+    remember = rendered_folder._write_manifest
+    monkeypatch.setattr(rendered_folder, "_write_manifest", killed)
     with pytest.raises(KeyboardInterrupt):
         write(tmp_path, {"new": "2\n"}, MANIFEST)
     (tmp_path / "new").write_text("2\n")

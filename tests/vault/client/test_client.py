@@ -13,7 +13,7 @@ from sightline_vault.client.autopilot import state
 from sightline_vault.client.client import ELECTION
 from sightline_vault.client.connection import connection
 from sightline_vault.client.health import health
-from sightline_vault.client.kubernetes import login
+from sightline_vault.client.kubernetes_login import login
 from sightline_vault.client.options import open_client
 from sightline_vault.client.transport import Answer
 from tests.vault.client.wires import FakeWire, says, silent

@@ -8,7 +8,7 @@ import pytest
 
 from sightline_core.http_client import NoAnswerError
 from sightline_vault.client import Connection, Secret
-from sightline_vault.client.transport import HttpWire, Request
+from sightline_vault.client.transport import HttpTransport, Request
 from tests.core.http_server import ScriptedServer, refusing
 
 if TYPE_CHECKING:
@@ -22,7 +22,7 @@ def test_a_request_is_what_vault_takes(tmp_path: Path) -> None:
     file = tmp_path / "snapshot"
     file.write_bytes(b"state")
     with ScriptedServer((200, {}, b'{"data": {"a": 1}}')) as server, file.open("rb") as content:
-        wire = HttpWire(Connection((server.url,)))
+        wire = HttpTransport(Connection((server.url,)))
         assert wire.send(server.url, Request("POST", "kv//x", {"n": 1}), TOKEN).data == {"a": 1}
         wire.send(server.url, Request("LIST", "kv", query={"after": "a b"}), None)
         wire.send(server.url, Request("POST", "sys/storage/raft/snapshot", content=content), TOKEN)
@@ -42,14 +42,14 @@ def test_a_request_is_what_vault_takes(tmp_path: Path) -> None:
 def test_what_is_no_json_is_text(status: int, data: bytes, body: object) -> None:
     """A proxy may stand in the way."""
     with ScriptedServer((status, {}, data)) as server:
-        answer = HttpWire(Connection((server.url,))).send(server.url, Request("GET", "x"), None)
+        answer = HttpTransport(Connection((server.url,))).send(server.url, Request("GET", "x"), None)
     assert (answer.status, answer.body, answer.address) == (status, body, server.url)
 
 
 def test_a_stream_is_read_in_pieces_and_a_refusal_as_a_whole() -> None:
     """So that a state of gigabytes takes no memory."""
     with ScriptedServer((200, {}, [b"one", b"two"]), (403, {}, b'{"errors": ["no"]}')) as server:
-        wire = HttpWire(Connection((server.url,)))
+        wire = HttpTransport(Connection((server.url,)))
         answer, pieces = wire.stream(server.url, Request("GET", "x"), TOKEN)
         assert (answer.ok, answer.body, b"".join(pieces)) == (True, None, b"onetwo")
         answer, pieces = wire.stream(server.url, Request("GET", "x"), TOKEN)
@@ -59,10 +59,10 @@ def test_a_stream_is_read_in_pieces_and_a_refusal_as_a_whole() -> None:
 def test_no_token_is_in_the_text_of_a_silence() -> None:
     """And a token follows no redirect."""
     with ScriptedServer((307, {"Location": "/elsewhere"}, b"")) as server:
-        wire = HttpWire(Connection((server.url,)))
+        wire = HttpTransport(Connection((server.url,)))
         assert wire.send(server.url, Request("GET", "x"), TOKEN).status == 307
         assert len(server.asked) == 1
     with refusing() as closed, pytest.raises(NoAnswerError) as caught:
-        HttpWire(Connection((closed,))).send(closed, Request("GET", "x"), TOKEN)
+        HttpTransport(Connection((closed,))).send(closed, Request("GET", "x"), TOKEN)
     assert "secret" not in caught.value.frame()
     assert not caught.value.maybe_done

@@ -10,7 +10,7 @@ from sightline_vault.client.transport import Answer, Request
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from sightline_vault.client.secret import Secret
+    from sightline_vault.client.connection import Secret
 
 
 class FakeWire:

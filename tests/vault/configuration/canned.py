@@ -7,7 +7,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.client.errors import VaultError
+from sightline_vault.client.transport import VaultError
 from sightline_vault.configuration.objects import CachedReader
 from sightline_vault.model import VaultClusterSpec, read_spec_file
 

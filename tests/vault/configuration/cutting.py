@@ -14,8 +14,8 @@ from tests.support.socket_server import RawHandler, run_server, serve_handler
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.client.secret import Secret
-    from sightline_vault.client.transport import Answer, HttpWire, Request
+    from sightline_vault.client.connection import Secret
+    from sightline_vault.client.transport import Answer, HttpTransport, Request
     from tests.support.servers.vault import VaultNode
 
 
@@ -42,7 +42,7 @@ class Killed(BaseException):
 class CutWire:
     """Raises at the n-th write (from 0), which Vault has done by then."""
 
-    def __init__(self, wire: HttpWire, at: int = -1) -> None:
+    def __init__(self, wire: HttpTransport, at: int = -1) -> None:
         self._wire, self._at = wire, at
         self.writes: list[str] = []
 

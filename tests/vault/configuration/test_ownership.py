@@ -8,7 +8,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from sightline_core.cli import run
-from sightline_vault.configuration.diff import VaultField
+from sightline_vault.configuration.objects import VaultField
 from sightline_vault.configuration.plan_request import PlanRequest
 from sightline_vault.configuration.policy_text import to_text
 from sightline_vault.model import read_spec

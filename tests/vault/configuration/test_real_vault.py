@@ -15,7 +15,7 @@ import yaml
 
 from sightline_core.plan.changes import Action, Plan
 from sightline_vault.client import Secret, VaultClient
-from sightline_vault.client.transport import HttpWire
+from sightline_vault.client.transport import HttpTransport
 from sightline_vault.configuration.apply import apply
 from sightline_vault.configuration.objects import CachedReader, DesiredState
 from sightline_vault.configuration.plan import plan
@@ -157,12 +157,12 @@ def test_an_apply_that_ends_at_any_request_is_finished_by_the_next(
     """
     client = root_client(node)
     first = planned(client, model)
-    whole = CutWire(HttpWire(client.connection))
+    whole = CutWire(HttpTransport(client.connection))
     done(first, VaultClient(client.connection, client.token, wire=whole))
     record_property("writes", len(whole.writes))
     for number in range(len(whole.writes)):
         wipe(client, model)
-        wire = CutWire(HttpWire(client.connection), number)
+        wire = CutWire(HttpTransport(client.connection), number)
         with pytest.raises(Killed):
             done(first, VaultClient(client.connection, client.token, wire=wire))
         left = planned(client, model)

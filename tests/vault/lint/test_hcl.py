@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from sightline_vault.lint.hcl import BrokenHclError, parse
+from sightline_vault.lint.hcl import HclSyntaxError, parse
 
 TEXT = """
 # a comment
@@ -89,7 +89,7 @@ def test_each_key_knows_its_line() -> None:
 )
 def test_what_is_no_hcl_is_told_with_its_line(text: str, line: int) -> None:
     """A brace, quote or list that is open, a name too few."""
-    with pytest.raises(BrokenHclError) as error:
+    with pytest.raises(HclSyntaxError) as error:
         parse(text)
     assert error.value.line == line
 
@@ -99,5 +99,5 @@ def test_any_text_is_read_or_refused(text: str) -> None:
     """No other error, and an end in any case."""
     try:
         parse(text)
-    except BrokenHclError as error:
+    except HclSyntaxError as error:
         assert 1 <= error.line <= text.count("\n") + 1  # noqa: PT017 - either answer is right

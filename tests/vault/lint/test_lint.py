@@ -14,9 +14,9 @@ from click.testing import CliRunner
 
 from sightline_core.exit_codes import ExitCode
 from sightline_vault.commands.lint import command
-from sightline_vault.lint import Judgement, lint
+from sightline_vault.lint import LintResult, lint
 from sightline_vault.lint.checklist import POINTS, State
-from sightline_vault.lint.rules import rules
+from sightline_vault.lint.runner import RULES
 from tests.support.check_pages import EXAMPLES
 from tests.vault.lint.world import TODAY
 
@@ -27,7 +27,7 @@ HUB = Path(__file__).resolve().parents[3] / "platform/vault/clusters/hub.yaml"
 UPSTREAM = Path(__file__).parent / "upstream.yaml"
 
 
-def judged(text: str, name: str = "given.yaml") -> Judgement:
+def judged(text: str, name: str = "given.yaml") -> LintResult:
     return lint({name: text}, TODAY)
 
 
@@ -130,7 +130,7 @@ def test_each_rule_has_its_point_and_each_point_something_that_holds_it() -> Non
     """The checklist has twenty points, and none is passed because nobody looks."""
     assert [each.number for each in POINTS] == list(range(1, 21))
     assert all(point.rules or point.others for point in POINTS)
-    assert sorted(code for point in POINTS for code in point.rules) == [each.code for each in rules()]
+    assert sorted(code for point in POINTS for code in point.rules) == [each.code for each in RULES]
 
 
 @pytest.mark.parametrize(

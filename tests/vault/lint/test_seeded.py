@@ -14,7 +14,7 @@ from sightline_core.json_output import dumps
 from sightline_kube.flows.checker import prove
 from sightline_vault.lint import lint
 from sightline_vault.lint.checklist import State
-from sightline_vault.lint.rules import rules
+from sightline_vault.lint.runner import RULES
 from sightline_vault.model import read_spec, read_spec_file
 from sightline_vault.network import declaration
 from sightline_vault.render.documents import yaml_text
@@ -115,7 +115,7 @@ def test_a_misconfiguration_is_found_by_its_check(seed: tuple[str, str, object],
 def test_there_are_sixty_and_each_of_our_checks_is_among_them() -> None:
     """A check that none is seeded for might never find anything; `audit` is seeded in OpenBao, which alone has it."""
     assert len(SEEDS) >= 60
-    assert {each.code for each in rules()} - {code for _, code, _ in SEEDS} == {"VLT114"}
+    assert {each.code for each in RULES} - {code for _, code, _ in SEEDS} == {"VLT114"}
 
 
 def test_the_vendor_s_chart_fails_twelve_points(helm: Command, capsys: pytest.CaptureFixture[str]) -> None:

@@ -8,7 +8,7 @@ import json
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from sightline_vault.lint import Judgement, lint
+from sightline_vault.lint import LintResult, lint
 from sightline_vault.render.parts import render_aws
 from tests.support.check_pages import EXAMPLES
 
@@ -47,7 +47,7 @@ class World:
     def copy(self) -> World:
         return copy.deepcopy(self)
 
-    def judged(self) -> Judgement:
+    def judged(self) -> LintResult:
         texts = {"manifests.json": json.dumps({"apiVersion": "v1", "kind": "List", "items": self.objects}, indent=1)}
         texts |= {"aws/needs.json": json.dumps(self.needs, indent=1), **self.extra}
         return lint(texts | {name: json.dumps(each, indent=1) for name, each in self.policies.items()}, TODAY)

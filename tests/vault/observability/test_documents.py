@@ -18,8 +18,14 @@ from sightline_datadog.testing.report import run_files
 from sightline_slo.compiler import compile_specs
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability import monitors, slos
-from sightline_vault.observability.agent import helm_values, operator_patch, pod_annotations, token_agent
-from sightline_vault.observability.logs import RULES, pipeline
+from sightline_vault.observability.agent import (
+    RULES,
+    helm_values,
+    operator_patch,
+    pipeline,
+    pod_annotations,
+    token_agent,
+)
 from sightline_vault.observability.metric_map import metrics
 from sightline_vault.render.parts import render_observability
 from sightline_vault.render.values import arguments
@@ -87,7 +93,7 @@ def test_every_monitor_and_objective_leads_to_a_runbook_that_is_there() -> None:
     """The link in the message ends in a page of docs/runbooks/vault."""
     pages = {each.stem for each in RUNBOOKS.glob("*.md")}
     spec = hub()
-    named = {each.runbook for each in monitors.watches(spec)}
+    named = {each.runbook for each in monitors.list_monitors(spec)}
     assert named <= pages, named - pages
     for document in monitors.documents(spec):
         assert Naming(spec).runbook("x").removesuffix("x.md") in document.body["message"]
@@ -158,7 +164,7 @@ def test_a_minimal_spec_is_monitored_without_a_token_for_the_agent() -> None:
 def test_a_slower_schedule_is_not_missing_data(fields: dict[str, Any], key: str, expected: str) -> None:
     """The window of the monitor follows the spec."""
     spec = spec_of(minimal(**fields))
-    assert next(each for each in monitors.watches(spec) if each.key == key).query.startswith(expected)
+    assert next(each for each in monitors.list_monitors(spec) if each.key == key).query.startswith(expected)
     assert list(check(monitors.documents(spec))) == []
 
 

@@ -10,11 +10,9 @@ import pytest
 
 from sightline_core.errors import SightlineError
 from sightline_vault.dogstatsd import Dogstatsd
-from sightline_vault.observability.audit import follower as follow
 from sightline_vault.observability.audit import rotation
-from sightline_vault.observability.audit import shipper as ship
-from sightline_vault.observability.audit.follower import Follower
-from sightline_vault.observability.audit.sinks import Intake, Lines
+from sightline_vault.observability.audit.follower import CHUNK, Follower
+from sightline_vault.observability.audit.shipper import Intake, Lines, Shipper, run
 from tests.vault.observability.events import scrubber
 
 if TYPE_CHECKING:
@@ -92,8 +90,8 @@ def test_a_renamed_log_is_read_to_its_end_before_the_new_one(log: Path, follower
         file.write(numbered(5, 6))
     log.write_text(numbered(6, 8))
     assert read_all(reading) == expected(5, 8)
-    assert reading.read_wholly() == [aside]
-    assert rotation.prune(reading.read_wholly(), keep=0) == [aside]
+    assert reading.list_finished() == [aside]
+    assert rotation.prune(reading.list_finished(), keep=0) == [aside]
     assert reading.behind() == 0
 
 
@@ -121,7 +119,7 @@ def test_a_log_cut_in_place_is_read_from_its_start(log: Path, follower: Callable
 
 def test_a_line_longer_than_a_chunk_is_one_line(log: Path, follower: Callable[[], Follower]) -> None:
     """The longest request of Vault's has 32 MiB."""
-    long = b"x" * (follow.CHUNK + 5)
+    long = b"x" * (CHUNK + 5)
     log.write_bytes(b"1\n" + long + b"\n2\n")
     assert read_all(follower()) == [b"1", long, b"2"]
 
@@ -178,8 +176,8 @@ def test_what_is_not_delivered_is_tried_again_and_told_once(log: Path, follower:
         pauses.append(seconds)
         return len(pauses) == 4
 
-    shipper = ship.Shipper(log, follower(), scrubber(), sink, Dogstatsd(""))
-    ship.run(shipper, clock=lambda: 0.0, wait=wait, tell=told.append, tend=lambda: None)
+    shipper = Shipper(log, follower(), scrubber(), sink, Dogstatsd(""))
+    run(shipper, clock=lambda: 0.0, wait=wait, warn=told.append, rotate=lambda: None)
     assert len(sink.taken) == 3
     assert told == ["the intake does not answer: refused; trying again"]
     assert pauses == [2, 4, 8, 1]

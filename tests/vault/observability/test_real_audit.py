@@ -190,7 +190,7 @@ def test_rotation_under_load_loses_no_event_and_repeats_none(cluster: VaultClust
                 follower.close()
                 follower = Follower(log, tmp_path / "position")
     shipped += drained(follower)
-    assert len(follower.read_wholly()) >= 5
+    assert len(follower.list_finished()) >= 5
     follower.close()
     assert len(shipped) == len(set(shipped)) == sum(clients.answered)
     assert len(shipped) > 50

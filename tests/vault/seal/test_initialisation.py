@@ -12,7 +12,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_vault.client import Connection, NoAnswerError, VaultClient
 from sightline_vault.client.transport import Answer, Request
-from sightline_vault.seal import init_record as records
+from sightline_vault.seal import init_record
 from sightline_vault.seal.initialisation import Initialisation
 from sightline_vault.seal.operator_keys import Key, read_key
 from tests.vault.client.wires import FakeWire, silent
@@ -83,8 +83,8 @@ class Vault:
             "vault", KEYS, 2, self.to, "2026-11-25T10:00:00+00:00", configure, rescue, holder, lambda _s: None
         )
 
-    def run(self, initialisation: Initialisation) -> records.Record:
-        return initialisation.run(self.client, records.read(self.to))
+    def run(self, initialisation: Initialisation) -> init_record.Record:
+        return initialisation.run(self.client, init_record.read(self.to))
 
 
 @pytest.fixture
@@ -104,7 +104,7 @@ def test_the_root_token_does_its_work_and_is_revoked(vault: Vault) -> None:
     assert (used, vault.revoked) == ([ROOT], True)
     assert (done.state, done.root) == ("done", {"accessor": "the-accessor", "state": "revoked"})
     assert [(share.operator, share.message) for share in done.shares] == [("ada", "share-1"), ("grace", "share-2")]
-    assert records.read(vault.to) == done
+    assert init_record.read(vault.to) == done
     assert ROOT not in vault.to.read_text()
     assert vault.to.stat().st_mode & 0o777 == 0o600
     states = dict(vault.seen)
@@ -134,7 +134,7 @@ def test_what_fails_after_the_shares_leaves_no_root_token(vault: Vault) -> None:
 
     with pytest.raises(SightlineError, match="refused"):
         vault.run(vault.initialisation(configure))
-    kept = records.read(vault.to)
+    kept = init_record.read(vault.to)
     assert vault.revoked
     assert kept is not None
     assert (kept.state, kept.root) == ("initialised", {"accessor": "the-accessor", "state": "revoked"})
@@ -149,7 +149,7 @@ def test_an_initialised_cluster_is_left_alone(vault: Vault, state: str, help_tex
     """Whatever an earlier run left: nothing is written or asked, and the way on is told."""
     vault.initialised = True
     if state:
-        records.write(vault.to, records.Record("vault", FIRST, "then", 2, state))
+        init_record.write(vault.to, init_record.Record("vault", FIRST, "then", 2, state))
     before = vault.to.read_text() if state else None
     with pytest.raises(SightlineError, match="already initialised") as caught:
         vault.run(vault.initialisation())
@@ -168,7 +168,7 @@ def test_a_node_that_is_silent_stops_it(vault: Vault) -> None:
 
 def test_shares_of_another_cluster_are_not_written_over(vault: Vault) -> None:
     """A file that says `initialised` before a cluster that is not."""
-    records.write(vault.to, records.Record("vault", FIRST, "then", 2, "done"))
+    init_record.write(vault.to, init_record.Record("vault", FIRST, "then", 2, "done"))
     with pytest.raises(SightlineError, match="recovery keys of another cluster"):
         vault.run(vault.initialisation())
     for text in ("{}", "[" * 9000):
@@ -189,10 +189,10 @@ def test_a_lost_answer_is_not_asked_for_again(vault: Vault) -> None:
 
 def test_a_disk_that_fills_meanwhile_loses_no_share(vault: Vault, monkeypatch: pytest.MonkeyPatch) -> None:
     """They are encrypted, so they are shown; the root token is not among them."""
-    real, shown = records.write, list[str]()
+    real, shown = init_record.write, list[str]()
 
-    def full(path: Path, record: records.Record) -> None:
-        if record.state != records.ASKED:
+    def full(path: Path, record: init_record.Record) -> None:
+        if record.state != init_record.ASKED:
             raise OSError(28, "No space left on device")
         real(path, record)
 
@@ -239,7 +239,7 @@ def test_killed_at_any_request_it_can_be_run_again_or_says_what_to_do(tmp_path: 
             os._exit(0)
     _, status = os.waitpid(child, 0)
     assert os.waitstatus_to_exitcode(status) == (9 if at < REQUESTS else 0)
-    kept, again = records.read(to), Killed(to, 0)
+    kept, again = init_record.read(to), Killed(to, 0)
     if not again.initialised:
         assert again.run(again.initialisation()).state == "done"
         return

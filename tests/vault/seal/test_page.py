@@ -10,7 +10,7 @@ from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.model import Naming
 from sightline_vault.observability.monitors import documents
 from sightline_vault.seal.kms_errors import Failure
-from sightline_vault.seal.probe import CONNECT_S, OK, READ_S, Outcome, Prober, send
+from sightline_vault.seal.probe import CONNECT_S, OK, READ_S, Prober, ProbeResult, send
 from tests.vault.chart.clusters import hub
 
 if TYPE_CHECKING:
@@ -49,10 +49,10 @@ def probed(phase: float, takes_s: float) -> list[tuple[float, str, float]]:
     recorder = Recorder(())
     recorder.now += phase
 
-    def look() -> Outcome:
+    def look() -> ProbeResult:
         began, broken = recorder.now, recorder.now >= BREAKS
         recorder.now += takes_s if broken else 0.05
-        return Outcome("alias/seal", began, recorder.now - began, Failure.UNREACHABLE if broken else None)
+        return ProbeResult("alias/seal", began, recorder.now - began, Failure.UNREACHABLE if broken else None)
 
     prober = Prober(
         look,

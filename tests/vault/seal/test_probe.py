@@ -12,7 +12,7 @@ import pytest
 from sightline_core.errors import SightlineError
 from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.seal.kms_errors import Failure
-from sightline_vault.seal.probe import Outcome, Prober, format_log, probe, send
+from sightline_vault.seal.probe import Prober, ProbeResult, format_log, probe, send
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -80,11 +80,11 @@ def test_no_failure_ends_the_probe(make: Callable[[], Turned], failure: Failure)
 def test_it_looks_from_start_to_start_and_touches_its_file(tmp_path: Path) -> None:
     """A slow look shortens the pause; one slower than the interval has none. A lost folder ends nothing."""
     time, took = Time(), iter((4.0, 45.0, 0.0))
-    told: list[Outcome] = []
+    told: list[ProbeResult] = []
 
-    def look() -> Outcome:
+    def look() -> ProbeResult:
         time.now += next(took)
-        return Outcome("alias/seal", time.now, 1.0, Failure.DENIED)
+        return ProbeResult("alias/seal", time.now, 1.0, Failure.DENIED)
 
     alive = tmp_path / "alive"
     prober = Prober(look, told.append, 30, time, time.sleep, alive)
@@ -98,7 +98,7 @@ def test_it_looks_from_start_to_start_and_touches_its_file(tmp_path: Path) -> No
 def test_the_line_is_json_without_secrets() -> None:
     """Level, message and class are where Datadog looks for them."""
     told = json.loads(
-        format_log(Outcome("alias/seal", 1.5, 0.25, Failure.THROTTLED, "ThrottlingException: slow"), "vault")
+        format_log(ProbeResult("alias/seal", 1.5, 0.25, Failure.THROTTLED, "ThrottlingException: slow"), "vault")
     )
     assert (told["timestamp"], told["status"], told["service"]) == (1500, "error", "vault")
     assert told["kms"] == {
@@ -117,7 +117,7 @@ def test_metrics_go_to_the_agent_in_its_words() -> None:
         agent.settimeout(5)
         port = agent.getsockname()[1]
         metrics = Dogstatsd(f"127.0.0.1:{port}", ["env:prod"])
-        send(Outcome("alias/seal", 1.0, 0.25, Failure.DENIED), metrics)
+        send(ProbeResult("alias/seal", 1.0, 0.25, Failure.DENIED), metrics)
         metrics.event("drill failed", "one\ntwo", alert="error")
         lines = [agent.recv(2000).decode() for _ in range(4)]
     assert lines == [

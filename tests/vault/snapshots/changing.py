@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sightline_vault.snapshots.source import VaultSource
+from sightline_vault.snapshots.cluster_api import VaultSource
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

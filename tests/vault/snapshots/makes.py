@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from sightline_signing.key_files import FileSigner
 from sightline_vault.snapshots.manifest import Canary, Manifest
-from sightline_vault.snapshots.store import Listed, LockedError, ObjectExistsError, Stat
+from sightline_vault.snapshots.store import ListedObject, LockedError, ObjectExistsError, Stat
 from tests.vault.snapshots.files import ARN
 
 if TYPE_CHECKING:
@@ -79,11 +79,11 @@ class MemoryStore:
         self._tick()
         return Stat(len(self.objects[key]), self.locks[key], self.encryption) if key in self.objects else None
 
-    def list(self, prefix: str) -> Iterator[Listed]:
+    def list(self, prefix: str) -> Iterator[ListedObject]:
         self._tick()
         for key in sorted(self.objects):
             if key.startswith(prefix):
-                yield Listed(key, len(self.objects[key]))
+                yield ListedObject(key, len(self.objects[key]))
 
     def delete(self, key: str) -> None:
         self._tick()

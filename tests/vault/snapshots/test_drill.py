@@ -11,7 +11,7 @@ from sightline_signing import intoto
 from sightline_vault.dogstatsd import Dogstatsd
 from sightline_vault.observability.metric_map import DRILL_AGE, DRILL_FAILED, DRILL_PASSED, DRILL_SECONDS
 from sightline_vault.snapshots import recovery_key, reports
-from sightline_vault.snapshots.drill import Outcome, Restored, judged, late
+from sightline_vault.snapshots.drill import DrillResult, RestoredData, check_objectives, check_restored
 from sightline_vault.snapshots.errors import NOT_RESTORED, OBJECTIVE_MISSED, OTHER_CLUSTER, SnapshotError
 from sightline_vault.snapshots.manifest import Canary, Manifest
 from tests.vault.configuration.canned import hub
@@ -20,7 +20,7 @@ from tests.vault.snapshots.makes import NOW, manifest_of, signer
 
 SPEC = hub()
 MANIFEST = manifest_of(b"content", canary=Canary("secret/data/sightline/canary", "ab"))
-GOOD = Restored(
+GOOD = RestoredData(
     "c1",
     "vault",
     frozenset({"root", "default", *(policy.name for policy in SPEC.policies)}),
@@ -50,9 +50,9 @@ class Heard(Dogstatsd):
         self.events.append((title, text, alert))
 
 
-def outcome(*, ok: bool) -> Outcome:
-    findings = () if ok else tuple(judged(replace(GOOD, canary=""), MANIFEST, SPEC, "here"))
-    return Outcome(MANIFEST, "raft/x.snap", NOW, 300, 8.5, GOOD, findings)
+def outcome(*, ok: bool) -> DrillResult:
+    findings = () if ok else tuple(check_restored(replace(GOOD, canary=""), MANIFEST, SPEC, "here"))
+    return DrillResult(MANIFEST, "raft/x.snap", NOW, 300, 8.5, GOOD, findings)
 
 
 @pytest.mark.parametrize(
@@ -70,19 +70,19 @@ def outcome(*, ok: bool) -> Outcome:
     ],
 )
 def test_what_was_restored_is_held_to_the_manifest_and_the_model(
-    restored: Restored, manifest: Manifest, code: str, words: str
+    restored: RestoredData, manifest: Manifest, code: str, words: str
 ) -> None:
     """Canary, policies, mounts and the cluster itself: each that is not as promised is a finding."""
-    found = judged(restored, manifest, SPEC, "here")
+    found = check_restored(restored, manifest, SPEC, "here")
     assert {each.code for each in found} == ({code} if code else set())
     assert not words or words in found[0].message
 
 
 def test_the_objectives_are_the_models() -> None:
     """15 minutes and 120 seconds, to the second."""
-    assert late(SPEC, "here", 900, 120) == []
-    assert [each.code for each in late(SPEC, "here", 901, 121)] == [OBJECTIVE_MISSED, OBJECTIVE_MISSED]
-    assert [each.code for each in late(SPEC, "here", 0, None)] == []
+    assert check_objectives(SPEC, "here", 900, 120) == []
+    assert [each.code for each in check_objectives(SPEC, "here", 901, 121)] == [OBJECTIVE_MISSED, OBJECTIVE_MISSED]
+    assert [each.code for each in check_objectives(SPEC, "here", 0, None)] == []
 
 
 @pytest.mark.parametrize("ok", [True, False])

@@ -26,10 +26,9 @@ from sightline_datadog.clock import utc_now
 from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.snapshots import manifest as manifests
 from sightline_vault.snapshots import temporary_server
-from sightline_vault.snapshots.aws import AwsKms
+from sightline_vault.snapshots.aws import PART, AwsKms, S3Store
 from sightline_vault.snapshots.catalogue import entries, key_of, upload_snapshot
-from sightline_vault.snapshots.s3 import PART, S3Store
-from sightline_vault.snapshots.source import VaultSource
+from sightline_vault.snapshots.cluster_api import VaultSource
 from sightline_vault.snapshots.store import LockedError, ObjectExistsError
 from sightline_vault.snapshots.take import Job, take
 from sightline_vault.snapshots.verification import check

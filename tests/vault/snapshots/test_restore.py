@@ -8,9 +8,9 @@ from dataclasses import replace
 import pytest
 
 from sightline_core.errors import SightlineError
+from sightline_vault.snapshots.cluster_api import ServerStatus
 from sightline_vault.snapshots.errors import OTHER_CLUSTER
-from sightline_vault.snapshots.restore import Plan, Waiting, describe, plan, refusals, restore
-from sightline_vault.snapshots.source import ServerStatus
+from sightline_vault.snapshots.restore import Plan, WaitPolicy, describe, plan, refusals, restore
 from tests.vault.snapshots.makes import manifest_of
 
 MANIFEST = manifest_of(b"content")
@@ -37,7 +37,7 @@ class Target:
         del address, force
         self.given = file.read()
 
-    def holdings(self) -> tuple[tuple[str, ...], tuple[str, ...]] | None:
+    def list_mounts_and_policies(self) -> tuple[tuple[str, ...], tuple[str, ...]] | None:
         return ("secret/",), ("a", "b")
 
     def servers(self) -> tuple[str, ...] | None:
@@ -90,11 +90,11 @@ def test_servers_that_the_snapshot_does_not_know_are_not_lost() -> None:
 def test_it_waits_until_every_node_serves_what_was_restored() -> None:
     """Silence on the way is waited for; one that never serves is named."""
     target = Target(OTHER)
-    waiting = Waiting(within_s=60, sleep=lambda _seconds: None)
+    waiting = WaitPolicy(within_s=60, sleep=lambda _seconds: None)
     restore(target, Plan(MANIFEST, OTHER, force=False), io.BytesIO(b"state"), waiting)  # type: ignore[arg-type]
     assert target.given == b"state"
     ticks = iter(range(1000))
-    waiting = Waiting(within_s=3, clock=lambda: next(ticks), sleep=lambda _seconds: None)
+    waiting = WaitPolicy(within_s=3, clock=lambda: next(ticks), sleep=lambda _seconds: None)
     with pytest.raises(SightlineError, match="not all servers are ready") as caught:
         restore(Target(OTHER, 1000), Plan(MANIFEST, OTHER, force=False), io.BytesIO(b"state"), waiting)  # type: ignore[arg-type]
     assert caught.value.where == "https://a:8200"

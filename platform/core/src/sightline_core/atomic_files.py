@@ -17,6 +17,7 @@ from pathlib import Path
 
 from sightline_core.errors import SightlineError
 
+_MAX_LINKS = 40  # as in Linux
 _DESCRIPTOR = re.compile(r"/(?:dev|proc/(?:self|thread-self))/fd/(\d+)")
 _NOT_REPLACEABLE = frozenset({errno.EBUSY, errno.EACCES, errno.EPERM, errno.EROFS})
 """The errors for mounted files, and for files in directories without write permission."""
@@ -207,7 +208,7 @@ def _open_descriptor(path: Path) -> int | None:
     Opening `/dev/stdout` again would overwrite a redirected file from its start.
     """
     name = os.path.abspath(path)  # noqa: PTH100 - links are followed one by one
-    for _ in range(40):
+    for _ in range(_MAX_LINKS):
         found = _DESCRIPTOR.fullmatch(name)
         if found:
             return int(found[1])

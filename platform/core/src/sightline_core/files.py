@@ -18,7 +18,7 @@ YAML = frozenset({".yaml", ".yml"})
 YAML_AND_JSON = YAML | {".json"}
 MAX_FILE_BYTES = 16 * 1024 * 1024
 """The maximum size in bytes."""
-_PIECE = 64 * 1024
+_CHUNK_BYTES = 64 * 1024
 
 
 def read_bytes(path: Path) -> bytes:
@@ -120,13 +120,13 @@ def _describe_limit() -> str:
 
 
 def _read_limited(file: BinaryIO, name: str) -> bytes:
-    # In pieces, because one read would allocate the whole limit for each small file.
+    # In chunks, because one read would allocate the whole limit for each small file.
     content = bytearray()
     while True:
-        piece = file.read(_PIECE)
-        content += piece
+        chunk = file.read(_CHUNK_BYTES)
+        content += chunk
         check_size(len(content), name)
-        if len(piece) < _PIECE:
+        if len(chunk) < _CHUNK_BYTES:
             return bytes(content)
 
 

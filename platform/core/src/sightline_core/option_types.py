@@ -1,7 +1,4 @@
-"""A type of command-line options for durations.
-
-@@A type of command-line options for numbers in a range.
-"""
+"""Types of command-line options: durations, and finite numbers in a range."""
 
 from __future__ import annotations
 
@@ -13,7 +10,7 @@ import click
 from sightline_core.durations import Form, parse_duration
 
 _FORM = Form("dhms", r"(?:[0-9]{1,9}(?:\.[0-9]*)?|\.[0-9]+)", several=True, bare=True)
-_LONGEST = {"day": 86_400, "year": 366 * 86_400}
+_MAX_SECONDS = {"day": 86_400, "year": 366 * 86_400}
 
 
 class DurationOption(click.ParamType[float]):
@@ -35,7 +32,7 @@ class DurationOption(click.ParamType[float]):
             self.fail(f"invalid duration {text[:40]!r}: use one such as 90s, 10m or 1h30m", param, ctx)
         if found < self._least_s:
             self.fail(f"{text!r} is shorter than {self._least_s:g} s", param, ctx)
-        if found > _LONGEST[self._longest]:
+        if found > _MAX_SECONDS[self._longest]:
             self.fail(f"{text[:40]!r} is longer than a {self._longest}", param, ctx)
         return float(found)
 

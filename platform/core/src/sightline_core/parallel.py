@@ -7,11 +7,11 @@ from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future
 from typing import TypeVar
 
-Given = TypeVar("Given")
-Made = TypeVar("Made")
+Item = TypeVar("Item")
+Result = TypeVar("Result")
 
 
-def ordered(work: Callable[[Given], Made], items: Sequence[Given], workers: int) -> Iterator[Made]:
+def ordered(work: Callable[[Item], Result], items: Sequence[Item], workers: int) -> Iterator[Result]:
     """Yield the result of `work` for each item, in order, from up to `workers` threads.
 
     After an exception, no further items are started. Running ones are not waited for, so that Ctrl-C ends the
@@ -20,7 +20,7 @@ def ordered(work: Callable[[Given], Made], items: Sequence[Given], workers: int)
     if workers < 2 or len(items) < 2:
         yield from map(work, items)
         return
-    futures: list[Future[Made]] = [Future() for _ in items]
+    futures: list[Future[Result]] = [Future() for _ in items]
     left = iter(zip(items, futures, strict=True))
     lock, stopped = threading.Lock(), threading.Event()
 

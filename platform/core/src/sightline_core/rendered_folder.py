@@ -118,7 +118,7 @@ def _lock(folder: Path) -> Iterator[None]:
 
 
 def _delete_unfinished(folder: Path, names: Iterable[str]) -> None:
-    """Delete temporary files that `atomic` left when an earlier run was killed."""
+    """Delete temporary files that `atomic_files` left when an earlier run was killed."""
     files = {folder / name for name in names}
     for parent in {file.parent for file in files}:
         for path in parent.iterdir() if parent.is_dir() else ():

@@ -4,8 +4,8 @@
     def check_probes(bundle: Bundle) -> Iterator[Finding]:
         yield Finding("no readiness probe", container.at("name"), help="add `readinessProbe`")
 
-    for each in rules_in("sightline_kube.rules"):
-        diagnostics += [each.report(finding) for finding in each.check(bundle)]
+    for rule in rules_in("sightline_kube.rules"):
+        diagnostics += [rule.report(finding) for finding in rule.check(bundle)]
 
 `sightline rule CODE` prints the explanation (`sightline_core.codes`).
 """

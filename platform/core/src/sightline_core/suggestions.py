@@ -9,7 +9,7 @@ from functools import cached_property
 from itertools import chain, islice
 
 _SEPARATOR = re.compile(r"[\W_]")
-_SHORTLIST = 16
+_MAX_SHORTLIST_NAMES = 16
 _MAX_VOTES = 1000
 """How many entries of the index are read for one word."""
 
@@ -29,16 +29,16 @@ class KnownNames:
     @cached_property
     def listing(self) -> str:
         """The names in alphabetical order for a message; of many, only the first ones."""
-        rest = len(self._names) - _SHORTLIST
-        return ", ".join(sorted(self._names)[:_SHORTLIST]) + (f" and {rest} more" if rest > 0 else "")
+        rest = len(self._names) - _MAX_SHORTLIST_NAMES
+        return ", ".join(sorted(self._names)[:_MAX_SHORTLIST_NAMES]) + (f" and {rest} more" if rest > 0 else "")
 
     def shortlist(self, word: str) -> list[str]:
         """Return the few names that share the most rare parts with a word."""
-        if len(self._names) <= _SHORTLIST:
+        if len(self._names) <= _MAX_SHORTLIST_NAMES:
             return list(self._names)
         groups = sorted((self._by_part.get(part, []) for part in _split(word)), key=len)
         votes = Counter(islice(chain.from_iterable(groups), _MAX_VOTES))
-        return [name for name, _ in votes.most_common(_SHORTLIST)]
+        return [name for name, _ in votes.most_common(_MAX_SHORTLIST_NAMES)]
 
     @cached_property
     def _by_part(self) -> dict[str, list[str]]:

@@ -1,7 +1,4 @@
-"""The codes of findings about YAML itself, and the limits of its reader.
-
-@@Names the usual causes of invalid YAML, which the parser's own messages do not.
-"""
+"""The codes of findings about YAML, and the usual causes of syntax errors, which the parser does not name."""
 
 from __future__ import annotations
 

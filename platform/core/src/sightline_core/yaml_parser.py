@@ -27,16 +27,15 @@ from sightline_core.yaml_errors import (
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_core.yaml_document import Path
 
-
-Parts = tuple[Any, Span, "dict[Path, Span]", "dict[Path, Span]", "dict[Path, str | None]"]
+Path = tuple[str | int, ...]
+Parts = tuple[Any, Span, dict[Path, Span], dict[Path, Span], dict[Path, str | None]]
 """The fields of `Located`: value, position, and by path the positions of values and keys, and the style of scalars."""
 
 
 @pause_collection()
 def compose_all(text: str, file: str) -> tuple[list[Parts], list[Diagnostic]]:
-    """Read all documents of a text; see `located.load_all`."""
+    """Read all documents of a text; see `yaml_document.load_all`."""
     documents: list[Parts] = []
     lines = _Lines(text)
     builder = _Builder(file, lines)
@@ -86,7 +85,7 @@ class _Lines:
         return line, before + mark.column + 1
 
 
-_RISKY = 5_000
+_MAX_LIBYAML_DEPTH = 5_000
 _BRACKETS = re.compile(r"[\[\]{}]")
 
 
@@ -103,27 +102,27 @@ def _check_depth(text: str, file: str, lines: _Lines) -> None:
             depth += 1
         elif isinstance(event, yaml.CollectionEndEvent):
             depth -= 1
-        if depth > _RISKY:
+        if depth > _MAX_LIBYAML_DEPTH:
             mark: Any = event.start_mark
             line, column = lines.at(mark) if mark else (1, 1)
             raise _TooLargeError("too many nested or repeated values", Span(file, line, column, line, column + 1))
 
 
 def _may_be_deep(text: str) -> bool:
-    if text.count("[") + text.count("{") > _RISKY:
+    if text.count("[") + text.count("{") > _MAX_LIBYAML_DEPTH:
         depth = 0
         for found in _BRACKETS.finditer(text):
             depth += 1 if found[0] in "[{" else -1
-            if depth > _RISKY:
+            if depth > _MAX_LIBYAML_DEPTH:
                 return True
     dashes = sum(text.count(each) for each in ("- ", "? ", "-\t", "?\t"))
-    return dashes > _RISKY and max(map(len, text.splitlines()), default=0) > _RISKY
+    return dashes > _MAX_LIBYAML_DEPTH and max(map(len, text.splitlines()), default=0) > _MAX_LIBYAML_DEPTH
 
 
 _MERGE = "tag:yaml.org,2002:merge"
-_MANY = 50_000
-_MOST_EXPANSION = 10
-"""The maximum number of values for each value in the text, if there are more than `_MANY`: aliases repeat values."""
+_MAX_UNCHECKED_NODES = 50_000
+_MAX_EXPANSION = 10
+"""Above `_MAX_UNCHECKED_NODES`, how many values aliases may make of each value in the text."""
 
 
 class _TooLargeError(Exception):
@@ -166,7 +165,7 @@ class _Builder:
         self._count += 1
         self._written.add(id(node))
         # Aliases can make a small file expand without end ("billion laughs").
-        expands = self._count > _MANY and self._count > _MOST_EXPANSION * len(self._written)
+        expands = self._count > _MAX_UNCHECKED_NODES and self._count > _MAX_EXPANSION * len(self._written)
         if len(above) > MAX_DEPTH or self._count > MAX_NODES or expands or id(node) in above:
             raise _TooLargeError("too many nested or repeated values", self._span(node))
 

@@ -10,7 +10,7 @@ from sightline_core import yaml_writer
 from sightline_eks.render.files import TEMPLATE, render_kubernetes
 from sightline_signing.key_files import generate, load_signer
 from sightline_vault.snapshots import manifest, reports
-from sightline_vault.snapshots.drill import Outcome
+from sightline_vault.snapshots.drill import DrillResult
 from tests.eks import fleets
 from tests.vault.snapshots.makes import manifest_of
 
@@ -83,5 +83,5 @@ def write_snapshot(root, taken_at, name="vault"):
 
 def write_drill(root, began_at, findings=(), file="vault/drills/newest.json"):
     taken = manifest_of(b"raft", at=began_at - timedelta(minutes=5))
-    outcome = Outcome(taken, taken.name, began_at, 300, 41.5, None, tuple(findings))
+    outcome = DrillResult(taken, taken.name, began_at, 300, 41.5, None, tuple(findings))
     write(root, file, reports.sign(outcome, [find_signer(root)]).decode())

@@ -3,12 +3,17 @@
 urllib3 is imported with the first request, because it is slow to import.
 """
 
-from sightline_core.http_client.addresses import find_origin, is_http_url, require_encryption
 from sightline_core.http_client.client import HttpClient
-from sightline_core.http_client.credentials import secret_text, secret_variable
 from sightline_core.http_client.responses import NoAnswerError, Response
 from sightline_core.http_client.retry_policy import ONCE, RetryPolicy
 from sightline_core.http_client.tls import Tls
+from sightline_core.http_client.validation import (
+    find_origin,
+    is_http_url,
+    require_encryption,
+    secret_text,
+    secret_variable,
+)
 from sightline_core.outputs.urls import without_credentials
 
 __all__ = [

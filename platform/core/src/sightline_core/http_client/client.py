@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any, BinaryIO
 from urllib.parse import urljoin, urlsplit
 
 from sightline_core.errors import SightlineError
-from sightline_core.http_client.addresses import is_http_url
-from sightline_core.http_client.responses import NoAnswerError, Pieces, Response, convert_error
+from sightline_core.http_client.responses import Chunks, NoAnswerError, Response, convert_error
 from sightline_core.http_client.retry_policy import ONCE, RetryPolicy
 from sightline_core.http_client.tls import Tls
+from sightline_core.http_client.validation import is_http_url
 from sightline_core.loopback import require_loopback
 from sightline_core.outputs.urls import without_credentials
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from urllib3 import BaseHTTPResponse, PoolManager
 
-LIMIT = 256 * 2**20
+MAX_RESPONSE_BYTES = 256 * 2**20
 _REDIRECTS = frozenset({301, 302, 303, 307, 308})
 _METHOD_KEPT = frozenset({307, 308})
 
@@ -69,7 +69,7 @@ class HttpClient:
         connect_s: float = 10.0,
         retry: RetryPolicy = ONCE,
         tls: Tls = Tls(),  # noqa: B008 - frozen
-        limit: int | None = LIMIT,
+        limit: int | None = MAX_RESPONSE_BYTES,
         redirects: int = 0,
         environment_proxy: bool = False,
         loopback_only: bool = False,
@@ -109,34 +109,34 @@ class HttpClient:
             NoAnswerError: there was no complete response.
             SightlineError: the URL is invalid or refused, or a certificate file cannot be read.
         """
-        asked = _Request(method, url, body, headers or {}, timeout_s or self._timeout_s)
+        request = _Request(method, url, body, headers or {}, timeout_s or self._timeout_s)
         policy = retry or self._retry
         attempt = 0
         while True:
             attempt += 1
             try:
-                answer = self._follow(asked)
+                response = self._follow(request)
             except NoAnswerError as error:
                 pause = policy.pause_after_silence(method, attempt, maybe_done=error.maybe_done)
                 if pause is None:
                     raise
             else:
-                pause = policy.pause(method, answer.status, answer.headers, attempt, self._clock())
+                pause = policy.pause(method, response.status, response.headers, attempt, self._clock())
                 if pause is None:
-                    return answer
+                    return response
             self._sleep(pause)
 
     def stream(
         self, method: str, url: str, *, headers: Mapping[str, str] | None = None, timeout_s: float | None = None
-    ) -> tuple[Response, Pieces]:
+    ) -> tuple[Response, Chunks]:
         """Send a request without retries; return the response without its body, and the chunks of the body.
 
         The body must be read to its end or closed. It has no maximum size, and the timeout is the maximum time
         without data. The errors are those of `request`, also while the body is read.
         """
-        asked = _Request(method, url, None, headers or {}, timeout_s or self._timeout_s)
-        response = self._send(asked, whole=False)
-        return _response(response, b""), self._pieces(asked, response)
+        request = _Request(method, url, None, headers or {}, timeout_s or self._timeout_s)
+        response = self._send(request, whole=False)
+        return _response(response, b""), self._chunks(request, response)
 
     def close(self) -> None:
         """Close the idle connections."""
@@ -144,74 +144,76 @@ class HttpClient:
             for pool in self._pools.values():
                 pool.clear()
 
-    def _follow(self, asked: _Request) -> Response:
+    def _follow(self, request: _Request) -> Response:
         for _ in range(self._redirects):
-            answer = self._answer(asked)
-            target = answer.headers.get("location")
-            if answer.status not in _REDIRECTS or not target:
-                return answer
-            asked = _redirected(asked, answer.status, urljoin(asked.url, target))
-        return self._answer(asked)
+            response = self._fetch(request)
+            target = response.headers.get("location")
+            if response.status not in _REDIRECTS or not target:
+                return response
+            request = _redirected(request, response.status, urljoin(request.url, target))
+        return self._fetch(request)
 
-    def _answer(self, asked: _Request) -> Response:
-        response = self._send(asked, whole=self._limit is None)
-        until = time.monotonic() + asked.timeout_s
+    def _fetch(self, request: _Request) -> Response:
+        response = self._send(request, whole=self._limit is None)
+        until = time.monotonic() + request.timeout_s
         if self._limit is None:
             return _response(response, response.data)
         data = bytearray()
-        pieces = self._pieces(asked, response)
-        for piece in pieces:
-            data += piece
+        chunks = self._chunks(request, response)
+        for chunk in chunks:
+            data += chunk
             late = time.monotonic() > until
             if late or len(data) > self._limit:
-                pieces.close()
-                raise self._too_long(asked, late=late)
+                chunks.close()
+                raise self._too_long(request, late=late)
         return _response(response, bytes(data))
 
-    def _pieces(self, asked: _Request, response: BaseHTTPResponse) -> Pieces:
-        return Pieces(response, lambda error: self._convert(error, asked))
+    def _chunks(self, request: _Request, response: BaseHTTPResponse) -> Chunks:
+        return Chunks(response, lambda error: self._convert(error, request))
 
-    def _convert(self, error: Exception, asked: _Request) -> NoAnswerError:
-        return convert_error(error, self._no_response, where=asked.where, timeout_s=asked.timeout_s, help=self._help)
+    def _convert(self, error: Exception, request: _Request) -> NoAnswerError:
+        return convert_error(
+            error, self._no_response, where=request.where, timeout_s=request.timeout_s, help=self._help
+        )
 
-    def _too_long(self, asked: _Request, *, late: bool) -> NoAnswerError:
-        why = f"timeout after {asked.timeout_s:g} s" if late else f"response larger than {self._limit:,} bytes"
+    def _too_long(self, request: _Request, *, late: bool) -> NoAnswerError:
+        why = f"timeout after {request.timeout_s:g} s" if late else f"response larger than {self._limit:,} bytes"
         return NoAnswerError(
             self._no_response,
             maybe_done=True,
             timeout=late,
-            where=asked.where,
+            where=request.where,
             why=why,
             help=self._help if late else "",
         )
 
-    def _send(self, asked: _Request, *, whole: bool) -> BaseHTTPResponse:
-        if not is_http_url(asked.url):
-            raise SightlineError("invalid URL", where=asked.where, help="use http://HOST or https://HOST")
+    def _send(self, request: _Request, *, whole: bool) -> BaseHTTPResponse:
+        if not is_http_url(request.url):
+            raise SightlineError("invalid URL", where=request.where, help="use http://HOST or https://HOST")
         if self._loopback_only:
-            require_loopback(without_credentials(asked.url), setting="URL")
+            require_loopback(without_credentials(request.url), setting="URL")
         import urllib3
 
-        headers = dict(asked.headers)
-        if asked.body is not None and not isinstance(asked.body, bytes):
-            headers["Content-Length"] = str(os.fstat(asked.body.fileno()).st_size - asked.body.tell())
+        headers = dict(request.headers)
+        if request.body is not None and not isinstance(request.body, bytes):
+            headers["Content-Length"] = str(os.fstat(request.body.fileno()).st_size - request.body.tell())
         try:
-            return self._pool(asked.url).request(
-                asked.method,
-                asked.url,
-                body=asked.body,
+            return self._pool(request.url).request(
+                request.method,
+                request.url,
+                body=request.body,
                 headers=headers,
-                timeout=urllib3.Timeout(connect=min(self._connect_s, asked.timeout_s), read=asked.timeout_s),
+                timeout=urllib3.Timeout(connect=min(self._connect_s, request.timeout_s), read=request.timeout_s),
                 retries=False,
                 redirect=False,
                 preload_content=whole,
             )
         except urllib3.exceptions.HTTPError as error:
-            raise self._convert(error, asked) from error
+            raise self._convert(error, request) from error
         except ValueError:
             # The text of the exception may have a header with a token.
             why = "invalid characters in the URL or a header"
-            raise SightlineError("invalid request", where=asked.where, why=why) from None
+            raise SightlineError("invalid request", where=request.where, why=why) from None
 
     def _pool(self, url: str) -> PoolManager:
         proxy = _proxy(url) if self._environment_proxy else ""
@@ -235,13 +237,13 @@ def _response(response: BaseHTTPResponse, data: bytes) -> Response:
     return Response(response.status, {name.lower(): value for name, value in response.headers.items()}, data)
 
 
-def _redirected(asked: _Request, status: int, url: str) -> _Request:
+def _redirected(request: _Request, status: int, url: str) -> _Request:
     """Return the request after a redirect: a GET without a body, unless the status keeps the method."""
-    old, new = urlsplit(asked.url), urlsplit(url)
-    headers = asked.headers if (old.scheme, old.netloc) == (new.scheme, new.netloc) else {}
+    old, new = urlsplit(request.url), urlsplit(url)
+    headers = request.headers if (old.scheme, old.netloc) == (new.scheme, new.netloc) else {}
     if status in _METHOD_KEPT:
-        return replace(asked, url=url, headers=headers)
-    return replace(asked, url=url, headers=headers, method="GET", body=None)
+        return replace(request, url=url, headers=headers)
+    return replace(request, url=url, headers=headers, method="GET", body=None)
 
 
 def _proxy(url: str) -> str:

@@ -1,7 +1,4 @@
-"""Responses, and the error for requests without one.
-
-@@Reads the body of a response in chunks.
-"""
+"""Responses, their bodies in chunks, and the error for requests without a response."""
 
 from __future__ import annotations
 
@@ -18,7 +15,7 @@ if TYPE_CHECKING:
     from urllib3 import BaseHTTPResponse
 
 
-_PIECE = 64 * 1024
+_CHUNK_BYTES = 64 * 1024
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,8 +86,8 @@ def convert_error(error: Exception, message: str, *, where: str, timeout_s: floa
 
 def _root(error: BaseException) -> BaseException:
     """Return the original error of Python or the operating system."""
-    behind = next((part for part in reversed(error.args) if isinstance(part, Exception)), error.__cause__)
-    return _root(behind) if behind is not None else error
+    cause = next((part for part in reversed(error.args) if isinstance(part, Exception)), error.__cause__)
+    return _root(cause) if cause is not None else error
 
 
 def _describe(error: BaseException) -> str:
@@ -106,7 +103,7 @@ def _describe(error: BaseException) -> str:
     return "invalid HTTP response"
 
 
-class Pieces(Iterator[bytes]):
+class Chunks(Iterator[bytes]):
     """The chunks of a body, as they arrive.
 
     If it is not read to its end, it must be closed. `failed` converts errors of urllib3.
@@ -120,14 +117,14 @@ class Pieces(Iterator[bytes]):
         from urllib3.exceptions import HTTPError
 
         try:
-            piece = self._response.read1(_PIECE)
+            chunk = self._response.read1(_CHUNK_BYTES)
         except HTTPError as error:
             self.close()
             raise self._failed(error) from error
-        if not piece:
+        if not chunk:
             self._response.release_conn()
             raise StopIteration
-        return piece
+        return chunk
 
     def close(self) -> None:
         """Close the connection without reading the rest."""

@@ -12,9 +12,9 @@ IDEMPOTENT = frozenset({"GET", "HEAD", "PUT", "DELETE"})
 BROKEN = frozenset({408, 500, 502, 503, 504, 512})
 """The statuses after which it is unknown whether the request was processed; 512 is an overloaded Datadog."""
 
-_BUSY = 429
+_TOO_MANY_REQUESTS = 429
 _RESETS = ("x-ratelimit-reset", "x-rate-limit-reset", "ratelimit-reset", "retry-after")
-_FIRST_EPOCH = 1_000_000_000
+_MIN_UNIX_TIME = 1_000_000_000
 
 
 def no_jitter() -> float:
@@ -58,7 +58,7 @@ class RetryPolicy:
         """Return the wait before a retry after a response; None = no retry."""
         if attempt >= self.attempts:
             return None
-        if status == _BUSY:
+        if status == _TOO_MANY_REQUESTS:
             asked = asked_wait(headers, now)
         elif status in self.statuses and method in self.methods:
             asked = asked_wait(headers, now, ("retry-after",))
@@ -82,7 +82,7 @@ def asked_wait(headers: Mapping[str, str], now: float, names: tuple[str, ...] = 
             seconds = float(text)
         except ValueError:
             seconds = _date(text) if name == "retry-after" else float("nan")
-        if seconds > _FIRST_EPOCH:
+        if seconds > _MIN_UNIX_TIME:
             seconds -= now
         if seconds == seconds and seconds != float("inf"):  # noqa: PLR0124 - false for NaN
             return max(seconds, 0.0)

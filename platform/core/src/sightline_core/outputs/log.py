@@ -57,8 +57,9 @@ def json_text(text: str) -> str:
 
 def line(text: str) -> str:
     """Return a painted text on one line, without commands. Only the colours of this product are kept."""
-    shown = text if text.isprintable() else "".join(_parts(text))
-    return _COMMAND.sub(r"\1 ", _MARKER.sub("# ", shown))
+    if not text.isprintable():
+        text = "".join(part if index % 2 else visible(part) for index, part in enumerate(_COLOUR.split(text)))
+    return _COMMAND.sub(r"\1 ", _MARKER.sub("# ", text))
 
 
 def lines(text: str) -> str:
@@ -77,10 +78,6 @@ def _escape_unknown(error: UnicodeError) -> tuple[str | bytes, int]:
     if not isinstance(error, UnicodeEncodeError):
         raise error
     return json.dumps(error.object[error.start : error.end])[1:-1], error.end
-
-
-def _parts(text: str) -> list[str]:
-    return [part if index % 2 else visible(part) for index, part in enumerate(_COLOUR.split(text))]
 
 
 def _visible(char: str) -> str:

@@ -14,26 +14,26 @@ from sightline_core.outputs.log import visible
 from sightline_core.outputs.tables import pad_cells
 
 _TICKS = re.compile("`+")
-SHORT = 160
+MAX_NAME_LENGTH = 160
 """The longest name, in characters; longer ones are cut."""
 
 
-def flat(text: str, longest: int = SHORT) -> str:
+def flat(text: str, longest: int = MAX_NAME_LENGTH) -> str:
     """Return a text on one line, cut to a length."""
     line = visible(" ".join(text.split()))
     return line if len(line) <= longest else line[: longest - 1] + "…"
 
 
-def code(text: str, longest: int = SHORT) -> str:
+def code(text: str, longest: int = MAX_NAME_LENGTH) -> str:
     """Return a text as a code span of Markdown."""
     line = flat(text, longest) or " "
-    ticks = "`" * (_most_ticks(line) + 1)
+    ticks = "`" * (_max_ticks(line) + 1)
     # Backticks inside need a space next to the outer ones. Markdown removes it.
     pad = " " if "`" in line else ""
     return f"{ticks}{pad}{line}{pad}{ticks}"
 
 
-def html_code(text: str, longest: int = SHORT) -> str:
+def html_code(text: str, longest: int = MAX_NAME_LENGTH) -> str:
     """Return a text as HTML code, for `<summary>`, which does not support Markdown."""
     return f"<code>{escape(flat(text, longest))}</code>"
 
@@ -41,7 +41,7 @@ def html_code(text: str, longest: int = SHORT) -> str:
 def fenced(lines: Iterable[str], language: str) -> str:
     """Return lines as a code block, with a fence that is longer than any in the lines."""
     shown = [visible(line) for line in lines]
-    fence = "`" * max(3, max(map(_most_ticks, shown), default=0) + 1)
+    fence = "`" * max(3, max(map(_max_ticks, shown), default=0) + 1)
     return "\n".join([f"{fence}{language}", *shown, fence])
 
 
@@ -60,5 +60,5 @@ def _format_row(cells: Iterable[str]) -> str:
     return f"| {' | '.join(cells)} |"
 
 
-def _most_ticks(text: str) -> int:
+def _max_ticks(text: str) -> int:
     return max(map(len, _TICKS.findall(text)), default=0)

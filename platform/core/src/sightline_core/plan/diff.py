@@ -1,4 +1,7 @@
-"""Compares two values field by field. Sensitive values are hidden."""
+"""Compares two values field by field. Sensitive values are hidden.
+
+Long texts are shortened to what differs, so that a plan never shows two equal halves of a change.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,6 @@ from difflib import SequenceMatcher
 from typing import Any
 
 from sightline_core.outputs.log import visible
-from sightline_core.plan.excerpts import shorten_pair
 
 ABSENT: Any = type("Absent", (), {"__repr__": lambda _self: "(absent)"})()
 """The value of a missing field. None is a value of its own."""
@@ -23,6 +25,13 @@ _SENSITIVE = re.compile(
     re.IGNORECASE,
 )
 _INDEX = re.compile(r"\[\d+\]$")
+
+_CONTEXT = 40
+"""How many equal characters are kept before and after each difference."""
+
+_WORDS = re.compile(r"\s+|\w+|[^\w\s]")
+_MAX_WORDS = 4000
+"""Comparing longer texts word by word takes too long. The parts between their first and last difference are kept."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +58,7 @@ class FieldChange:
         elif self.after is ABSENT:
             text = f"- {show(self.before)}"
         else:
-            pair = shorten_pair(show(self.before, _WHOLE), show(self.after, _WHOLE), _WIDTH)
+            pair = shorten_pair(show(self.before, _UNLIMITED), show(self.after, _UNLIMITED), _WIDTH)
             text = " → ".join(_cut(each, MAX_TEXT_WIDTH) for each in pair)
         return visible(f"{self.path}: {text}")
 
@@ -57,7 +66,7 @@ class FieldChange:
 _WIDTH = 120
 MAX_TEXT_WIDTH = 1000
 """The longest text in a line: a message can end with those whom it notifies."""
-_WHOLE = 10**9
+_UNLIMITED = 10**9
 
 
 def show(value: Any, width: int | None = None) -> str:
@@ -166,3 +175,36 @@ def _to_plain(value: Any) -> Any:
 
 def _from_plain(value: Any) -> Any:
     return ABSENT if value == {"absent": True} else value
+
+
+def shorten_pair(before: str, after: str, width: int) -> tuple[str, str]:
+    """Return both texts, with `…` for equal parts if one of them is longer than `width`."""
+    if max(len(before), len(after)) <= width or before == after:
+        return before, after
+    start = _count_common_prefix(before, after)
+    end = _count_common_prefix(before[start:][::-1], after[start:][::-1])
+    head, tail = before[:start], before[len(before) - end :]
+    left, right = _shorten_middle(
+        _WORDS.findall(before[start : len(before) - end]), _WORDS.findall(after[start : len(after) - end])
+    )
+    head = head if len(head) <= _CONTEXT else f"…{head[-_CONTEXT:]}"
+    tail = tail if len(tail) <= _CONTEXT else f"{tail[:_CONTEXT]}…"
+    return f"{head}{left}{tail}", f"{head}{right}{tail}"
+
+
+def _count_common_prefix(old: str, new: str) -> int:
+    """Return how many characters at the beginning are equal."""
+    pairs = enumerate(zip(old, new, strict=False))
+    return next((index for index, (one, other) in pairs if one != other), min(len(old), len(new)))
+
+
+def _shorten_middle(old: list[str], new: list[str]) -> tuple[str, str]:
+    if len(old) + len(new) > _MAX_WORDS:
+        return "".join(old), "".join(new)
+    left, right = "", ""
+    for tag, one, one_end, other, other_end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+        removed, added = "".join(old[one:one_end]), "".join(new[other:other_end])
+        if tag == "equal" and len(removed) > 2 * _CONTEXT:
+            removed = added = f"{removed[:_CONTEXT]}…{removed[-_CONTEXT:]}"
+        left, right = left + removed, right + added
+    return left, right

@@ -65,8 +65,8 @@ class PlanFormat:
         """Return the finding for a file that is not a plan."""
         return self._refuse(f"`{file}` is not a saved plan", f"create one with `{self.command}`")
 
-    def _refuse(self, message: str, way_out: str) -> Diagnostic:
-        return Diagnostic(self.code, Severity.ERROR, message, help=way_out, url=page(self.code))
+    def _refuse(self, message: str, help_text: str) -> Diagnostic:
+        return Diagnostic(self.code, Severity.ERROR, message, help=help_text, url=page(self.code))
 
 
 def find_outdated(recorded: Mapping[str, Any], current: Mapping[str, Any], reasons: Mapping[str, str]) -> str:

@@ -10,9 +10,8 @@
 `json_schema` returns the JSON Schema of a class, for completion in editors.
 """
 
-from sightline_core.spec.annotations import field_names
 from sightline_core.spec.markers import Codes, Doc, Each, Named, Parsed, ParseError, Pattern, Range, spec_class
-from sightline_core.spec.reader import Spec, json_schema, read_spec, read_spec_text
+from sightline_core.spec.reader import Spec, field_names, json_schema, read_spec, read_spec_text
 
 __all__ = [
     "Codes",

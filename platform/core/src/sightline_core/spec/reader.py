@@ -1,19 +1,30 @@
-"""Reads a document as a dataclass, and reports all mistakes."""
+"""Reads a document as a dataclass, by the annotations of its fields, and reports all mistakes."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
-from typing import Any, Generic, TypeVar, cast
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import MISSING, dataclass, fields, is_dataclass, replace
+from functools import cache
+from types import NoneType, UnionType
+from typing import Annotated, Any, Generic, Literal, TypeVar, Union, cast, get_args, get_origin, get_type_hints
 
 from sightline_core.diagnostics import Diagnostic, Severity, Span, has_errors, page
-from sightline_core.spec.annotations import shape_of
-from sightline_core.spec.markers import WRONG, Codes
-from sightline_core.suggestions import suggestion
+from sightline_core.spec.context import ReadContext
+from sightline_core.spec.markers import WRONG, Codes, Doc, Each, Named, Parsed, Pattern, Range
+from sightline_core.spec.scalars import Anything, Choice, Flag, Number, Shape, Text
+from sightline_core.spec.structures import Either, Field, Fields, Items, Names
 from sightline_core.yaml_document import Located, Path, load_all
 
 T = TypeVar("T")
-_NAMES = {dict: "a mapping", list: "a list", str: "a string", type(None): "null"}
+
+_SCALARS: Mapping[Any, Shape] = {
+    str: Text(),
+    bool: Flag(),
+    int: Number(whole=True),
+    float: Number(whole=False),
+    Any: Anything(),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,14 +95,14 @@ def read_spec(
         camel: whether fields are in camelCase in the document.
         nulls: whether a field with null counts as missing, as in Kubernetes.
     """
-    reading = Reading(document, findings, codes, nulls=nulls)
+    context = ReadContext(document, findings, codes, nulls=nulls)
     value = document.value
     if version and isinstance(value, dict):
         if value.get("version") != version:
-            reading.version(version)
+            context.version(version)
         value = {name: entry for name, entry in value.items() if name != "version"}
-    value = shape_of(cast("Any", kind), camel=camel).read(value, (), reading)
-    return None if value is WRONG else Spec(cast("T", value), document, findings, reading.paths)
+    value = shape_of(cast("Any", kind), camel=camel).read(value, (), context)
+    return None if value is WRONG else Spec(cast("T", value), document, findings, context.paths)
 
 
 def json_schema(kind: Any, title: str, *, version: str = "") -> dict[str, Any]:
@@ -103,83 +114,65 @@ def json_schema(kind: Any, title: str, *, version: str = "") -> dict[str, Any]:
     return {"$schema": "https://json-schema.org/draft/2020-12/schema", "title": title, **schema}
 
 
-@dataclass(frozen=True, slots=True)
-class Reading:
-    """The state while a document is read. The methods that report a mistake return `WRONG` or False."""
+@cache
+def shape_of(kind: Any, *, camel: bool = False) -> Shape:
+    """Return the shape that reads a type. With `camel`, fields are in camelCase in the document.
 
-    document: Located
-    findings: list[Diagnostic]
-    codes: Codes
-    nulls: bool = False
-    paths: dict[int, Path] = field(default_factory=dict)
-
-    def keep(self, made: Any, path: Path) -> Any:
-        """Record the path of an object."""
-        self.paths[id(made)] = path
-        return made
-
-    def report(self, code: str, message: str, span: Span, *, label: str = "", help: str = "") -> Any:  # noqa: A002 - as in `Diagnostic`
-        """Add an error."""
-        self.findings.append(Diagnostic(code, Severity.ERROR, message, span, label, help=help, url=page(code)))
-        return WRONG
-
-    def version(self, supported: str) -> None:
-        """Report a missing or unsupported version."""
-        found = self.document.value.get("version")
-        if found is None:
-            self.missing((), "version", supported)
-            return
-        span = self.document.span_of(("version",))
-        self.report(
-            self.codes.version or self.codes.value,
-            f"unsupported version `{found}`",
-            span,
-            help=f"use `version: {supported}`",
-        )
-
-    def wrong_type(self, path: Path, value: object, wanted: str, fix: str = "") -> Any:
-        """Report a value of the wrong type."""
-        if value is None:
-            fix = "leave it out, or give it a value"
-        message = f"{_name(path)} must be {wanted}, not {kind_of(value)}"
-        return self.report(self.codes.type or self.codes.value, message, self.document.span_of(path), help=fix)
-
-    def invalid(self, path: Path, value: object, why: str, fix: str, *, code: str = "") -> Any:
-        """Report an invalid value."""
-        message = f"invalid value `{value}` for {_name(path)}"
-        return self.report(code or self.codes.value, message, self.document.span_of(path), label=why, help=fix)
-
-    def missing(self, path: Path, name: str, value: str = "") -> bool:
-        """Report a missing field."""
-        code = self.codes.missing or self.codes.value
-        fix = f"add `{name}: {value}`" if value else f"add `{name}:`"
-        self.report(code, f"missing field `{name}`", self.document.span_of(path), help=fix)
-        return False
-
-    def unknown(self, path: Path, name: str, known: Iterable[str]) -> bool:
-        """Report an unknown field."""
-        fix = suggestion(str(name), known, f"known fields: {', '.join(known)}")
-        code = self.codes.unknown or self.codes.value
-        self.report(code, f"unknown field `{name}`", self.document.key_span((*path, name)), help=fix)
-        return False
-
-    def alternatives(self, path: Path, names: Sequence[str], there: Sequence[str] | None) -> bool:
-        """Report that exactly one of some fields is required, or at least one if `there` is None."""
-        listed = ", ".join(f"`{name}`" for name in names)
-        message = f"{'at least' if there is None else 'exactly'} one of {listed} is required"
-        if there:
-            message += f", not {' and '.join(f'`{name}`' for name in there)}"
-        self.report(self.codes.choice or self.codes.value, message, self.document.span_of(path))
-        return False
+    Raises:
+        TypeError: the type is not supported.
+    """
+    if get_origin(kind) is Annotated:
+        base, *markers = get_args(kind)
+        parsed = next((marker for marker in markers if isinstance(marker, Parsed)), None)
+        return _apply_markers(Text(parsed=parsed) if parsed else shape_of(base, camel=camel), markers)
+    if kind in _SCALARS:
+        return _SCALARS[kind]
+    if is_dataclass(kind):
+        return _fields_of(kind, camel=camel)
+    return _generic(kind, camel=camel)
 
 
-def kind_of(value: object) -> str:
-    """Return the type of a value, for messages."""
-    if isinstance(value, bool):
-        return str(value).lower()
-    return _NAMES.get(type(value), f"the number {value}")
+def field_names(kind: Any, *, camel: bool = False) -> tuple[str, ...]:
+    """Return the names that the fields of a dataclass have in documents."""
+    return tuple(_fields_of(kind, camel=camel).fields)
 
 
-def _name(path: Path) -> str:
-    last = next((step for step in reversed(path) if isinstance(step, str)), None)
-    return "the document" if last is None else f"`{last}`"
+def _generic(kind: Any, *, camel: bool) -> Shape:
+    origin, arguments = get_origin(kind), get_args(kind)
+    if origin is Literal:
+        return Choice(arguments)
+    if origin is tuple:
+        return Items(shape_of(arguments[0], camel=camel))
+    if origin is Mapping:
+        return Names(shape_of(arguments[1], camel=camel))
+    if origin in {Union, UnionType}:
+        # `None` is the value of a field that the document does not have.
+        shapes = tuple(shape_of(argument, camel=camel) for argument in arguments if argument is not NoneType)
+        return shapes[0] if len(shapes) == 1 else Either(shapes)
+    raise TypeError(f"unsupported type {kind}")
+
+
+def _fields_of(kind: Any, *, camel: bool) -> Fields:
+    hints = get_type_hints(kind, include_extras=True)
+    found = {}
+    for each in fields(kind):
+        markers = getattr(hints[each.name], "__metadata__", ())
+        spelled = re.sub("_([a-z])", lambda found: found[1].upper(), each.name) if camel else each.name
+        name = next((marker.name for marker in markers if isinstance(marker, Named)), spelled)
+        doc = next((marker.text for marker in markers if isinstance(marker, Doc)), "")
+        required = each.default is MISSING and each.default_factory is MISSING
+        found[name] = Field(name, each.name, shape_of(hints[each.name], camel=camel), required, doc)
+    return Fields(kind, found, getattr(kind, "ONE_OF", ()), getattr(kind, "ANY_OF", ()), getattr(kind, "KEY", ""))
+
+
+def _apply_markers(shape: Shape, markers: Sequence[object]) -> Shape:
+    for marker in markers:
+        if isinstance(marker, Pattern) and isinstance(shape, Text):
+            shape = replace(shape, pattern=marker)
+        elif isinstance(marker, Range) and isinstance(shape, Number | Items):
+            shape = replace(shape, bounds=marker)
+        elif isinstance(marker, Each) and isinstance(shape, Items):
+            shape = replace(shape, each=True)
+        elif not isinstance(marker, Doc | Named | Parsed):
+            raise TypeError(f"{marker} does not apply to {shape.wanted}")
+    return shape

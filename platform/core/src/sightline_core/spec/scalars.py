@@ -12,7 +12,7 @@ from sightline_core.spec.markers import Parsed, ParseError, Pattern, Range
 from sightline_core.suggestions import suggestion
 
 if TYPE_CHECKING:
-    from sightline_core.spec.reader import Reading
+    from sightline_core.spec.context import ReadContext
     from sightline_core.yaml_document import Path
 
 
@@ -26,7 +26,7 @@ class Shape(Protocol):
     def takes(self, value: object) -> bool:
         """Whether a value has this type, though it may be invalid; used to choose between types."""
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Return the value; if it is wrong, report it and return `WRONG`."""
 
     def schema(self) -> dict[str, Any]:
@@ -46,24 +46,24 @@ class Text:
         bare = self.parsed is not None and self.parsed.scalars is not None and not isinstance(value, dict | list)
         return isinstance(value, str) or bare
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Return the string or its parsed value."""
         if not self.takes(value):
             fix = self._help_for_number(json.dumps(value)) if isinstance(value, int | float) else ""
-            return reading.wrong_type(path, value, self.wanted, fix)
+            return context.wrong_type(path, value, self.wanted, fix)
         if self.parsed is not None and self.parsed.scalars is not None and not isinstance(value, str):
             value = self.parsed.scalars(value)
         rule = self.pattern
         if rule is not None and not rule.compiled.fullmatch(value):
-            return reading.invalid(path, value, rule.why, rule.help, code=rule.code)
+            return context.invalid(path, value, rule.why, rule.help, code=rule.code)
         if self.parsed is None:
             return value
         try:
             return self.parsed.parse(value)
         except ParseError as error:
-            span = reading.document.inside(path, error.start, error.end or len(value))
-            return reading.report(
-                self.parsed.code or reading.codes.value, str(error), span, help=error.help or self.parsed.help
+            span = context.document.inside(path, error.start, error.end or len(value))
+            return context.report(
+                self.parsed.code or context.codes.value, str(error), span, help=error.help or self.parsed.help
             )
 
     def _help_for_number(self, text: str) -> str:
@@ -96,14 +96,14 @@ class Number:
         """Whether it is a number."""
         return isinstance(value, int | float) and not isinstance(value, bool)
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Return the number."""
         if self.takes(value) and _finite(value) and self.bounds.holds(value):
             if not self.whole:
                 return value  # integers stay integers
             if value == int(value):
                 return int(value)
-        return reading.wrong_type(path, value, self.wanted, _help_for_text(value))
+        return context.wrong_type(path, value, self.wanted, _help_for_text(value))
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -143,13 +143,13 @@ class Flag:
         """Whether it is a boolean."""
         return isinstance(value, bool)
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Return the value."""
         if isinstance(value, bool):
             return value
         quoted = isinstance(value, str) and value.lower() in {"true", "false"}
         fix = f"write {str(value).lower()}, without quotes" if quoted else ""
-        return reading.wrong_type(path, value, self.wanted, fix)
+        return context.wrong_type(path, value, self.wanted, fix)
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -167,7 +167,7 @@ class Anything:
         del value
         return True
 
-    def read(self, value: Any, _path: Path, _reading: Reading) -> Any:
+    def read(self, value: Any, _path: Path, _context: ReadContext) -> Any:
         """Return the value."""
         return value
 
@@ -191,13 +191,13 @@ class Choice:
         """Whether it is a string."""
         return isinstance(value, str)
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Return the value."""
         if value in self.values:
             return value
         if not isinstance(value, str):
-            return reading.wrong_type(path, value, self.wanted)
-        return reading.invalid(path, value, "", suggestion(value, self.values, f"use {self.wanted}"))
+            return context.wrong_type(path, value, self.wanted)
+        return context.invalid(path, value, "", suggestion(value, self.values, f"use {self.wanted}"))
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""

@@ -10,7 +10,7 @@ from sightline_core.spec.markers import WRONG, Range
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from sightline_core.spec.reader import Reading
+    from sightline_core.spec.context import ReadContext
     from sightline_core.spec.scalars import Shape
     from sightline_core.yaml_document import Path
 
@@ -32,11 +32,11 @@ class Items:
         """Whether it is a list."""
         return isinstance(value, list)
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Return a tuple."""
         if not isinstance(value, list) or not self.bounds.holds(len(value)):
-            return reading.wrong_type(path, value, self.wanted)
-        found = [self.item.read(entry, (*path, index), reading) for index, entry in enumerate(value)]
+            return context.wrong_type(path, value, self.wanted)
+        found = [self.item.read(entry, (*path, index), context) for index, entry in enumerate(value)]
         if self.each:
             return tuple(entry for entry in found if entry is not WRONG)
         return WRONG if any(entry is WRONG for entry in found) else tuple(found)
@@ -58,11 +58,11 @@ class Names:
         """Whether it is a mapping."""
         return isinstance(value, dict)
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Return a mapping."""
         if not isinstance(value, dict):
-            return reading.wrong_type(path, value, self.wanted)
-        found = {name: self.item.read(entry, (*path, name), reading) for name, entry in value.items()}
+            return context.wrong_type(path, value, self.wanted)
+        found = {name: self.item.read(entry, (*path, name), context) for name, entry in value.items()}
         return WRONG if any(entry is WRONG for entry in found.values()) else found
 
     def schema(self) -> dict[str, Any]:
@@ -85,10 +85,10 @@ class Either:
         """Whether it has one of the types."""
         return any(shape.takes(value) for shape in self.shapes)
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Read it as the first matching type."""
         shape = next((shape for shape in self.shapes if shape.takes(value)), None)
-        return reading.wrong_type(path, value, self.wanted) if shape is None else shape.read(value, path, reading)
+        return context.wrong_type(path, value, self.wanted) if shape is None else shape.read(value, path, context)
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -129,30 +129,30 @@ class Fields:
         """Whether it is a mapping for this class."""
         return isinstance(value, dict) and (not self.key or self.key in value)
 
-    def read(self, value: Any, path: Path, reading: Reading) -> Any:
+    def read(self, value: Any, path: Path, context: ReadContext) -> Any:
         """Return an object of the dataclass."""
         if not isinstance(value, dict):
-            return reading.wrong_type(path, value, f"a mapping with {', '.join(self.fields)}")
-        given = {name: entry for name, entry in value.items() if entry is not None} if reading.nulls else value
+            return context.wrong_type(path, value, f"a mapping with {', '.join(self.fields)}")
+        given = {name: entry for name, entry in value.items() if entry is not None} if context.nulls else value
         made: dict[str, Any] = {}
         valid = True
         for name, known in self.fields.items():
             if name in given:
-                made[known.attribute] = found = known.shape.read(given[name], (*path, name), reading)
+                made[known.attribute] = found = known.shape.read(given[name], (*path, name), context)
                 valid = valid and found is not WRONG
             elif known.required:
-                valid = reading.missing(path, name)
+                valid = context.missing(path, name)
         for name in value:
             if name not in self.fields:
-                valid = reading.unknown(path, name, self.fields)
-        valid = self._has_alternatives(given, path, reading) and valid
-        return reading.keep(self.kind(**made), path) if valid else WRONG
+                valid = context.unknown(path, name, self.fields)
+        valid = self._has_alternatives(given, path, context) and valid
+        return context.keep(self.kind(**made), path) if valid else WRONG
 
-    def _has_alternatives(self, value: Mapping[str, Any], path: Path, reading: Reading) -> bool:
+    def _has_alternatives(self, value: Mapping[str, Any], path: Path, context: ReadContext) -> bool:
         there = [name for name in self.one_of if name in value]
-        valid = not self.one_of or len(there) == 1 or reading.alternatives(path, self.one_of, there)
+        valid = not self.one_of or len(there) == 1 or context.alternatives(path, self.one_of, there)
         for names in self.any_of:
-            valid = (any(name in value for name in names) or reading.alternatives(path, names, None)) and valid
+            valid = (any(name in value for name in names) or context.alternatives(path, names, None)) and valid
         return valid
 
     def schema(self) -> dict[str, Any]:

@@ -11,8 +11,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.outputs.markdown import code, fenced, flat, html_code
 from sightline_core.plan.changes import Action
-from sightline_core.plan.diff import ABSENT, FieldChange, show
-from sightline_core.plan.excerpts import shorten_pair
+from sightline_core.plan.diff import ABSENT, FieldChange, shorten_pair, show
 from sightline_core.quantities import count_of
 from sightline_datadog.normalise.comparison import diff
 from sightline_datadog.reports.truncation import GITHUB, Block, Group, Size, fitted

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, Literal
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, Tls, require_encryption
 from sightline_vault.auth.evidence import Access, Evidence, Login, Mount, Review, Role, Token
-from sightline_vault.client.errors import VaultError
-from sightline_vault.client.secret import Secret
+from sightline_vault.client.connection import Secret
+from sightline_vault.client.transport import VaultError
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.model.paths import granting
 

@@ -7,13 +7,14 @@ from dataclasses import dataclass
 
 from sightline_core.diagnostics import Diagnostic, Severity, Span, page
 from sightline_core.exit_codes import ExitCode
+from sightline_core.rules import rules_in
 from sightline_core.spec import read_spec
 from sightline_core.yaml_document import Located, load_all
-from sightline_vault.auth.diagnoses import diagnose
 from sightline_vault.auth.evidence import Evidence, Reason
 from sightline_vault.model.cluster import VaultClusterSpec
 from sightline_vault.model.reader import CODES
 
+DIAGNOSES = rules_in("sightline_vault.auth.diagnoses")
 _TOO_MANY_REQUESTS, _SERVER_ERROR = 429, 500
 
 
@@ -22,6 +23,11 @@ def read_evidence(text: str, file: str) -> tuple[Evidence | None, list[Diagnosti
     documents, findings = load_all(text, file)
     spec = read_spec(Evidence, documents[0], findings, CODES) if documents else None
     return (spec.value if spec else None), findings
+
+
+def diagnose(evidence: Evidence) -> list[tuple[str, Reason]]:
+    """Return the reasons with their codes, in the order of the codes."""
+    return [(rule.code, reason) for rule in DIAGNOSES for reason in rule.check(evidence)]
 
 
 def findings(

@@ -2,9 +2,7 @@
 
 from sightline_core.http_client import NoAnswerError
 from sightline_vault.client.client import VaultClient
-from sightline_vault.client.connection import Connection
-from sightline_vault.client.errors import VaultError
-from sightline_vault.client.secret import Secret
-from sightline_vault.client.transport import Answer
+from sightline_vault.client.connection import Connection, Secret
+from sightline_vault.client.transport import Answer, VaultError
 
 __all__ = ["Answer", "Connection", "NoAnswerError", "Secret", "VaultClient", "VaultError"]

@@ -9,15 +9,12 @@ from urllib.parse import urlsplit
 
 from sightline_core.http_client import ONCE, NoAnswerError
 from sightline_core.http_client.retry_policy import RetryPolicy, asked_wait, no_jitter
-from sightline_vault.client.errors import VaultError
-from sightline_vault.client.transport import Answer, HttpWire, Request
+from sightline_vault.client.transport import Answer, HttpTransport, Request, VaultError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
-    from types import TracebackType
 
-    from sightline_vault.client.connection import Connection
-    from sightline_vault.client.secret import Secret
+    from sightline_vault.client.connection import Connection, Secret
 
 _REDIRECTS = {301, 302, 307, 308}
 _TOO_MANY = 429
@@ -44,13 +41,13 @@ class VaultClient:
         connection: Connection,
         token: Secret | None = None,
         *,
-        wire: HttpWire | None = None,
+        wire: HttpTransport | None = None,
         retry: RetryPolicy = ELECTION,
         sleep: Callable[[float], None] = time.sleep,
     ) -> None:
         self.connection = connection
         self.token = token
-        self._wire = wire or HttpWire(connection)
+        self._wire = wire or HttpTransport(connection)
         self._retry = retry
         self._sleep = sleep
         self._first = 0
@@ -58,9 +55,7 @@ class VaultClient:
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         self._wire.close()
 
     def with_token(self, token: Secret | None) -> VaultClient:

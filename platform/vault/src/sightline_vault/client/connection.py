@@ -1,4 +1,4 @@
-"""The addresses of a cluster and its TLS settings, from options and the environment variables of Vault's CLI."""
+"""The addresses, TLS settings and tokens of a cluster, from options and the environment variables of Vault's CLI."""
 
 from __future__ import annotations
 
@@ -61,3 +61,22 @@ def _check_address(address: str) -> None:
     if not is_http_url(address):
         raise SightlineError(f"invalid address `{address}`", help="use one such as https://vault.vault.svc:8200")
     require_encryption(address, why="http:// is only allowed for loopback addresses")
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Secret:
+    """A text that only `reveal` returns; `str` and `repr` hide it from logs, tracebacks and plans."""
+
+    _text: str
+
+    def reveal(self) -> str:
+        """Return the text, for a request."""
+        return self._text
+
+    def __bool__(self) -> bool:
+        return bool(self._text)
+
+    def __repr__(self) -> str:
+        return "Secret(hidden)"
+
+    __str__ = __repr__

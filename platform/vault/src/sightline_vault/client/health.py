@@ -10,21 +10,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.http_client import NoAnswerError
+from sightline_vault.client.transport import STATES
 
 if TYPE_CHECKING:
     from sightline_vault.client.client import VaultClient
-
-STATES = {
-    200: ("active", ""),
-    429: ("standby", ""),
-    472: ("dr-secondary", "a disaster recovery secondary serves no clients until it is promoted"),
-    473: ("standby", "a performance standby: it serves reads, and forwards writes"),
-    474: ("disconnected", "an unsealed standby that cannot reach the leader: check the leader, and port 8201"),
-    501: ("uninitialised", "it has no data: the cluster is not initialised, or this server has not joined it"),
-    503: ("sealed", "it serves nothing until KMS unseals it: see its log"),
-    530: ("removed", "it was removed from the Raft cluster, and can only join again with an empty volume"),
-}
-"""The state and its meaning for each status code of `sys/health`."""
 
 ALWAYS_200 = {
     f"{name}code": "200"

@@ -12,8 +12,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.files import STDIN, STDIN_NAME, read_text, read_texts
 from sightline_core.http_client import secret_text
 from sightline_vault.client.client import VaultClient
-from sightline_vault.client.connection import connection
-from sightline_vault.client.secret import Secret
+from sightline_vault.client.connection import Secret, connection
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -56,7 +55,7 @@ def open_client(flags: Mapping[str, Any], *, default: Sequence[str] = (), token:
     Raises:
         SightlineError: An address, the CA or the token is missing, or the login was refused.
     """
-    from sightline_vault.client.kubernetes import TOKEN_FILE, login
+    from sightline_vault.client.kubernetes_login import TOKEN_FILE, login
 
     client = connect(flags, default)
     if flags["login"]:
@@ -102,7 +101,7 @@ def secret_file(path: Path) -> Secret:
         text = read_texts([STDIN])[STDIN_NAME] if str(path) in {STDIN, "/dev/stdin"} else read_text(path)
     except SightlineError as error:
         raise SightlineError("cannot read the token", where=str(path), why=error.why) from error
-    return _secret(text.strip(), "invalid token in the file", str(path))
+    return Secret(secret_text(text.strip(), "invalid token in the file", str(path)))
 
 
 def secret_variable(environ: Mapping[str, str]) -> Secret | None:
@@ -112,8 +111,4 @@ def secret_variable(environ: Mapping[str, str]) -> Secret | None:
         SightlineError: The value is not a token.
     """
     text = environ.get("VAULT_TOKEN", "")
-    return _secret(text.strip(), "invalid token in the variable", "VAULT_TOKEN") if text else None
-
-
-def _secret(text: str, message: str, where: str) -> Secret:
-    return Secret(secret_text(text, message, where))
+    return Secret(secret_text(text.strip(), "invalid token in the variable", "VAULT_TOKEN")) if text else None

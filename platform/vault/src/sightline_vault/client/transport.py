@@ -9,14 +9,36 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, BinaryIO
 from urllib.parse import quote, urlencode
 
+from sightline_core.errors import SightlineError
 from sightline_core.http_client import HttpClient, Tls
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.http_client import Response
-    from sightline_vault.client.connection import Connection
-    from sightline_vault.client.secret import Secret
+    from sightline_vault.client.connection import Connection, Secret
+
+
+STATES = {
+    200: ("active", ""),
+    429: ("standby", ""),
+    472: ("dr-secondary", "a disaster recovery secondary serves no clients until it is promoted"),
+    473: ("standby", "a performance standby: it serves reads, and forwards writes"),
+    474: ("disconnected", "an unsealed standby that cannot reach the leader: check the leader, and port 8201"),
+    501: ("uninitialised", "it has no data: the cluster is not initialised, or this server has not joined it"),
+    503: ("sealed", "it serves nothing until KMS unseals it: see its log"),
+    530: ("removed", "it was removed from the Raft cluster, and can only join again with an empty volume"),
+}
+"""The state and its meaning for each status code of `sys/health`."""
+
+_HELP = {
+    **{status: meaning for status, (_, meaning) in STATES.items() if meaning},
+    400: "invalid request for this server: compare its version with `software.version` of the spec",
+    403: "use a token with this permission, or run `sightline vault why --path PATH`",
+    404: "check the mounts: `sightline vault plan SPEC`",
+    429: "quota exceeded: wait, or increase it under `quotas`",
+    503: "check for sealed or uninitialised servers: `sightline vault status SPEC`",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +84,7 @@ class Answer:
         return (str(self.body)[:300],) if self.body else ()
 
 
-class HttpWire:
+class HttpTransport:
     """Sends requests to a server with `sightline_core.http_client`."""
 
     def __init__(self, connection: Connection) -> None:
@@ -124,3 +146,19 @@ def _parse_response(response: Response, address: str) -> Answer:
     with suppress(ValueError):
         body = response.json() if response.data else None
     return Answer(response.status, body, response.headers, address)
+
+
+class VaultError(SightlineError):
+    """Vault refused a request. `errors` are its messages, which contain no token."""
+
+    def __init__(self, method: str, path: str, status: int, errors: tuple[str, ...], where: str = "") -> None:
+        # Some messages of Vault have several lines.
+        why = "; ".join(" ".join(error.split()) for error in errors) or f"status {status}"
+        super().__init__(
+            f"Vault answered {status} to {method} {path}",
+            where=where,
+            why=why,
+            help=_HELP.get(status, "see the server's log at this time"),
+        )
+        self.status = status
+        self.errors = errors

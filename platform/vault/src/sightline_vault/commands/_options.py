@@ -66,12 +66,12 @@ def configuration_options(command: Callable[..., Any]) -> Callable[..., Any]:
     return command
 
 
-def model_of(path: Path, console: Console, *, as_json: bool = False) -> VaultClusterSpec:
-    """Return the spec; see `read_model`."""
-    return read_model(path, console, as_json=as_json)[0]
+def load_spec(path: Path, console: Console, *, as_json: bool = False) -> VaultClusterSpec:
+    """Return the spec; see `load_spec_with_findings`."""
+    return load_spec_with_findings(path, console, as_json=as_json)[0]
 
 
-def read_model(
+def load_spec_with_findings(
     path: Path, console: Console, *, as_json: bool = False
 ) -> tuple[VaultClusterSpec, str, list[Diagnostic]]:
     """Return the spec, its text and its warnings. If it has errors, print them and exit with code 1.
@@ -110,5 +110,5 @@ def build_request(
     from sightline_vault.configuration.plan_request import PlanRequest
 
     tokens = {cluster: secret_file(file) for cluster, file in (reviewers or {}).items()}
-    model, text, findings = read_model(spec, console, as_json=as_json)
+    model, text, findings = load_spec_with_findings(spec, console, as_json=as_json)
     return PlanRequest(str(spec), text, model, tuple(findings), tokens, prune, destroy)

@@ -13,13 +13,12 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._options import model_of, spec_argument, statsd_option
+from sightline_vault.commands._options import load_spec, spec_argument, statsd_option
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from sightline_vault.observability.audit.shipper import Shipper
-    from sightline_vault.observability.audit.sinks import Sink
+    from sightline_vault.observability.audit.shipper import Shipper, Sink
 
 _PATH = click.Path(dir_okay=False, path_type=Path)
 
@@ -60,26 +59,26 @@ def command(
     from sightline_core.shutdown import catch_stop
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import Naming
-    from sightline_vault.observability.audit import shipper as ship
     from sightline_vault.observability.audit.follower import Follower
     from sightline_vault.observability.audit.scrubber import Scrubber
+    from sightline_vault.observability.audit.shipper import Shipper, run
     from sightline_vault.observability.audit.vocabulary import vocabulary
 
     console = Console.detect()
-    cluster = model_of(spec, console)
+    cluster = load_spec(spec, console)
     naming = Naming(cluster)
     # The Agent that receives the metrics may run on another node, so its own tag would be wrong.
     tags = (*naming.tags, f"pod_name:{socket.gethostname()}")
     metrics = Dogstatsd(naming.statsd if statsd is None else statsd, tags)
     with closing(Follower(file, position or file.with_name(f".{file.name}.position"))) as follower:
-        shipper = ship.Shipper(file, follower, Scrubber(vocabulary(cluster), naming.tags), _sink(to, console), metrics)
+        shipper = Shipper(file, follower, Scrubber(vocabulary(cluster), naming.tags), _sink(to, console), metrics)
         if once:
             console.note(f"{shipper.drain()} events shipped")
             shipper.gauges()
             return ExitCode.OK
-        tend = _tender(shipper, rotate_mib, keep, pid) if rotate_mib else lambda: None
+        rotate = _build_rotation(shipper, rotate_mib, keep, pid) if rotate_mib else lambda: None
         with catch_stop() as stop:
-            ship.run(shipper, clock=time.monotonic, wait=stop.wait, tell=console.warn, tend=tend)
+            run(shipper, clock=time.monotonic, wait=stop.wait, warn=console.warn, rotate=rotate)
     return ExitCode.OK
 
 
@@ -87,24 +86,24 @@ def _sink(to: str, console: Console) -> Sink:
     import os
 
     from sightline_datadog.intake import Poster
-    from sightline_vault.observability.audit.sinks import Intake, Lines
+    from sightline_vault.observability.audit.shipper import Intake, Lines
 
     if to.startswith(("http://", "https://")):
         return Intake(Poster(to, os.environ))
     return Lines(None if to == "-" else Path(to), lambda text: console.out(text, end=""))
 
 
-def _tender(shipper: Shipper, most_mib: int, keep: int, pid: int | None) -> Callable[[], None]:
+def _build_rotation(shipper: Shipper, max_mib: int, keep: int, pid: int | None) -> Callable[[], None]:
     """Return a function that rotates a large log, makes the server reopen it, and deletes shipped logs."""
     from datetime import UTC, datetime
 
     from sightline_vault.observability.audit import rotation
     from sightline_vault.seal.processes import find_servers
 
-    def tend() -> None:
+    def rotate() -> None:
         stamp = f"{datetime.now(UTC):%Y%m%dT%H%M%S.%fZ}"
-        if rotation.rotate(shipper.path, most_mib << 20, stamp) or rotation.needs_reopen(shipper.path):
+        if rotation.rotate(shipper.path, max_mib << 20, stamp) or rotation.needs_reopen(shipper.path):
             rotation.reopen([pid] if pid else find_servers())
-        rotation.prune(shipper.follower.read_wholly(), keep)
+        rotation.prune(shipper.follower.list_finished(), keep)
 
-    return tend
+    return rotate

@@ -42,7 +42,7 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     from sightline_core.diagnostics import has_errors
     from sightline_core.yaml_document import load_all
     from sightline_vault.client.options import open_client
-    from sightline_vault.commands._options import read_model
+    from sightline_vault.commands._options import load_spec_with_findings
     from sightline_vault.configuration.conflicts import find_mount_conflicts
     from sightline_vault.configuration.objects import DesiredState
     from sightline_vault.model import Naming
@@ -51,7 +51,7 @@ def command(spec: Path, *, to: Path, holder: str | None, example: bool, **flags:
     from sightline_vault.seal.operator_keys import read_keys
 
     console, now = Console.detect(), dt.datetime.now(dt.UTC)
-    model, text, findings = read_model(spec, console)
+    model, text, findings = load_spec_with_findings(spec, console)
     documents, _ = load_all(text, str(spec))
     keys, found = read_keys(model.operators, documents[0], now, example=example)
     findings = [*findings, *found, *find_mount_conflicts(DesiredState(model, source=documents[0]))]

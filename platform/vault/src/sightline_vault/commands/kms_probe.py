@@ -8,7 +8,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._options import model_of, spec_argument, statsd_option
+from sightline_vault.commands._options import load_spec, spec_argument, statsd_option
 
 
 @click.command("kms-probe", help=__doc__)
@@ -39,19 +39,19 @@ def command(
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.model import Naming
     from sightline_vault.seal.kms_errors import Failure
-    from sightline_vault.seal.probe import KmsClient, Outcome, Prober, format_log, probe, send
+    from sightline_vault.seal.probe import KmsClient, Prober, ProbeResult, format_log, probe, send
 
     console = Console.detect()
-    model = model_of(spec, console)
+    model = load_spec(spec, console)
     naming = Naming(model)
     metrics = Dogstatsd(naming.statsd if statsd is None else statsd, naming.tags)
     kms, what = KmsClient(region or model.region), key or naming.seal_key
 
-    def report(outcome: Outcome) -> None:
-        if not outcome.ok:
+    def report(result: ProbeResult) -> None:
+        if not result.ok:
             kms.reset()
-        send(outcome, metrics)
-        console.out(format_log(outcome, model.name))
+        send(result, metrics)
+        console.out(format_log(result, model.name))
 
     with catch_stop() as stop:
         prober = Prober(
@@ -63,10 +63,10 @@ def command(
             alive,
         )
         if once:
-            outcome = prober.run_once()
-            if outcome.failure in {Failure.DENIED, Failure.CREDENTIALS} and "KUBERNETES_SERVICE_HOST" not in os.environ:
+            result = prober.run_once()
+            if result.failure in {Failure.DENIED, Failure.CREDENTIALS} and "KUBERNETES_SERVICE_HOST" not in os.environ:
                 job = f"kubectl -n {model.namespace} create job kms-check --from=cronjob/{naming.kms_check}"
                 console.note(f"only the cluster's pods may use the key: run `{job}`")
-            return ExitCode.OK if outcome.ok else ExitCode.FAILED
+            return ExitCode.OK if result.ok else ExitCode.FAILED
         prober.run(lambda: not stop.is_set())
     return ExitCode.OK

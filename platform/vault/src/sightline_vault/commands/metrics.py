@@ -13,7 +13,7 @@ import click
 
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._options import model_of, spec_argument
+from sightline_vault.commands._options import load_spec, spec_argument
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -66,14 +66,13 @@ def command(
     from sightline_core.shutdown import catch_stop
     from sightline_vault.client import VaultClient
     from sightline_vault.client.connection import connection
-    from sightline_vault.client.kubernetes import TOKEN_FILE
+    from sightline_vault.client.kubernetes_login import TOKEN_FILE
     from sightline_vault.client.options import secret_file, secret_variable
     from sightline_vault.model import Naming
-    from sightline_vault.observability.collector import Collector
-    from sightline_vault.observability.server_status import Session, read_status
+    from sightline_vault.observability.collector import Collector, Session, read_status
 
     console = Console.detect()
-    cluster = model_of(spec, console)
+    cluster = load_spec(spec, console)
     naming = Naming(cluster)
     servers = _name_servers(naming, addresses)
     where = connection(os.environ, [*servers.values()], ca_file=ca_file, server_name=server_name)

@@ -12,7 +12,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
-from sightline_vault.commands._options import model_of, statsd_option
+from sightline_vault.commands._options import load_spec, statsd_option
 from sightline_vault.model.derived_names import API_PORT, TLS_FOLDER
 
 _FILE = click.Path(dir_okay=False, path_type=Path)
@@ -70,7 +70,7 @@ def command(
     where, service = "", "vault"
     tags: tuple[str, ...] = ()
     if spec is not None:
-        model = model_of(spec, console)
+        model = load_spec(spec, console)
         where, tags, service = Naming(model).statsd, Naming(model).tags, model.name
 
     def now() -> dt.datetime:
@@ -94,21 +94,13 @@ def command(
     )
     with catch_stop() as stop:
         if once:
-            known = {"is_mounted": mounted() is not None, "is_served": read_served("localhost", port) is not None}
-            _check_available(certificate, port, **known)
+            if mounted() is None:
+                raise SightlineError("cannot read the certificate", where=str(certificate), help="use --certificate")
+            if read_served("localhost", port) is None:
+                listener = f"localhost:{port}"
+                raise SightlineError("no server is listening with TLS", where=listener, help="see the server's log")
             return ExitCode.OK if reloader.run_once() is Action.NOTHING else ExitCode.FAILED
         while not stop.is_set():
             reloader.run_once()
             stop.wait(every_s)
     return ExitCode.OK
-
-
-def _check_available(certificate: Path, port: int, *, is_mounted: bool, is_served: bool) -> None:
-    if not is_mounted:
-        raise SightlineError("cannot read the certificate", where=str(certificate), help="use --certificate")
-    if not is_served:
-        raise SightlineError(
-            "no server is listening with TLS",
-            where=f"localhost:{port}",
-            help="see the server's log",
-        )

@@ -19,11 +19,11 @@ def command(spec: Path, out: Path, *, check: bool, as_json: bool) -> int:
     """Write changed files, and delete those of an earlier run that are no longer rendered."""
     from sightline_core.json_output import dumps, envelope
     from sightline_core.rendered_folder import compare, write
-    from sightline_vault.commands._options import read_model
+    from sightline_vault.commands._options import load_spec_with_findings
     from sightline_vault.render.parts import MANIFEST, render_all
 
     console = Console.detect()
-    cluster, text, findings = read_model(spec, console, as_json=as_json)
+    cluster, text, findings = load_spec_with_findings(spec, console, as_json=as_json)
     if not as_json:
         console.findings(findings, {str(spec): text})
     files = render_all(cluster)

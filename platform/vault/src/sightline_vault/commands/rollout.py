@@ -15,7 +15,7 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_vault.client.options import client_options, describe_port_forward, open_client
-from sightline_vault.commands._options import model_of, spec_argument
+from sightline_vault.commands._options import load_spec, spec_argument
 from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ def command(spec: Path, *, context: str | None, within: float, check: bool, adop
     from sightline_vault.rollout.kubectl import Kubectl
 
     console = Console.detect()
-    model = model_of(spec, console)
+    model = load_spec(spec, console)
     # Another terminal may switch the current context during the rollout.
     context = context or Kubectl(model).read_context()
     pods = Kubectl(model, ("kubectl", f"--context={context}") if context else ("kubectl",))

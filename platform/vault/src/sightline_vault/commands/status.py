@@ -17,7 +17,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options, describe_port_forward, open_client
-from sightline_vault.commands._options import json_option, model_of
+from sightline_vault.commands._options import json_option, load_spec
 from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
@@ -25,11 +25,9 @@ if TYPE_CHECKING:
     from sightline_vault.client.autopilot import State
     from sightline_vault.client.health import Health
 
-_SPEC = click.argument("spec", type=click.Path(path_type=Path), required=False)
-
 
 @click.command("status", help=__doc__)
-@_SPEC
+@click.argument("spec", type=click.Path(path_type=Path), required=False)
 @client_options
 @json_option
 def command(spec: Path | None, *, as_json: bool, **flags: Any) -> int:
@@ -37,7 +35,7 @@ def command(spec: Path | None, *, as_json: bool, **flags: Any) -> int:
     from sightline_vault.client.health import health
 
     console = Console.detect()
-    model = model_of(spec, console, as_json=as_json) if spec else None
+    model = load_spec(spec, console, as_json=as_json) if spec else None
     client = open_client(flags, default=Naming(model).apis if model else (), token=False)
     nodes = [health(client, address) for address in client.connection.addresses]
     if all(node.state == "silent" for node in nodes):

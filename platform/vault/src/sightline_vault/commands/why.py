@@ -20,7 +20,7 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_bytes, read_text
 from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options
-from sightline_vault.commands._options import json_option, read_model
+from sightline_vault.commands._options import json_option, load_spec_with_findings
 
 if TYPE_CHECKING:
     from sightline_core.diagnostics import Diagnostic
@@ -68,7 +68,7 @@ def command(spec: Path | None, evidence: Path | None, *, as_json: bool, **flags:
         return _print_reasons(known, findings(known), {}, console, as_json=as_json)
     if spec is None:
         raise click.UsageError("missing argument SPEC, or --evidence")
-    model, text, _ = read_model(spec, console, as_json=as_json)
+    model, text, _ = load_spec_with_findings(spec, console, as_json=as_json)
     documents, _ = load_all(text, str(spec))
     known = _gather(flags, model)
     return _print_reasons(known, findings(known, model, documents[0]), {str(spec): text}, console, as_json=as_json)
@@ -95,11 +95,10 @@ def _gather(flags: dict[str, Any], model: VaultClusterSpec) -> Evidence:
 
 
 def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
-    from sightline_vault.auth import claims
     from sightline_vault.auth.collector import Question
-    from sightline_vault.auth.evidence import Token
+    from sightline_vault.auth.evidence import Token, read_claims
+    from sightline_vault.client.connection import Secret
     from sightline_vault.client.options import secret_file
-    from sightline_vault.client.secret import Secret
 
     if bool(flags["cluster"]) != bool(flags["role"]):
         raise click.UsageError("a login requires --cluster and --role")
@@ -118,7 +117,7 @@ def _read_question(flags: dict[str, Any], model: VaultClusterSpec) -> Question:
         # Not checked: an invalid token is one of the reasons for a denied login.
         content = read_bytes(flags["jwt"])
         text = content.decode(json.detect_encoding(content), "replace").strip()
-        jwt, token = Secret(text), claims.read(text)
+        jwt, token = Secret(text), read_claims(text)
     elif flags["service_account"]:
         roles = (each for each in model.roles if (each.cluster, each.name) == (cluster.name, flags["role"]))
         audiences = tuple(flags["audiences"]) or (next((role.audience for role in roles), "") or cluster.audience,)

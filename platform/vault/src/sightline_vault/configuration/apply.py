@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sightline_core.plan.apply import Outcome, apply_levels
 from sightline_core.plan.changes import Action
-from sightline_vault.client.errors import VaultError
+from sightline_vault.client.transport import VaultError
 from sightline_vault.configuration.providers import PROVIDERS
 
 if TYPE_CHECKING:

@@ -11,9 +11,8 @@ from typing import TYPE_CHECKING
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.plan.changes import Action, Plan
-from sightline_vault.client.errors import VaultError
-from sightline_vault.configuration.diff import differences
-from sightline_vault.configuration.objects import Change
+from sightline_vault.client.transport import VaultError
+from sightline_vault.configuration.objects import Change, differences
 from sightline_vault.configuration.providers.system import parse_policy
 
 if TYPE_CHECKING:
@@ -60,7 +59,7 @@ _OPTIONAL = ("identity/", "sys/control-group/", "sys/internal/")
 _GENERATED_NAME = re.compile(r"entity[_-][0-9a-f]{8}.*")
 
 
-def find_grants(spec: VaultClusterSpec, reading: CachedReader) -> Plan[Change]:
+def find_grants(spec: VaultClusterSpec, reader: CachedReader) -> Plan[Change]:
     """Return the grants as changes that are only for printing, and a warning for each kind that is not readable.
 
     Raises:
@@ -68,10 +67,10 @@ def find_grants(spec: VaultClusterSpec, reading: CachedReader) -> Plan[Change]:
         NoAnswerError: No server responds.
     """
     searches = {
-        "built-in policies": _find_changed_policies(spec, reading),
-        "identity groups": _find_identities("group", reading),
-        "identity entities": _find_identities("entity", reading),
-        "token roles": _find_token_roles(reading),
+        "built-in policies": _find_changed_policies(spec, reader),
+        "identity groups": _find_identities("group", reader),
+        "identity entities": _find_identities("entity", reader),
+        "token roles": _find_token_roles(reader),
     }
     changes: list[Change] = []
     problems = []
@@ -82,15 +81,15 @@ def find_grants(spec: VaultClusterSpec, reading: CachedReader) -> Plan[Change]:
             if error.status != 403:
                 raise
             text = f"{subject} not checked: {error.message}"
-            way_out = "give the token the policy that `sightline vault drift SPEC --rights` prints"
-            problems.append(Diagnostic(NOT_CHECKED, Severity.WARNING, text, help=way_out, url=page(NOT_CHECKED)))
+            help_text = "give the token the policy that `sightline vault drift SPEC --rights` prints"
+            problems.append(Diagnostic(NOT_CHECKED, Severity.WARNING, text, help=help_text, url=page(NOT_CHECKED)))
     return Plan(tuple(changes), problems=tuple(problems))
 
 
-def _find_changed_policies(spec: VaultClusterSpec, reading: CachedReader) -> Iterator[Change]:
+def _find_changed_policies(spec: VaultClusterSpec, reader: CachedReader) -> Iterator[Change]:
     declared = {policy.name.lower() for policy in spec.policies}
     for name, rules in _BUILTIN.items():
-        if name in declared or (data := reading.data(f"sys/policies/acl/{name}")) is None:
+        if name in declared or (data := reader.data(f"sys/policies/acl/{name}")) is None:
             continue
         actual = parse_policy(data)
         paths = {path: rules[path] for path in rules if path in actual["paths"] or not path.startswith(_OPTIONAL)}
@@ -99,9 +98,9 @@ def _find_changed_policies(spec: VaultClusterSpec, reading: CachedReader) -> Ite
             yield Change(Action.UPDATE, "policy", name, fields=fields, reason=reason)
 
 
-def _find_identities(kind: str, reading: CachedReader) -> Iterator[Change]:
-    for key in reading.keys(f"identity/{kind}/id"):
-        identity = reading.data(f"identity/{kind}/id/{key}")
+def _find_identities(kind: str, reader: CachedReader) -> Iterator[Change]:
+    for key in reader.keys(f"identity/{kind}/id"):
+        identity = reader.data(f"identity/{kind}/id/{key}")
         if identity is None:
             continue
         name, policies = identity["name"], identity.get("policies")
@@ -111,6 +110,6 @@ def _find_identities(kind: str, reading: CachedReader) -> Iterator[Change]:
             yield Change(Action.UNMANAGED, f"identity-{kind}", name, reason=reason)
 
 
-def _find_token_roles(reading: CachedReader) -> Iterator[Change]:
-    for name in reading.keys("auth/token/roles"):
+def _find_token_roles(reader: CachedReader) -> Iterator[Change]:
+    for name in reader.keys("auth/token/roles"):
         yield Change(Action.UNMANAGED, "token-role", name)

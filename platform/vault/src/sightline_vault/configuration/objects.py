@@ -1,25 +1,30 @@
-"""The base class of providers, and the types that they use."""
+"""The base class of providers, the objects that they manage, and the comparison of their fields."""
 
 from __future__ import annotations
 
+import json
+import sys
 from abc import ABC, abstractmethod
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
+from sightline_core.outputs.log import visible
 from sightline_core.plan import changes
-from sightline_core.plan.diff import ABSENT
+from sightline_core.plan.diff import ABSENT, HIDDEN, MAX_TEXT_WIDTH, Differ, FieldChange, shorten_pair
 from sightline_kube.typed_values import dig
+from sightline_vault.client.connection import Secret
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
     from sightline_core.diagnostics import Span
     from sightline_core.yaml_document import Located, Path
-    from sightline_vault.client.secret import Secret
     from sightline_vault.model.cluster import VaultClusterSpec
 
 COMPUTED = "(known after apply)"
 """The new value of a field that is written as it is, but that Vault may adjust."""
+
+_DIFFER = Differ(whole_lists=True)
+_WIDTH = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +136,7 @@ class Provider(ABC):
         """Yield the objects in the spec."""
 
     @abstractmethod
-    def actual(self, reading: CachedReader, state: DesiredState) -> Mapping[str, Mapping[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> Mapping[str, Mapping[str, Any]]:
         """Return the existing objects by key, without Vault's built-in ones."""
 
     def compared(self, body: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -170,3 +175,39 @@ class Provider(ABC):
 def changed(body: Mapping[str, Any], before: Mapping[str, Any], *fields: str) -> dict[str, Any]:
     """Return the given fields whose values differ."""
     return {name: body[name] for name in fields if name in body and body[name] != before.get(name)}
+
+
+class VaultField(FieldChange):
+    """A changed field, printed with both values and without quotes, as most values are strings."""
+
+    __slots__ = ()
+
+    def __str__(self) -> str:
+        before, after = shorten_pair(show(self.before, sys.maxsize), show(self.after, sys.maxsize), _WIDTH)
+        return visible(f"{self.path}: {show(before, MAX_TEXT_WIDTH)} → {show(after, MAX_TEXT_WIDTH)}")
+
+
+def show(value: Any, width: int = _WIDTH) -> str:
+    """Return a value as one line of text, truncated to `width`."""
+    if value is ABSENT:
+        return repr(value)
+    text = value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
+    text = text.replace("\n", "⏎")
+    return text if len(text) <= width else text[: width - 1] + "…"
+
+
+def differences(wanted: Mapping[str, Any], actual: Mapping[str, Any]) -> tuple[VaultField, ...]:
+    """Return the fields of `wanted` that are missing or different in `actual`.
+
+    A secret always counts as changed, as Vault does not return it. Values of secret fields are hidden.
+    """
+    return tuple(VaultField(each.path, each.before, each.after) for each in _differences(wanted, actual))
+
+
+def _differences(wanted: Mapping[str, Any], actual: Mapping[str, Any]) -> Iterator[FieldChange]:
+    for name, value in wanted.items():
+        there = actual.get(name, ABSENT)
+        if isinstance(value, Secret):
+            yield FieldChange(name, HIDDEN, HIDDEN)
+        elif there != value:
+            yield from _DIFFER.diff(there, value, name)

@@ -12,10 +12,15 @@ from sightline_core.outputs import shell
 from sightline_core.plan.changes import Action, Plan
 from sightline_core.plan.diff import FieldChange
 from sightline_core.suggestions import KnownNames, suggestion
-from sightline_vault.configuration.conflicts import find_mount_conflicts, find_quota_rivals, refuse_quota
-from sightline_vault.configuration.diff import differences
-from sightline_vault.configuration.objects import CachedReader, Change, DesiredObject, DesiredState, Provider
-from sightline_vault.configuration.ownership import find_foreign
+from sightline_vault.configuration.conflicts import find_foreign, find_mount_conflicts, find_quota_rivals, refuse_quota
+from sightline_vault.configuration.objects import (
+    CachedReader,
+    Change,
+    DesiredObject,
+    DesiredState,
+    Provider,
+    differences,
+)
 from sightline_vault.configuration.providers import PROVIDERS
 from sightline_vault.configuration.providers.auth import REVIEWED, REVIEWER, AuthConfigs
 
@@ -55,13 +60,13 @@ REVIEWER_MISSING = Code(
 
 
 def plan(
-    state: DesiredState, reading: CachedReader, *, prune: bool = False, destroy: Collection[str] = ()
+    state: DesiredState, reader: CachedReader, *, prune: bool = False, destroy: Collection[str] = ()
 ) -> Plan[Change]:
     """Compare the spec with Vault.
 
     Args:
         state: the desired state.
-        reading: the current state.
+        reader: the current state.
         prune: whether to delete objects that are not in the spec.
         destroy: the keys of objects that may be deleted although their data is lost.
 
@@ -74,7 +79,7 @@ def plan(
     problems: list[Diagnostic] = []
     for provider in PROVIDERS.values():
         wanted = list(provider.wanted(state))
-        actual = provider.actual(reading, state)
+        actual = provider.actual(reader, state)
         for desired in wanted:
             made.append(_compare(provider, desired, actual.get(desired.key)))
             problems += _find_problems(provider, desired, made[-1], state)
@@ -82,8 +87,8 @@ def plan(
         unmanaged += [_plan_unmanaged(provider, key, actual[key], prune=prune, destroy=destroy) for key in others]
     # Objects are deleted before those that they depend on.
     unmanaged.reverse()
-    problems += find_foreign(state, made, reading)
-    problems += find_mount_conflicts(state, reading)
+    problems += find_foreign(state, made, reader)
+    problems += find_mount_conflicts(state, reader)
     problems += _find_unknown(unmanaged, destroy)
     for quota, rival in list(find_quota_rivals(made, unmanaged)):
         if rival.action is Action.DELETE:
@@ -124,19 +129,21 @@ def _find_problems(
     cluster = state.spec.clusters[int(wanted.path[1])].name if isinstance(provider, AuthConfigs) else ""
     if isinstance(provider, AuthConfigs) and _lacks_reviewer(wanted, change):
         text = f"no token reviewer for {cluster}: all logins will be denied"
-        way_out = f"set its token by `{shell.command('sightline', 'vault', 'apply', '--reviewer', f'{cluster}=FILE')}`"
-        yield Diagnostic(REVIEWER_MISSING, Severity.WARNING, text, span, help=way_out, url=page(REVIEWER_MISSING))
+        help_text = (
+            f"set its token by `{shell.command('sightline', 'vault', 'apply', '--reviewer', f'{cluster}=FILE')}`"
+        )
+        yield Diagnostic(REVIEWER_MISSING, Severity.WARNING, text, span, help=help_text, url=page(REVIEWER_MISSING))
     if change.action is not Action.UPDATE or change.before is None:
         return
     for field in change.fields:
         if field.path.partition(".")[0] in provider.FIXED or _is_downgrade(field):
             text = f"{change.name} exists, and Vault cannot change {field}"
-            way_out = "use the existing value, or create another one and move to it"
-            yield Diagnostic(FIXED, Severity.ERROR, text, span, help=way_out, url=page(FIXED))
+            help_text = "use the existing value, or create another one and move to it"
+            yield Diagnostic(FIXED, Severity.ERROR, text, span, help=help_text, url=page(FIXED))
     if isinstance(provider, AuthConfigs) and change.before.get(REVIEWED) and REVIEWER not in wanted.body:
         text = f"changing {change.name} removes the reviewer's token"
-        way_out = f"use --reviewer {cluster}=FILE"
-        yield Diagnostic(REVIEWER_LOST, Severity.ERROR, text, span, help=way_out, url=page(REVIEWER_LOST))
+        help_text = f"use --reviewer {cluster}=FILE"
+        yield Diagnostic(REVIEWER_LOST, Severity.ERROR, text, span, help=help_text, url=page(REVIEWER_LOST))
 
 
 def _lacks_reviewer(wanted: DesiredObject, change: Change) -> bool:

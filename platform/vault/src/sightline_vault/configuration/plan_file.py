@@ -1,4 +1,4 @@
-"""Saved plans. `apply --plan` plans again, and refuses to continue if the new plan differs from the saved one.
+"""Plans as JSON and in files. `apply --plan` plans again, and stops if the new plan differs from the saved one.
 
 The file contains no object bodies, and so no secrets.
 """
@@ -11,11 +11,13 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
+from sightline_core.plan.changes import Action
+from sightline_core.plan.diff import ABSENT
 from sightline_core.plan.plan_file import find_outdated, parse
-from sightline_vault.configuration.printer import as_data
 
 if TYPE_CHECKING:
     from sightline_core.plan.changes import Plan
+    from sightline_core.plan.diff import FieldChange
     from sightline_vault.configuration.plan import Change
 
 STALE = Code(
@@ -25,6 +27,23 @@ STALE = Code(
     fix="Plan again with `--out`, and review the new plan.",
 )
 VERSION = "sightline/vault-plan/v1"
+
+PLANNED = {
+    Action.CREATE: "to create",
+    Action.UPDATE: "to update",
+    Action.DELETE: "to delete",
+    Action.UNMANAGED: "unmanaged",
+    Action.KEEP: "unchanged",
+}
+"""The labels of the counts in a plan."""
+DRIFTED = {
+    Action.CREATE: "missing",
+    Action.UPDATE: "changed",
+    Action.DELETE: "to delete",
+    Action.UNMANAGED: "not in the spec",
+    Action.KEEP: "unchanged",
+}
+"""The labels of the counts in a drift report."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,5 +86,27 @@ def find_stale(saved: str, inputs: PlanInputs, plan: Plan[Change]) -> list[Diagn
     return [_refuse(f"the plan is stale: {reason}", "plan again")] if reason else []
 
 
-def _refuse(message: str, way_out: str) -> Diagnostic:
-    return Diagnostic(STALE, Severity.ERROR, message, help=way_out, url=page(STALE))
+def _refuse(message: str, help_text: str) -> Diagnostic:
+    return Diagnostic(STALE, Severity.ERROR, message, help=help_text, url=page(STALE))
+
+
+def as_data(plan: Plan[Change]) -> dict[str, Any]:
+    """Return the plan as JSON values: `changes` (without unchanged objects) and `counts` by action."""
+    changes = [
+        {
+            "action": change.action,
+            "kind": change.kind,
+            "key": change.key,
+            "reason": change.reason,
+            "fields": [_field_data(field) for field in change.fields],
+        }
+        for change in plan.changes
+        if change.action is not Action.KEEP
+    ]
+    counts = {str(action): len(plan.of(action)) for action in PLANNED}
+    return {"empty": plan.empty, "counts": counts, "changes": changes}
+
+
+def _field_data(field: FieldChange) -> dict[str, Any]:
+    before, after = (repr(value) if value is ABSENT else value for value in (field.before, field.after))
+    return {"path": field.path, "before": before, "after": after}

@@ -1,7 +1,4 @@
-"""The inputs of a plan: the spec, the tokens of the token reviewers, and the permitted deletions.
-
-@@Checks the tokens with which Vault reviews the logins of other clusters. Without a valid one, all are denied.
-"""
+"""The inputs of a plan: the spec, the tokens of the token reviewers, and the permitted deletions."""
 
 from __future__ import annotations
 
@@ -15,7 +12,7 @@ from sightline_core.codes import Code
 from sightline_core.diagnostics import Diagnostic, Severity, page
 from sightline_core.outputs.times import format_elapsed
 from sightline_core.yaml_document import load_all
-from sightline_vault.auth import claims
+from sightline_vault.auth.evidence import read_claims
 from sightline_vault.client.health import ALWAYS_200
 from sightline_vault.configuration.grants import find_grants
 from sightline_vault.configuration.objects import CachedReader, DesiredState, ReadClient
@@ -26,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from sightline_core.plan.changes import Plan
-    from sightline_vault.client.secret import Secret
+    from sightline_vault.client.connection import Secret
     from sightline_vault.configuration.plan import Change
     from sightline_vault.model import VaultClusterSpec
 
@@ -38,7 +35,7 @@ REVIEWER_UNFIT = Code(
     "logins from that cluster are denied from then on. So are they if its audience is Vault.",
     fix="Apply the rendered `clusters/CLUSTER/reviewer.yaml` in that cluster, and use the token in its Secret.",
 )
-_FAR = dt.timedelta(days=90)
+_MIN_REVIEWER_LIFETIME = dt.timedelta(days=90)
 """A token that lasts longer was chosen on purpose."""
 
 
@@ -86,20 +83,20 @@ def find_unfit_reviewers(state: DesiredState, now: dt.datetime) -> Iterator[Diag
     for index, cluster in enumerate(state.spec.clusters):
         if cluster.name not in state.reviewers:
             continue
-        token = claims.read(state.reviewers[cluster.name].reveal())
+        token = read_claims(state.reviewers[cluster.name].reveal())
         left_s = token.expires - now.timestamp()
         if token.expires and left_s <= 0:
-            severity, fault = Severity.ERROR, "has expired"
+            severity, problem = Severity.ERROR, "has expired"
         elif token.audiences == (cluster.audience,) and cluster.audience not in {cluster.issuer, cluster.api}:
-            severity, fault = Severity.WARNING, f"has the audience `{cluster.audience}`, which the API server refuses"
-        elif token.expires and left_s < _FAR.total_seconds():
-            severity, fault = Severity.WARNING, f"expires in {format_elapsed(left_s)}: then all logins will be denied"
+            severity, problem = Severity.WARNING, f"has the audience `{cluster.audience}`, which the API server refuses"
+        elif token.expires and left_s < _MIN_REVIEWER_LIFETIME.total_seconds():
+            severity, problem = Severity.WARNING, f"expires in {format_elapsed(left_s)}: then all logins will be denied"
         else:
             continue
         yield Diagnostic(
             REVIEWER_UNFIT,
             severity,
-            f"the reviewer's token for {cluster.name} {fault}",
+            f"the reviewer's token for {cluster.name} {problem}",
             state.span_of(("clusters", index)),
             help=f"use the token of the Secret in the rendered clusters/{cluster.name}/reviewer.yaml",
             url=page(REVIEWER_UNFIT),

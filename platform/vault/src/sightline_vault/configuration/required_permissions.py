@@ -46,10 +46,10 @@ def rights(state: DesiredState, *, write: bool) -> dict[str, list[str]]:
     A token that may write policies and roles can get any permission, so protect it like a root token.
     """
     recorder = _Recorder(state)
-    reading, found = CachedReader(recorder), recorder.asked
-    find_grants(state.spec, reading)
+    reader, found = CachedReader(recorder), recorder.asked
+    find_grants(state.spec, reader)
     for provider in PROVIDERS.values():
-        provider.actual(reading, state)
+        provider.actual(reader, state)
         if not write:
             continue
         for each in provider.wanted(state):

@@ -5,6 +5,8 @@ configurations, and AWS policies. Each rule belongs to one of the twenty points 
 state of each point.
 """
 
-from sightline_vault.lint.runner import Judgement, lint
+from sightline_vault.lint.runner import LintResult, lint
 
-__all__ = ["Judgement", "lint"]
+__all__ = ["Judgement", "LintResult", "lint"]
+
+Judgement = LintResult  # its former name

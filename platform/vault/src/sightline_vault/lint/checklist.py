@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
     from sightline_core.codes import Code
     from sightline_core.diagnostics import Diagnostic
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
 
 
 class Evidence(StrEnum):
@@ -116,13 +116,13 @@ POINTS = (
 )
 
 
-def _is_available(estate: Estate, evidence: Evidence) -> bool:
+def _is_available(inputs: LintInput, evidence: Evidence) -> bool:
     """Return whether the input has this evidence."""
     return {
-        Evidence.SERVERS: bool(estate.servers),
-        Evidence.CONFIGURATION: bool(estate.configurations or estate.broken),
-        Evidence.NETWORK: next(estate.selected(), None) is not None,
-        Evidence.MODEL: bool(estate.models),
+        Evidence.SERVERS: bool(inputs.servers),
+        Evidence.CONFIGURATION: bool(inputs.configurations or inputs.broken),
+        Evidence.NETWORK: next(inputs.selected(), None) is not None,
+        Evidence.MODEL: bool(inputs.models),
     }[evidence]
 
 
@@ -189,19 +189,19 @@ class Score:
         }
 
 
-def score(estate: Estate, findings: Sequence[Diagnostic], wanted: Collection[Code] = ()) -> Score:
+def score(inputs: LintInput, findings: Sequence[Diagnostic], wanted: Collection[Code] = ()) -> Score:
     """Return the score. Findings of `sightline_kube` only count if they are about the servers."""
-    about_servers = [*_filter_servers(estate, findings)]
+    about_servers = [*_filter_servers(inputs, findings)]
     results = []
     for point in POINTS:
         codes = [finding.code for finding in findings if finding.code in point.rules]
         codes += [server.code for server in about_servers if point.others and server.code.startswith(point.others)]
-        state = State.PASSED if _is_available(estate, point.evidence) else State.UNSEEN
+        state = State.PASSED if _is_available(inputs, point.evidence) else State.UNSEEN
         excepted = tuple(sorted(code for code in wanted if code in point.rules))
         results.append(PointResult(point, State.FAILED if codes else state, tuple(sorted(set(codes))), excepted))
     return Score(tuple(results))
 
 
-def _filter_servers(estate: Estate, findings: Iterable[Diagnostic]) -> Iterator[Diagnostic]:
-    servers = SpanIndex(estate.servers, lambda server: server.manifest.at())
+def _filter_servers(inputs: LintInput, findings: Iterable[Diagnostic]) -> Iterator[Diagnostic]:
+    servers = SpanIndex(inputs.servers, lambda server: server.manifest.at())
     return (finding for finding in findings if servers.find_enclosing(finding.span))

@@ -11,7 +11,7 @@ from sightline_core.diagnostics import Span, split_lines
 from sightline_core.yaml_document import Located, load_all
 from sightline_kube.manifests import Manifest
 from sightline_kube.typed_values import Path, dig, items, mapping
-from sightline_vault.lint.hcl import BrokenHclError, parse
+from sightline_vault.lint.hcl import HclSyntaxError, parse
 
 SECTIONS = frozenset({"listener", "storage", "ha_storage", "backend", "seal", "telemetry", "service_registration"})
 """The sections by which a server configuration is recognised."""
@@ -138,7 +138,7 @@ def read_part(manifest: Manifest, text: str, place: Callable[[int], Span]) -> Pa
         return Part(manifest, value, lambda path: place(documents[0].key_span(path).line))
     try:
         document = parse(text)
-    except BrokenHclError as error:
+    except HclSyntaxError as error:
         if not any(f"{each} " in text for each in ("listener", "storage")):
             return None
         line = error.line

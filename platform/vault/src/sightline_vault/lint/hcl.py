@@ -25,10 +25,10 @@ _TOKEN = re.compile(
     re.VERBOSE | re.DOTALL | re.MULTILINE,
 )
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r"}
-_DEEPEST = 50
+_MAX_DEPTH = 50
 
 
-class BrokenHclError(ValueError):
+class HclSyntaxError(ValueError):
     """A syntax error; `line` counts from 1."""
 
     def __init__(self, line: int, message: str) -> None:
@@ -55,7 +55,7 @@ def parse(text: str) -> Document:
     """Parse a text.
 
     Raises:
-        BrokenHclError: The text has a syntax error.
+        HclSyntaxError: The text has a syntax error.
     """
     parser = _Parser([*_tokens(text)])
     return Document(parser.body((), closed=False), parser.lines)
@@ -66,7 +66,7 @@ def _tokens(text: str) -> Iterator[_Token]:
     while position < len(text):
         found = _TOKEN.match(text, position)
         if found is None:
-            raise BrokenHclError(line, f"unexpected {text[position]!r}")
+            raise HclSyntaxError(line, f"unexpected {text[position]!r}")
         if found["here"] is not None:
             yield _Token("text", found["here"], line)
         elif found["text"] is not None:
@@ -98,7 +98,7 @@ class _Parser:
             if token.kind == ",":
                 continue
             if token.kind not in {"word", "text"}:
-                raise BrokenHclError(token.line, f"expected a name, found {token.value!r}")
+                raise HclSyntaxError(token.line, f"expected a name, found {token.value!r}")
             self._entry(found, path, token)
         return found
 
@@ -114,7 +114,7 @@ class _Parser:
         elif token.kind == "{":
             blocks = found.setdefault(name, [])
             if not isinstance(blocks, list):
-                raise BrokenHclError(key.line, f"{name} is defined as a value and as a block")
+                raise HclSyntaxError(key.line, f"{name} is defined as a value and as a block")
             inner: Path = (*path, name, len(blocks))
             self.lines[inner] = self.lines[*inner, *labels] = key.line
             self.lines.setdefault((*path, name), key.line)
@@ -123,7 +123,7 @@ class _Parser:
                 content = {label: content}
             blocks.append(content)
         else:
-            raise BrokenHclError(token.line, f"unexpected {token.value!r} after {name}")
+            raise HclSyntaxError(token.line, f"unexpected {token.value!r} after {name}")
 
     def _value(self, path: Path) -> Any:
         self._check_depth(path)
@@ -136,7 +136,7 @@ class _Parser:
             return self.body(path, closed=True)
         if token.kind == "[":
             return self._list(path)
-        raise BrokenHclError(token.line, f"expected a value, found {token.value!r}")
+        raise HclSyntaxError(token.line, f"expected a value, found {token.value!r}")
 
     def _list(self, path: Path) -> list[Any]:
         found: list[Any] = []
@@ -149,16 +149,15 @@ class _Parser:
         return found
 
     def _check_depth(self, path: Path) -> None:
-        if len(path) > _DEEPEST:
-            raise BrokenHclError(self._peek().line, "nested too deeply")
+        if len(path) > _MAX_DEPTH:
+            raise HclSyntaxError(self._peek().line, "nested too deeply")
 
     def _peek(self) -> _Token:
         return self.tokens[self.next]
 
     def _take(self) -> _Token:
         token = self.tokens[self.next]
-        if token.kind == "end" and self.next == len(self.tokens) - 1:
-            # Stay at the end, so that an unexpected end is reported with its line.
-            return token
-        self.next += 1
+        # Stay at the end, so that an unexpected end is reported with its line.
+        if token.kind != "end":
+            self.next += 1
         return token

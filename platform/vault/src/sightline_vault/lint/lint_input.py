@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
 
 
-class Wanted(Finding):
+class Accepted(Finding):
     """Something that a rule would report if the cluster spec did not ask for it. The score names it."""
 
     __slots__ = ()
@@ -47,7 +47,7 @@ class Model:
 
 
 @dataclass(frozen=True, slots=True)
-class Selected:
+class ServerPods:
     """The namespace and labels of servers' pods, and the position for findings about missing policies."""
 
     namespace: str
@@ -62,7 +62,7 @@ class Selected:
 
 
 @dataclass(frozen=True, slots=True)
-class Estate:
+class LintInput:
     """The input of the rules. Missing parts are empty, and cause no findings."""
 
     bundle: Bundle
@@ -96,11 +96,11 @@ class Estate:
         namespace = None if manifest.kind == "File" else manifest.effective_namespace
         return next((model.spec for model in self.models if model.describes(name, namespace)), None)
 
-    def selected(self) -> Iterator[Selected]:
+    def selected(self) -> Iterator[ServerPods]:
         """Yield the pods that need network policies: the servers, or those of the specs if no manifest has servers."""
         for server in self.servers:
-            yield Selected(server.pod.namespace, server.pod.labels, server.manifest.head, server)
+            yield ServerPods(server.pod.namespace, server.pod.labels, server.manifest.head, server)
         if not self.servers:
             for model in self.models:
                 labels = Naming(model.spec).labels
-                yield Selected(model.spec.namespace, labels, model.document.key_span(("network",)))
+                yield ServerPods(model.spec.namespace, labels, model.document.key_span(("network",)))

@@ -7,25 +7,27 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from sightline_core.diagnostics import Diagnostic, ordered
+from sightline_core.rules import rules_in
 from sightline_kube.checker import check_bundle, judge
 from sightline_kube.manifests import Bundle
 from sightline_kube.reader import read_bundle
 from sightline_vault.lint.checklist import Score, score
 from sightline_vault.lint.configurations import combine
-from sightline_vault.lint.documents import add_embedded_specs, add_rendered, read_inputs
-from sightline_vault.lint.lint_input import Estate, Wanted
-from sightline_vault.lint.rules import rules
+from sightline_vault.lint.input_files import add_embedded_specs, add_rendered, read_inputs
+from sightline_vault.lint.lint_input import Accepted, LintInput
 from sightline_vault.lint.servers import find_servers, find_unused
+
+RULES = rules_in("sightline_vault.lint.rules")
 
 
 @dataclass(frozen=True, slots=True)
-class Judgement:
+class LintResult:
     """The result: the checked input, the findings by position, and the score. `sources` has the text of each file.
 
     `invalid_specs` is the number of specs with errors, and `skipped` that of files without Kubernetes objects.
     """
 
-    estate: Estate
+    estate: LintInput
     findings: Sequence[Diagnostic]
     score: Score
     sources: Mapping[str, str]
@@ -39,7 +41,7 @@ class Judgement:
         return not (found.servers or found.configurations or found.broken or found.asked or found.policies)
 
 
-def lint(texts: Mapping[str, str], today: dt.date) -> Judgement:
+def lint(texts: Mapping[str, str], today: dt.date) -> LintResult:
     """Check files of any supported type.
 
     Args:
@@ -52,7 +54,7 @@ def lint(texts: Mapping[str, str], today: dt.date) -> Judgement:
     servers = find_servers(bundle, inputs.sources)
     if add_rendered(inputs, servers=bool(servers)):
         bundle, unreadable = read_bundle(inputs.manifests)
-    estate = Estate(
+    lint_input = LintInput(
         Bundle((*bundle.manifests, *inputs.in_values)),
         servers,
         (*find_unused(bundle, inputs.sources, servers), *combine(inputs.parts)),
@@ -60,19 +62,19 @@ def lint(texts: Mapping[str, str], today: dt.date) -> Judgement:
         tuple(inputs.policies),
         tuple(inputs.models),
     )
-    results = [(rule, finding) for rule in rules() for finding in rule.check(estate)]
-    found = [(finding.subject, rule.report(finding)) for rule, finding in results if not isinstance(finding, Wanted)]
+    results = [(rule, finding) for rule in RULES for finding in rule.check(lint_input)]
+    found = [(finding.subject, rule.report(finding)) for rule, finding in results if not isinstance(finding, Accepted)]
     findings = [
         *inputs.findings,
         *unreadable,
         *check_bundle(bundle, today, found=found),
         *(finding for file, text in inputs.remote.items() for finding in judge({file: text}, today).findings),
     ]
-    wanted = {rule.code for rule, finding in results if isinstance(finding, Wanted)}
-    return Judgement(
-        estate,
+    wanted = {rule.code for rule, finding in results if isinstance(finding, Accepted)}
+    return LintResult(
+        lint_input,
         ordered(findings),
-        score(estate, findings, wanted),
+        score(lint_input, findings, wanted),
         inputs.sources,
         invalid_specs=inputs.invalid_specs,
         skipped=inputs.skipped,

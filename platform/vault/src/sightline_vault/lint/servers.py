@@ -1,25 +1,43 @@
-"""Finds the Vault and OpenBao servers in manifests, with their configuration and volumes."""
+"""Finds the Vault and OpenBao servers in manifests, with their configuration, volumes, commands and Services."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from sightline_core.diagnostics import Span
+from sightline_core.indexes import group_by
+from sightline_kube.label_selectors import equals
 from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.pods import Container, PodTemplate, templates
-from sightline_kube.typed_values import dig, items, mapping
+from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.configurations import Configuration, Part, combine, locate_lines, read_part
 from sightline_vault.model.cluster import Software
 from sightline_vault.model.releases import needs_ipc_lock
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
 
 _IMAGE = re.compile(r"(?:.*/)?(?P<name>(vault|openbao)(-enterprise|-ubi|-hsm|-hsm-ubi|-fips)?)(?:[:@].*)?")
 _RUN = re.compile(r"(?:^|[\s/;&|(])(?P<program>vault|bao)\s+server(?:\s+-|\s*$)")
 _VERSION = re.compile(r"v?(\d{1,9}(?:\.\d{1,9}){1,2})(?![\d.])")
 _COMMUNITY = re.compile(r"(?:.*/)?hashicorp/vault(?:[:@].*)?|vault(?:[:@].*)?")
 _LOCAL = ("VAULT_LOCAL_CONFIG", "BAO_LOCAL_CONFIG")
+
+_COMMAND_PATHS: tuple[Path, ...] = (
+    ("command",),
+    ("args",),
+    *((probe, "exec", "command") for probe in ("livenessProbe", "readinessProbe", "startupProbe")),
+    *(("lifecycle", hook, "exec", "command") for hook in ("postStart", "preStop")),
+)
+STATE_LABELS = frozenset(
+    f"{product}-{state}"
+    for product in ("vault", "openbao")
+    for state in ("active", "initialized", "sealed", "perf-standby", "version")
+)
+"""The labels that servers set on their own pods."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +78,8 @@ def find_release(container: Container, *, is_server: bool) -> Release:
     is_ours = is_server or labels.get("app.kubernetes.io/name") in {"vault", "openbao"}
     run = _RUN.search(_join_command(container))
     product = "" if run is None else "openbao" if run["program"] == "bao" else "vault"
-    return parse_release(str(container.get("image")), labels.get("app.kubernetes.io/version", "") * is_ours, product)
+    version = labels.get("app.kubernetes.io/version", "") if is_ours else ""
+    return parse_release(str(container.get("image")), version, product)
 
 
 @dataclass(frozen=True, slots=True)
@@ -197,3 +216,33 @@ def _parts(manifest: Manifest, sources: Mapping[str, str]) -> list[Part]:
             part = read_part(manifest, text, locate_lines(text, span, sources.get(span.file, "")))
             found += [part] if part else []
     return found
+
+
+def containers(bundle: Bundle) -> Iterator[Container]:
+    """Yield all containers of all workloads."""
+    for pod in templates(bundle):
+        yield from pod.containers()
+
+
+def commands(container: Container) -> Iterator[tuple[str, Span]]:
+    """Yield the parts of all commands of a container, including those of its probes and hooks."""
+    for path in _COMMAND_PATHS:
+        for index, each in enumerate(items(container.get(*path))):
+            if isinstance(each, str):
+                yield each, container.at(*path, index)
+
+
+def find_services(bundle: Bundle, servers: Iterable[Server]) -> Iterator[tuple[Server, Manifest]]:
+    """Yield each server with each Service that selects it, in any of its states."""
+    by_namespace = group_by(servers, lambda server: server.pod.namespace)
+    for service in bundle.of("Service"):
+        selector = service.mapping("spec", "selector")
+        fixed = {key: value for key, value in selector.items() if key not in STATE_LABELS}
+        for server in by_namespace.get(service.effective_namespace, ()):
+            if equals(fixed, server.pod.labels) or (selector and not fixed):
+                yield server, service
+
+
+def is_headless(service: Manifest) -> bool:
+    """Return whether a Service has no address of its own."""
+    return bool(service.get("spec", "clusterIP") == "None")

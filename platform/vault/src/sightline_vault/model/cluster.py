@@ -1,7 +1,7 @@
 """The fields of a cluster spec.
 
 Durations are strings in the format of Vault (`15m`, `720h`). Derived values, such as names, addresses and ports, are in
-`naming`.
+`derived_names`.
 """
 
 from __future__ import annotations

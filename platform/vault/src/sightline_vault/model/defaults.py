@@ -88,14 +88,14 @@ def _find_role(spec: VaultClusterSpec, name: str) -> int | None:
 
 def find_gaps(spec: VaultClusterSpec) -> Iterator[Problem]:
     """Yield a warning for each part of a valid spec with its defaults that cannot work."""
-    for path, message, way_out in (*_find_login_gaps(spec), *_find_network_gaps(spec)):
-        yield Problem(path, message, way_out, Severity.WARNING)
+    for path, message, help_text in (*_find_login_gaps(spec), *_find_network_gaps(spec)):
+        yield Problem(path, message, help_text, Severity.WARNING)
 
 
 def _find_login_gaps(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, str]]:
     if not spec.snapshots.canary:
-        way_out = "set `canary: MOUNT/data/NAME` in a KV version 2 mount, and allow the role `snapshot` to write it"
-        yield ("snapshots",), "no canary: every restore drill will fail", way_out
+        help_text = "set `canary: MOUNT/data/NAME` in a KV version 2 mount, and allow the role `snapshot` to write it"
+        yield ("snapshots",), "no canary: every restore drill will fail", help_text
     for default_policy, default_role in derive_logins(spec):
         name, account = default_role.name, default_role.service_accounts[0]
         paths = {} if name == ADMIN_ROLE else default_policy.paths
@@ -118,8 +118,8 @@ def _find_network_gaps(spec: VaultClusterSpec) -> Iterator[tuple[Path, str, str]
     reachable = spec.load_balancer or spec.certificates.names
     for index, cluster in enumerate(spec.clusters):
         if not cluster.local and not reachable:
-            way_out = "add `load_balancer`, or the name of your own under `certificates.names`"
-            yield ("clusters", index), f"the pods of {cluster.name} have no address of Vault", way_out
+            help_text = "add `load_balancer`, or the name of your own under `certificates.names`"
+            yield ("clusters", index), f"the pods of {cluster.name} have no address of Vault", help_text
     # A client may log in for other namespaces, as External Secrets does, so any client is enough.
     allowed = {spec.namespace, spec.network.datadog_namespace}
     for index, role in enumerate(spec.roles):

@@ -58,30 +58,27 @@ class Naming:
     @property
     def labels(self) -> Mapping[str, str]:
         """The selector of the servers' pods."""
-        return {"app.kubernetes.io/name": "vault", "app.kubernetes.io/instance": self.spec.name, "component": "server"}
+        return {**self.common_labels, "component": "server"}
 
     @property
     def snapshot_labels(self) -> Mapping[str, str]:
         """The selector of the snapshot job's pods."""
-        return self._component("snapshot")
+        return {**self.common_labels, "component": "snapshot"}
 
     @property
     def drill_labels(self) -> Mapping[str, str]:
         """The selector of the restore drill's pods."""
-        return self._component("drill")
+        return {**self.common_labels, "component": "drill"}
 
     @property
     def probe_labels(self) -> Mapping[str, str]:
         """The selector of the KMS probe's pods."""
-        return self._component("kms-probe")
+        return {**self.common_labels, "component": "kms-probe"}
 
     @property
     def injector_labels(self) -> Mapping[str, str]:
         """The selector of the agent injector's pods, as vault-helm and openbao-helm label them in any release."""
         return {"app.kubernetes.io/name": f"{self.spec.software.product}-agent-injector", "component": "webhook"}
-
-    def _component(self, name: str) -> Mapping[str, str]:
-        return {"app.kubernetes.io/name": "vault", "app.kubernetes.io/instance": self.spec.name, "component": name}
 
     @property
     def common_labels(self) -> Mapping[str, str]:

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from sightline_vault.model.cluster import Cluster, Network, VaultClusterSpec
 
 _HTTP_PORT = 80
-_LAST_PORT = 65535
+_MAX_PORT = 65535
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,7 +35,7 @@ def list_api_ports(cluster: Cluster) -> tuple[int, ...]:
 def parse_socket(address: str, network: Network) -> Socket | None:
     """Return the receiver at `HOST:PORT`; None unless the host is an IP address, localhost or the Datadog Agent."""
     host, _, port = address.rpartition(":")
-    if not re.fullmatch(r"[0-9]{1,5}", port) or not 0 < int(port) <= _LAST_PORT:
+    if not re.fullmatch(r"[0-9]{1,5}", port) or not 0 < int(port) <= _MAX_PORT:
         return None
     agent = rf"[\w-]*datadog[\w-]*\.{re.escape(network.datadog_namespace)}(\.svc(\..+)?)?"
     if re.fullmatch(agent, host):

@@ -44,8 +44,8 @@ def _find_shared_auth_paths(spec: VaultClusterSpec) -> Iterator[Problem]:
     for position, other in find_overlaps([path for _, path in chosen], defaults):
         index, path = chosen[position]
         text = f"the auth path {path} overlaps {other}, which another cluster uses"
-        way_out = "give each cluster its own `auth_path`, neither below nor above another one"
-        yield Problem(("clusters", index, "auth_path"), text, way_out)
+        help_text = "give each cluster its own `auth_path`, neither below nor above another one"
+        yield Problem(("clusters", index, "auth_path"), text, help_text)
 
 
 def _references(spec: VaultClusterSpec) -> Iterator[Problem]:

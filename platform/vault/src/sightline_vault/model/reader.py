@@ -1,6 +1,6 @@
 """Reads and validates a cluster spec.
 
-@@Accepts values in the forms in which AWS and registries print them: ARNs, `s3://` URLs, images with a tag.
+Values are accepted in the forms in which AWS and registries print them: ARNs, `s3://` URLs, images with a tag.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ def read_spec(text: str, file: str) -> tuple[VaultClusterSpec | None, list[Diagn
 
 def complete_spec(spec: VaultClusterSpec) -> tuple[VaultClusterSpec, list[Problem]]:
     """Return the spec in its normal form with its defaults, and its problems. With an error, it must not be used."""
-    normalised, refused = normalise(spec)
+    normalised, refused = _normalise(spec)
     value = with_defaults(normalised)
     # A refused value is not reported a second time, and what is derived only once the rest is valid.
     found = [*refused, *(each for each in problems(normalised) if all(each.path != one.path for one in refused))]
@@ -84,7 +84,7 @@ def spec_file_text(path: Path) -> str:
     return read_text(path)
 
 
-def normalise(spec: VaultClusterSpec) -> tuple[VaultClusterSpec, list[Problem]]:
+def _normalise(spec: VaultClusterSpec) -> tuple[VaultClusterSpec, list[Problem]]:
     """Return the spec with each value in the form that the outputs use, and the values that are refused."""
     refused: list[Problem] = []
     software = replace(spec.software, version=spec.software.version.removeprefix("v"))
@@ -121,8 +121,8 @@ def _read_alias(key: str, field: str, region: str, refused: list[Problem]) -> st
             refused.append(Problem(("seal", field), text, "use a key in the cluster's region"))
         return alias["name"]
     if _KEY_ID.fullmatch(key):
-        way_out = "use an alias such as vault-seal: the CloudFormation template creates the key with this alias"
-        refused.append(Problem(("seal", field), f"`{key}` is not the alias of a key", way_out))
+        help_text = "use an alias such as vault-seal: the CloudFormation template creates the key with this alias"
+        refused.append(Problem(("seal", field), f"`{key}` is not the alias of a key", help_text))
     return key
 
 

@@ -34,7 +34,7 @@ BAD_SPEC = Code(
 _LABEL = re.compile(r"[a-z]([a-z0-9-]{0,40}[a-z0-9])?")
 _DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
 _VERSION = re.compile(r"\d+\.\d+\.\d+")
-_WIDEST_PREFIX = 8
+_MIN_PREFIX_LENGTH = 8
 
 
 def problems(spec: VaultClusterSpec) -> Iterator[Problem]:
@@ -130,7 +130,7 @@ def _cidr(path: Path, cidr: str) -> Iterator[Problem]:
     except ValueError as error:
         yield Problem(path, f"{error}", "use a CIDR such as 10.0.1.16/28")
         return
-    if network.prefixlen < _WIDEST_PREFIX:
+    if network.prefixlen < _MIN_PREFIX_LENGTH:
         yield Problem(path, f"CIDR too broad: {cidr}", "use smaller networks")
 
 
@@ -152,8 +152,10 @@ def _audit(spec: VaultClusterSpec) -> Iterator[Problem]:
             yield Problem(("audit", index, "address"), text, "set `address: HOST:PORT`")
         elif device.kind == "socket" and parse_socket(device.address, spec.network) is None:
             text = f"no network policy can allow `{device.address}`: Vault could not write to the device"
-            way_out = f"use datadog-agent.{spec.network.datadog_namespace}.svc:PORT, or IP:PORT outside of the cluster"
-            yield Problem(("audit", index, "address"), text, way_out)
+            help_text = (
+                f"use datadog-agent.{spec.network.datadog_namespace}.svc:PORT, or IP:PORT outside of the cluster"
+            )
+            yield Problem(("audit", index, "address"), text, help_text)
 
 
 def _durations(spec: VaultClusterSpec) -> Iterator[Problem]:

@@ -1,4 +1,4 @@
-"""The configuration of the Datadog Agent.
+"""The configuration of the Datadog Agent, and of the log pipeline for audit records.
 
 By default, it only receives DogStatsD and collects logs: neither its Helm chart nor its operator can add the container
 that would renew a Vault token. If the spec has the role `datadog`, its own Vault check replaces the sidecar `metrics`.
@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING, Any
 
 from sightline_vault.model.derived_names import AGENT_ROLE, API_PORT, Naming
 from sightline_vault.observability.audit.scrubber import SOURCE
-from sightline_vault.observability.logs import RULES
 from sightline_vault.observability.metric_map import metrics
 
 if TYPE_CHECKING:
@@ -22,6 +21,42 @@ if TYPE_CHECKING:
 
 TOKEN_FILE = "/var/run/vault-agent/token"  # noqa: S105 - a path
 AUTHORITY_FILE = "/etc/datadog-agent/vault-ca.crt"
+
+_EVENT = r'^\s*\{.*"type":"(request|response)"[,}].*$'
+_LOG = (
+    r'\{"@level":"(?:trace|debug|info|warn|error)","@message":"'
+    r"|[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]{8,18}(?:Z|[+-][0-9:]{4,5}) \[(?:TRACE|DEBUG|INFO|WARN|ERROR)\] "
+)
+"""The start of a server log line, in JSON or as text."""
+
+RULES: tuple[dict[str, str], ...] = (
+    {
+        "type": "mask_sequences",
+        "name": "audit_event_to_its_type",
+        "pattern": _EVENT,
+        "replace_placeholder": '{"device":"stdout","type":"${1}"}',
+    },
+    {
+        "type": "include_at_match",
+        "name": "server_log_or_type_of_audit_event",
+        "pattern": rf'^(?:{_LOG}|\{{"device":"stdout","type":"(?:request|response)"\}}$)',
+    },
+)
+"""The Agent's rules for the servers' standard output, which has logs and audit events, in the order of their use.
+
+They are regular expressions without look-ahead, so they cannot remove single fields. An audit event is replaced by its
+type, and all other lines that are not server logs are dropped, such as parts of long events.
+https://docs.datadoghq.com/agent/logs/advanced_log_collection/
+"""
+
+_STANDARD = (
+    ("request.remote_address", "network.client.ip"),
+    ("request.id", "http.request_id"),
+    ("request.path", "http.url_details.path"),
+    ("request.operation", "http.method"),
+    ("auth.display_name", "usr.id"),
+)
+"""https://docs.datadoghq.com/standard-attributes/"""
 
 
 def pod_annotations(spec: VaultClusterSpec) -> dict[str, str]:
@@ -99,6 +134,44 @@ def token_agent(spec: VaultClusterSpec) -> dict[str, Any]:
         "vault": {"address": names.address, "ca_cert": AUTHORITY_FILE},
         "auto_auth": {
             "method": login,
-            "sinks": [{"sink": {"type": "file", "config": {"path": TOKEN_FILE, "mode": 288}}}],
+            "sinks": [{"sink": {"type": "file", "config": {"path": TOKEN_FILE, "mode": 0o440}}}],
         },
+    }
+
+
+def pipeline(spec: VaultClusterSpec) -> dict[str, Any]:
+    """Return the pipeline that maps the fields of the records of `audit-ship` to standard attributes.
+
+    It is the body of `POST /api/v1/logs/config/pipelines`: https://docs.datadoghq.com/api/latest/logs-pipelines/.
+    """
+    return {
+        "name": f"Vault audit: {spec.name} ({spec.env})",
+        "is_enabled": True,
+        "filter": {"query": f"source:{SOURCE} service:{spec.name} env:{spec.env}"},
+        "processors": [
+            _remapper("date-remapper", "date", ["timestamp"]),
+            _remapper("status-remapper", "status", ["level"]),
+            _remapper("service-remapper", "service", ["service"]),
+            _remapper("message-remapper", "message", ["message"]),
+            _remapper("trace-id-remapper", "trace ID", ["trace_id"]),
+            *(_attribute(source, target) for source, target in _STANDARD),
+        ],
+    }
+
+
+def _remapper(kind: str, name: str, sources: list[str]) -> dict[str, Any]:
+    return {"type": kind, "name": name, "is_enabled": True, "sources": sources}
+
+
+def _attribute(source: str, target: str) -> dict[str, Any]:
+    return {
+        "type": "attribute-remapper",
+        "name": f"{source} to {target}",
+        "is_enabled": True,
+        "sources": [source],
+        "source_type": "attribute",
+        "target": target,
+        "target_type": "attribute",
+        "preserve_source": True,
+        "override_on_conflict": False,
     }

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_vault.model.cluster import VaultClusterSpec
 
-_AT = "$env,$service"
+_SCOPE = "$env,$service"
 COLUMNS = 12
 
 
@@ -55,24 +55,24 @@ def document(spec: VaultClusterSpec) -> Document:
 def _groups(spec: VaultClusterSpec) -> Iterator[tuple[str, Sequence[Widget]]]:
     known, alerts = {name: each.datadog for name, each in metrics().items()}, spec.alerts
     availability, latency = slos.keys(spec)
-    leads = f"{_AT},is_leader:true"
+    leads = f"{_SCOPE},is_leader:true"
     handled, logged = known["vault_core_handle_request"], known["vault_audit_log_request"]
     yield "SLOs", (_slo("API availability", availability), _slo("API latency", latency))
     yield (
         "Servers",
         (
-            _number("Leaders", f"sum:{IS_LEADER}{{{_AT}}}"),
+            _number("Leaders", f"sum:{IS_LEADER}{{{_SCOPE}}}"),
             _number("Failure tolerance", f"min:{known['vault_autopilot_failure_tolerance']}{{{leads}}}"),
-            _number("Certificate: days left", f"min:{CERTIFICATE}{{{_AT}}}", least=True),
-            _number("KMS key works", f"min:{OK}{{{_AT}}}", least=True),
-            _timeseries("Leader", {"leader": f"max:{IS_LEADER}{{{_AT}}} by {{pod_name}}"}),
-            _timeseries("Requests", {"requests": f"sum:{handled}.count{{{_AT}}} by {{pod_name}}.as_count()"}),
+            _number("Certificate: days left", f"min:{CERTIFICATE}{{{_SCOPE}}}", minimum=True),
+            _number("KMS key works", f"min:{OK}{{{_SCOPE}}}", minimum=True),
+            _timeseries("Leader", {"leader": f"max:{IS_LEADER}{{{_SCOPE}}} by {{pod_name}}"}),
+            _timeseries("Requests", {"requests": f"sum:{handled}.count{{{_SCOPE}}} by {{pod_name}}.as_count()"}),
             _timeseries(
                 "Request latency, ms",
-                {"p99": f"max:{handled}.quantile{{{_AT},quantile:0.99}} by {{pod_name}}"},
+                {"p99": f"max:{handled}.quantile{{{_SCOPE},quantile:0.99}} by {{pod_name}}"},
                 limit=alerts.latency_ms,
             ),
-            _timeseries("KMS latency, s", {"slowest": f"max:{LATENCY}{{{_AT}}}"}),
+            _timeseries("KMS latency, s", {"slowest": f"max:{LATENCY}{{{_SCOPE}}}"}),
         ),
     )
     yield (
@@ -80,27 +80,27 @@ def _groups(spec: VaultClusterSpec) -> Iterator[tuple[str, Sequence[Widget]]]:
         (
             _timeseries(
                 "Commit time, ms",
-                {"p99": f"max:{known['vault_raft_commitTime']}.quantile{{{_AT},quantile:0.99}}"},
+                {"p99": f"max:{known['vault_raft_commitTime']}.quantile{{{_SCOPE},quantile:0.99}}"},
                 limit=alerts.commit_ms,
             ),
             _timeseries(
                 "Healthy servers", {"healthy": f"min:{known['vault_autopilot_node_healthy']}{{{leads}}} by {{node_id}}"}
             ),
-            _timeseries("Elections", {"elected": count_elections(_AT)}),
+            _timeseries("Elections", {"elected": count_elections(_SCOPE)}),
         ),
     )
     yield (
         "Audit",
         (
-            _timeseries("Requests by outcome", {"events": f"sum:{EVENTS}{{{_AT}}} by {{outcome}}.as_count()"}),
+            _timeseries("Requests by outcome", {"events": f"sum:{EVENTS}{{{_SCOPE}}} by {{outcome}}.as_count()"}),
             _timeseries(
                 "Denied requests",
-                {"denied": f"sum:{DENIED}{{{_AT}}} by {{mount_point}}.as_count()"},
+                {"denied": f"sum:{DENIED}{{{_SCOPE}}} by {{mount_point}}.as_count()"},
                 limit=alerts.denied_in_5m,
             ),
-            _timeseries("Volume used, %", {"used": f"max:{USED}{{{_AT}}}"}, limit=alerts.audit_used_percent),
-            _timeseries("Not shipped yet, bytes", {"waiting": f"max:{BEHIND}{{{_AT}}}"}),
-            _timeseries("Write time, ms", {"p99": f"max:{logged}.quantile{{{_AT},quantile:0.99}}"}),
+            _timeseries("Volume used, %", {"used": f"max:{USED}{{{_SCOPE}}}"}, limit=alerts.audit_used_percent),
+            _timeseries("Not shipped yet, bytes", {"waiting": f"max:{BEHIND}{{{_SCOPE}}}"}),
+            _timeseries("Write time, ms", {"p99": f"max:{logged}.quantile{{{_SCOPE},quantile:0.99}}"}),
         ),
     )
     yield (
@@ -109,23 +109,25 @@ def _groups(spec: VaultClusterSpec) -> Iterator[tuple[str, Sequence[Widget]]]:
             _timeseries(
                 "Leases", {"leases": f"max:{known['vault_expire_num_leases']}{{{leads}}}"}, limit=alerts.leases
             ),
-            _timeseries("Tokens created", {"tokens": f"sum:{known['vault_token_creation']}.count{{{_AT}}}.as_count()"}),
+            _timeseries(
+                "Tokens created", {"tokens": f"sum:{known['vault_token_creation']}.count{{{_SCOPE}}}.as_count()"}
+            ),
         ),
     )
     yield (
         "Snapshots and restore drills",
         (
-            _timeseries("Snapshots", {"taken": f"sum:{SNAPSHOT_TAKEN}{{{_AT}}}.as_count()"}),
+            _timeseries("Snapshots", {"taken": f"sum:{SNAPSHOT_TAKEN}{{{_SCOPE}}}.as_count()"}),
             _timeseries(
                 "Restore drills",
                 {
-                    "passed": f"sum:{DRILL_PASSED}{{{_AT}}}.as_count()",
-                    "failed": f"sum:{DRILL_FAILED}{{{_AT}}}.as_count()",
+                    "passed": f"sum:{DRILL_PASSED}{{{_SCOPE}}}.as_count()",
+                    "failed": f"sum:{DRILL_FAILED}{{{_SCOPE}}}.as_count()",
                 },
             ),
             _timeseries(
                 "Restore time, s",
-                {"seconds": f"max:{DRILL_SECONDS}{{{_AT}}}"},
+                {"seconds": f"max:{DRILL_SECONDS}{{{_SCOPE}}}"},
                 limit=spec.snapshots.recovery_time_s,
             ),
         ),
@@ -147,9 +149,9 @@ def _timeseries(title: str, queries: Mapping[str, str], *, limit: float | None =
     return Widget(definition, 4)
 
 
-def _number(title: str, query: str, *, least: bool = False) -> Widget:
+def _number(title: str, query: str, *, minimum: bool = False) -> Widget:
     """Return a widget with the last value, or with the minimum in the selected time."""
-    asked = {"data_source": "metrics", "name": "q", "query": query, "aggregator": "min" if least else "last"}
+    asked = {"data_source": "metrics", "name": "q", "query": query, "aggregator": "min" if minimum else "last"}
     request = {"response_format": "scalar", "queries": [asked], "formulas": [{"formula": "q"}]}
     shown = {"type": "query_value", "title": title, "precision": 1, "autoscale": True, "requests": [request]}
     return Widget(shown, 2)

@@ -1,6 +1,6 @@
-"""The names of metrics in Datadog: those of Vault and OpenBao, the snapshot job and the restore drill.
+"""The names of metrics in Datadog: those of Vault and OpenBao, the snapshot job, the restore drill and `reload`.
 
-Those of the KMS probe are in `seal.probe`, and those of `audit-ship` in `audit.ship`.
+Those of the KMS probe are in `seal.probe`, and those of `audit-ship` in `audit.shipper`.
 """
 
 from __future__ import annotations
@@ -26,6 +26,14 @@ SNAPSHOT_BYTES = "vault.snapshot.bytes"
 """Gauge: size of the last snapshot."""
 DRILL_AGE = "vault.drill.age"
 """Gauge: age of the newest snapshot at the start of the drill, in seconds."""
+CERTIFICATE_DAYS_LEFT = "vault.certificate.days_left"
+"""Gauge: days until the certificate of the server expires."""
+CERTIFICATE_STALE = "vault.certificate.stale"
+"""Gauge: 1 while the certificate of the server differs from the mounted one."""
+CERTIFICATE_REFUSED = "vault.certificate.refused"
+"""Gauge: 1 while the mounted certificate is invalid, and therefore not reloaded."""
+CERTIFICATE_RELOADS = "vault.certificate.reloads"
+"""Count: signals sent."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
 
 AVAILABILITY, LATENCY = "availability", "latency"
-_BUSY = 300
+_MIN_REQUESTS = 300
 """The number of requests in 5 minutes from which their latency counts."""
 
 _SCENARIOS = (
@@ -37,7 +37,7 @@ def slos(spec: VaultClusterSpec) -> dict[str, Any]:
     where = f"env:{spec.env},service:{spec.name}"
     handled = datadog_name("vault_core_handle_request")
     # In an idle cluster, the 99th percentile is the duration of the only request, such as a snapshot.
-    busy = f"clamp_max(cutoff_min(sum:{handled}.count{{{where}}}.as_count(), {_BUSY}), 1)"
+    busy = f"clamp_max(cutoff_min(sum:{handled}.count{{{where}}}.as_count(), {_MIN_REQUESTS}), 1)"
     return {
         "version": "sightline/v1",
         "service": spec.name,

@@ -93,7 +93,7 @@ def render_observability(spec: VaultClusterSpec) -> dict[str, str]:
     from sightline_datadog.document_files import file_name, to_json
     from sightline_slo.compiler import compile_builtin_specs
     from sightline_vault.observability import agent, dashboard, monitors, slos
-    from sightline_vault.observability.logs import pipeline
+    from sightline_vault.observability.agent import pipeline
 
     slo_specs = yaml_text(slos.slos(spec))
     compiled = compile_builtin_specs({"slos.yaml": slo_specs})

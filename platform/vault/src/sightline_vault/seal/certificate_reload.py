@@ -1,10 +1,8 @@
-"""Makes a running server use a renewed certificate, by SIGHUP.
+"""Checks a renewed certificate, and makes a running server use it by SIGHUP.
 
 The certificate that the server uses is compared with the mounted one, instead of watching the file: so no renewal is
 missed while this process is down. Vault keeps its connections on a reload
 (<https://developer.hashicorp.com/vault/docs/configuration/listener/tcp#tls_cert_file>).
-
-@@Checks a certificate and its key, and reads the certificate that a server uses now.
 """
 
 from __future__ import annotations
@@ -22,22 +20,13 @@ from cryptography.hazmat.primitives import hashes, serialization
 
 from sightline_core.files import read_bytes
 from sightline_core.outputs.times import format_time
+from sightline_vault.observability import metric_map
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from pathlib import Path
 
     from sightline_vault.dogstatsd import Dogstatsd
-
-
-DAYS_LEFT = "vault.certificate.days_left"
-"""Gauge: days until the certificate of the server expires."""
-STALE = "vault.certificate.stale"
-"""Gauge: 1 while the certificate of the server differs from the mounted one."""
-REFUSED = "vault.certificate.refused"
-"""Gauge: 1 while the mounted certificate is invalid, and therefore not reloaded."""
-RELOADS = "vault.certificate.reloads"
-"""Count: signals sent."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +129,7 @@ class Reloader:
         action = decide(mounted, served)
         if action is Action.SIGNAL:
             reloaded = [pid for pid in self.find_servers() if self.send_sighup(pid)]
-            self.metrics.count(RELOADS, len(reloaded))
+            self.metrics.count(metric_map.CERTIFICATE_RELOADS, len(reloaded))
             self._log_change(
                 action,
                 mounted,
@@ -151,9 +140,11 @@ class Reloader:
         elif self._last[0] is not Action.NOTHING and served is not None:
             self._log_change(action, served, "the certificate on disk is served")
         if served is not None and served.ends is not None:
-            self.metrics.gauge(DAYS_LEFT, round((served.ends - self.now()) / dt.timedelta(days=1), 3))
-            self.metrics.gauge(STALE, 0 if action is Action.NOTHING else 1)
-        self.metrics.gauge(REFUSED, 1 if action is Action.REFUSE else 0)
+            self.metrics.gauge(
+                metric_map.CERTIFICATE_DAYS_LEFT, round((served.ends - self.now()) / dt.timedelta(days=1), 3)
+            )
+            self.metrics.gauge(metric_map.CERTIFICATE_STALE, 0 if action is Action.NOTHING else 1)
+        self.metrics.gauge(metric_map.CERTIFICATE_REFUSED, 1 if action is Action.REFUSE else 0)
         return action
 
     def _log_change(self, action: Action, certificate: CertificateStatus | None, why: str) -> None:

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError
 from sightline_vault.client.client import expected
-from sightline_vault.client.secret import Secret
+from sightline_vault.client.connection import Secret
 from sightline_vault.seal.init_record import ASKED, DONE, INITIALISED, Record, Share, write
 
 if TYPE_CHECKING:

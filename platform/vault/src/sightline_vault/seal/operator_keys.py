@@ -48,7 +48,7 @@ EXAMPLE = Code(
 
 _EXAMPLE_DOMAINS = ("example", "example.com", "example.net", "example.org", "test", "invalid", "localhost")
 """Reserved by RFC 2606 and RFC 6761."""
-_SOON = dt.timedelta(days=30)
+_MIN_KEY_LIFETIME = dt.timedelta(days=30)
 _KEYS = (Tag.PublicKey, Tag.PublicSubkey)
 _SECRETS = (Tag.SecretKey, Tag.SecretSubkey)
 
@@ -91,7 +91,7 @@ def _find_problem(cert: pysequoia.Cert, parts: Iterable[Packet], now: dt.datetim
         return "it is revoked"
     if cert.expiration is not None and cert.expiration <= now:
         return f"it expired on {cert.expiration:%Y-%m-%d}"
-    if any(_version(part) != 4 for part in parts):
+    if any(part.body[0] != 4 for part in parts):
         return "Vault only supports OpenPGP version 4 keys"
     try:
         pysequoia.encrypt(b"x", recipients=[cert])
@@ -122,7 +122,7 @@ def read_keys(
             continue
         keys.append(key)
         expiry = pysequoia.Cert.from_bytes(operator.pgp_key.encode()).expiration
-        if expiry is not None and expiry <= now + _SOON:
+        if expiry is not None and expiry <= now + _MIN_KEY_LIFETIME:
             text = f"the key of {operator.name} expires on {expiry:%Y-%m-%d}"
             report(UNUSABLE, text, "extend it, or keep the secret key after that day", Severity.WARNING)
         others = sorted({holders[part] for part in key.parts if part in holders})
@@ -148,10 +148,6 @@ def _domains(cert: pysequoia.Cert) -> Iterator[str]:
 
 def _is_example(domain: str) -> bool:
     return any(domain == example or domain.endswith(f".{example}") for example in _EXAMPLE_DOMAINS)
-
-
-def _version(packet: Packet) -> int:
-    return packet.body[0]
 
 
 def _first_line(error: Exception) -> str:

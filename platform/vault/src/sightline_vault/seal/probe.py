@@ -26,7 +26,7 @@ OK = "vault.kms.probe.ok"
 LATENCY = "vault.kms.probe.latency"
 """Distribution in seconds: both requests together, failed ones included."""
 FAILURES = "vault.kms.probe.failures"
-"""Count, tagged `failure:CLASS` (see `failures.Failure`)."""
+"""Count, tagged `failure:CLASS` (see `kms_errors.Failure`)."""
 
 CONNECT_S = 3.0
 READ_S = 5.0
@@ -51,27 +51,27 @@ class KmsClient:
 
     def __init__(self, region: str) -> None:
         self._region = region
-        self._made: Kms | None = None
+        self._client: Kms | None = None
 
     def __call__(self) -> Kms:
         """Return the client. Errors of boto3 are not caught."""
-        if self._made is None:
+        if self._client is None:
             # Takes 0.3 s to import, which would slow down `--help`.
             import boto3  # type: ignore[import-untyped]  # boto3 ships none
             from botocore.config import Config  # type: ignore[import-untyped]  # botocore ships none
 
             config = Config(connect_timeout=CONNECT_S, read_timeout=READ_S, retries={"total_max_attempts": 1})
             session = boto3.session.Session()
-            self._made = cast("Kms", session.client("kms", region_name=self._region, config=config))
-        return self._made
+            self._client = cast("Kms", session.client("kms", region_name=self._region, config=config))
+        return self._client
 
     def reset(self) -> None:
         """Create a new client at the next call."""
-        self._made = None
+        self._client = None
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class ProbeResult:
     """The result of one check: start (Unix time), duration, and the reason if it failed."""
 
     key: str
@@ -86,8 +86,8 @@ class Outcome:
         return self.failure is None
 
 
-def probe(make: Callable[[], Kms], key: str, clock: Callable[[], float]) -> Outcome:
-    """Encrypt 32 random bytes and decrypt them. Every error is part of the outcome, also of creating the client."""
+def probe(make: Callable[[], Kms], key: str, clock: Callable[[], float]) -> ProbeResult:
+    """Encrypt 32 random bytes and decrypt them. Every error is part of the result, also of creating the client."""
     began = clock()
     failure, why = None, ""
     try:
@@ -99,34 +99,34 @@ def probe(make: Callable[[], Kms], key: str, clock: Callable[[], float]) -> Outc
             failure, why = Failure.WRONG, "decryption returned other data"
     except Exception as error:  # noqa: BLE001 - the probe must report errors, not end
         failure, why = classify(error), describe(error)
-    return Outcome(key, began, max(0.0, clock() - began), failure, why)
+    return ProbeResult(key, began, max(0.0, clock() - began), failure, why)
 
 
-def format_log(outcome: Outcome, service: str) -> str:
+def format_log(result: ProbeResult, service: str) -> str:
     """Return the log event as JSON, with the attribute names of Datadog."""
-    message = f"{outcome.key} encrypts and decrypts" if outcome.ok else f"{outcome.key} fails: {outcome.failure}"
+    message = f"{result.key} encrypts and decrypts" if result.ok else f"{result.key} fails: {result.failure}"
     event = {
-        "timestamp": round(outcome.at * 1000),
-        "status": "info" if outcome.ok else "error",
+        "timestamp": round(result.at * 1000),
+        "status": "info" if result.ok else "error",
         "service": service,
         "message": message,
         "kms": {
-            "key": outcome.key,
-            "ok": outcome.ok,
-            "failure": outcome.failure,
-            "why": outcome.why,
-            "seconds": round(outcome.seconds, 4),
+            "key": result.key,
+            "ok": result.ok,
+            "failure": result.failure,
+            "why": result.why,
+            "seconds": round(result.seconds, 4),
         },
     }
     return json.dumps(event, separators=(",", ":"))
 
 
-def send(outcome: Outcome, metrics: Dogstatsd) -> None:
+def send(result: ProbeResult, metrics: Dogstatsd) -> None:
     """Send the metrics of one check."""
-    metrics.gauge(OK, 1 if outcome.ok else 0)
-    metrics.distribution(LATENCY, round(outcome.seconds, 6))
-    if outcome.failure is not None:
-        metrics.count(FAILURES, 1, [f"failure:{outcome.failure}"])
+    metrics.gauge(OK, 1 if result.ok else 0)
+    metrics.distribution(LATENCY, round(result.seconds, 6))
+    if result.failure is not None:
+        metrics.count(FAILURES, 1, [f"failure:{result.failure}"])
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,22 +136,22 @@ class Prober:
     The file `alive` is touched after each check, also after a failed one: it is for the liveness probe of the pod.
     """
 
-    check: Callable[[], Outcome]
-    report: Callable[[Outcome], None]
+    check: Callable[[], ProbeResult]
+    report: Callable[[ProbeResult], None]
     every_s: float
     clock: Callable[[], float]
     sleep: Callable[[float], object]
     alive: Path | None = None
 
-    def run_once(self) -> Outcome:
-        """Check the key once, and report the outcome."""
-        outcome = self.check()
-        self.report(outcome)
+    def run_once(self) -> ProbeResult:
+        """Check the key once, and report the result."""
+        result = self.check()
+        self.report(result)
         if self.alive is not None:
             # If it cannot be written, the liveness probe fails and the pod is restarted, as it must be.
             with suppress(OSError):
                 self.alive.touch()
-        return outcome
+        return result
 
     def run(self, is_running: Callable[[], bool]) -> None:
         """Check the key until `is_running` returns False."""

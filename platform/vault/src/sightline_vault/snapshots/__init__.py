@@ -3,12 +3,12 @@
 | module | what it does |
 |---|---|
 | `archive`, `structure` | read a complete snapshot in constant memory |
-| `sealed`, `aws` | decrypt the sealed checksums with KMS, without Vault |
+| `sealed_data` | decrypt the sealed checksums with KMS, without Vault |
 | `manifest` | the signed metadata of a snapshot |
-| `checking` | all checks together, as findings |
-| `source`, `take` | stream a snapshot from the leader into a file |
-| `store`, `s3`, `catalogue` | upload, verify, list and delete snapshots in a bucket |
+| `verification` | all checks together, as findings |
+| `cluster_api`, `take` | stream a snapshot from the leader into a file |
+| `store`, `aws`, `catalogue` | upload, verify, list and delete snapshots in a bucket |
 | `restore` | restore into the confirmed cluster |
-| `temporary_server`, `recovery`, `drill` | test a restore in a temporary server |
-| `reporting` | metrics, events, and the signed report of a drill |
+| `temporary_server`, `recovery_key`, `drill` | test a restore in a temporary server |
+| `reports` | metrics, events, and the signed report of a drill |
 """

@@ -19,8 +19,8 @@ _GZIP = bytes.fromhex("1f8b0800")
 checksum of gzip, but by that of the manifest."""
 BLOCK = 512
 _MAGIC = b"ustar\x0000"
-_LONGEST_PAX = 4096
-_LEAST_END = 2 * BLOCK
+_MAX_PAX_BYTES = 4096
+_MIN_TRAILER_BYTES = 2 * BLOCK
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +119,7 @@ def read_members(pieces: Iterable[bytes], take: Callable[[Member, Iterator[bytes
         if any(piece):
             raise corrupt_error("unexpected data after the end of the archive")
         zeros += len(piece)
-    if zeros < _LEAST_END:
+    if zeros < _MIN_TRAILER_BYTES:
         raise corrupt_error("truncated archive")
 
 
@@ -141,7 +141,7 @@ def _parse_header(head: bytes, reader: Reader, size: int | None = None) -> Membe
 
 def _read_extended(name: str, size: int, reader: Reader) -> Member:
     """Read the extended header (pax) that Go writes for members of 8 GiB or more, which has only the size."""
-    if size > _LONGEST_PAX:
+    if size > _MAX_PAX_BYTES:
         raise corrupt_error(f"`{name}` is too long")
     records = reader.exactly(size, f"`{name}`")
     reader.exactly(-size % BLOCK, f"`{name}`")

@@ -29,9 +29,9 @@ if TYPE_CHECKING:
     from sightline_vault.snapshots.store import Store
 
 NEWEST = "newest"
-KEEP = 3
+MIN_SNAPSHOTS = 3
 """Number of valid snapshots to keep whatever their age, so that a stopped job does not cost all backups."""
-LARGEST_MANIFEST = 64 * 1024
+MAX_MANIFEST_BYTES = 64 * 1024
 _NAME = re.compile(r"(\d{8}T\d{6}Z)-(\d{12,})-([0-9a-f]{12})\.snap")
 
 
@@ -119,7 +119,7 @@ def _fetch_manifest(
     where = f"{key}{SUFFIX}"
     if where not in sizes:
         return None, "no manifest: the upload was not completed"
-    if sizes[where] > LARGEST_MANIFEST:
+    if sizes[where] > MAX_MANIFEST_BYTES:
         return None, "the manifest is too long"
     try:
         manifest = manifests.read(b"".join(store.get(where)), verifiers, f"{store.name}/{where}")
@@ -159,11 +159,9 @@ def upload_snapshot(
 
 
 def _put(store: Store, key: str, content: BinaryIO, until: dt.datetime | None) -> None:
-    try:
+    # An earlier run may have written it: the key contains the checksum, and the caller verifies the content.
+    with suppress(ObjectExistsError):
         store.put(key, content, until)
-    except ObjectExistsError:
-        # An earlier run has written it: the key contains the checksum, and the caller verifies the content.
-        return
 
 
 def _check_protection(store: Store, key: str, until: dt.datetime | None) -> None:
@@ -174,7 +172,7 @@ def _check_protection(store: Store, key: str, until: dt.datetime | None) -> None
         raise SnapshotError(MANIFEST_MISMATCH, "the stored snapshot is not locked", f"{store.name}/{key}")
 
 
-def find_expired(found: Iterable[Entry], now: dt.datetime, keep_days: int, keep: int = KEEP) -> list[Entry]:
+def find_expired(found: Iterable[Entry], now: dt.datetime, keep_days: int, keep: int = MIN_SNAPSHOTS) -> list[Entry]:
     """Return the old snapshots, except for the newest valid ones. `found` is sorted, newest first.
 
     Their age is in their names. Manifests are read only if one is old, and only until `keep` valid ones are found.

@@ -1,6 +1,6 @@
 """Tests a restore: restores a snapshot into a temporary server, and measures the time.
 
-Requires credentials of KMS and S3 only: see `recovery`.
+Requires credentials of KMS and S3 only: see `recovery_key`.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class DrillContext:
 
 
 @dataclass(frozen=True, slots=True)
-class Restored:
+class RestoredData:
     """The data in the temporary server: names of policies, types of mounts by path, the canary's digest."""
 
     cluster_id: str
@@ -56,7 +56,7 @@ class Restored:
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class DrillResult:
     """The result of a drill.
 
     `rpo_s` is the age of the snapshot at the start, `rto_s` the time until its secrets could be read, both in seconds.
@@ -67,7 +67,7 @@ class Outcome:
     began_at: dt.datetime
     rpo_s: float
     rto_s: float | None
-    restored: Restored | None
+    restored: RestoredData | None
     findings: tuple[Diagnostic, ...]
 
     @property
@@ -76,7 +76,7 @@ class Outcome:
         return not self.findings
 
 
-def drill(store: Store, entry: Entry, manifest: Manifest, spec: VaultClusterSpec, context: DrillContext) -> Outcome:
+def drill(store: Store, entry: Entry, manifest: Manifest, spec: VaultClusterSpec, context: DrillContext) -> DrillResult:
     """Restore a snapshot into a temporary server, and check the restored data.
 
     Raises:
@@ -98,12 +98,12 @@ def drill(store: Store, entry: Entry, manifest: Manifest, spec: VaultClusterSpec
             except SnapshotError as error:
                 findings.append(error.finding(where))
     if restored is not None:
-        findings += judged(restored, manifest, spec, where)
-    findings += late(spec, where, rpo, rto)
-    return Outcome(manifest, entry.key, began_at, rpo, rto, restored, tuple(findings))
+        findings += check_restored(restored, manifest, spec, where)
+    findings += check_objectives(spec, where, rpo, rto)
+    return DrillResult(manifest, entry.key, began_at, rpo, rto, restored, tuple(findings))
 
 
-def judged(restored: Restored, manifest: Manifest, spec: VaultClusterSpec, where: str) -> list[Diagnostic]:
+def check_restored(restored: RestoredData, manifest: Manifest, spec: VaultClusterSpec, where: str) -> list[Diagnostic]:
     """Return findings where the restored data differs from the manifest or the spec."""
     found = []
     if manifest.cluster_name != spec.name or restored.cluster_name != spec.name:
@@ -131,7 +131,7 @@ def judged(restored: Restored, manifest: Manifest, spec: VaultClusterSpec, where
     return found
 
 
-def late(spec: VaultClusterSpec, where: str, rpo_s: float, rto_s: float | None) -> list[Diagnostic]:
+def check_objectives(spec: VaultClusterSpec, where: str, rpo_s: float, rto_s: float | None) -> list[Diagnostic]:
     """Return findings where a recovery objective of the spec was missed."""
     objective = spec.snapshots
     found = []
@@ -149,7 +149,7 @@ def late(spec: VaultClusterSpec, where: str, rpo_s: float, rto_s: float | None) 
 
 def _restore(
     spec: VaultClusterSpec, manifest: Manifest, file: BinaryIO, recovery: RecoveryKey, context: DrillContext
-) -> Restored:
+) -> RestoredData:
     key = recovery.open(context.kms)
     spec = adapt_spec(spec, context.program, context.folder)
     try:
@@ -158,7 +158,7 @@ def _restore(
             server_status = server.restore(file, max(spec.snapshots.recovery_time_s, 60))
             root = server.generate_root(key)
             data = _read_data(root, manifest.canary.path if manifest.canary else "")
-            return Restored(server_status.cluster_id, server_status.cluster_name, *data)
+            return RestoredData(server_status.cluster_id, server_status.cluster_name, *data)
     except SightlineError as error:
         raise SnapshotError(NOT_RESTORED, error.message, error.why) from error
     except OSError as error:
@@ -172,3 +172,6 @@ def _read_data(root: VaultClient, canary: str) -> tuple[frozenset[str], dict[str
     secret = (root.read(canary) or {}).get("data") if canary else None
     value = secret.get("data") if isinstance(secret, dict) else None
     return policies, mounts, hash_canary(value) if value else ""
+
+
+judged, late = check_restored, check_objectives  # their former names

@@ -11,10 +11,10 @@ import base64
 from collections.abc import Iterator
 
 from sightline_vault.snapshots.errors import NOT_RESTORED, SnapshotError
-from sightline_vault.snapshots.sealed_data import LONGEST_VARINT, Kms, fields, open_blob, read_blob, varint
+from sightline_vault.snapshots.sealed_data import MAX_VARINT_BYTES, Kms, fields, open_blob, read_blob, varint
 
 ENTRY = b"core/recovery-key"
-_LONGEST_ENTRY = 16 * 2**20
+_MAX_ENTRY_BYTES = 16 * 2**20
 """Longer entries are invalid: Raft's `max_entry_size` is 1 MiB by default."""
 
 
@@ -50,12 +50,12 @@ def entries(state: Iterator[bytes]) -> Iterator[bytes]:
     for piece in state:
         waiting += piece
         at = 0
-        while len(waiting) - at >= LONGEST_VARINT:
+        while len(waiting) - at >= MAX_VARINT_BYTES:
             try:
                 size, begin = varint(waiting, at)
             except ValueError:
                 return
-            if size > _LONGEST_ENTRY:
+            if size > _MAX_ENTRY_BYTES:
                 return
             if begin + size > len(waiting):
                 break

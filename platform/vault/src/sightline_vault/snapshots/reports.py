@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from sightline_signing.signer import Signer
     from sightline_vault.dogstatsd import Dogstatsd
-    from sightline_vault.snapshots.drill import Outcome
+    from sightline_vault.snapshots.drill import DrillResult
     from sightline_vault.snapshots.manifest import Manifest
 
 PREDICATE = "https://sightline.dev/vault-restore-drill/v1"
@@ -42,15 +42,15 @@ def report_failure(why: str, to: Dogstatsd) -> None:
     to.event("Snapshot failed", why, alert="error")
 
 
-def plain(outcome: Outcome) -> dict[str, Any]:
+def plain(result: DrillResult) -> dict[str, Any]:
     """Return the report as JSON values."""
-    restored = outcome.restored
+    restored = result.restored
     return {
-        "ok": outcome.ok,
-        "began_at": outcome.began_at.isoformat(),
-        "snapshot": {"key": outcome.key, **outcome.manifest.plain()},
-        "rpo_s": round(outcome.rpo_s, 1),
-        "rto_s": None if outcome.rto_s is None else round(outcome.rto_s, 1),
+        "ok": result.ok,
+        "began_at": result.began_at.isoformat(),
+        "snapshot": {"key": result.key, **result.manifest.plain()},
+        "rpo_s": round(result.rpo_s, 1),
+        "rto_s": None if result.rto_s is None else round(result.rto_s, 1),
         "restored": None
         if restored is None
         else {
@@ -59,30 +59,30 @@ def plain(outcome: Outcome) -> dict[str, Any]:
             "policies": len(restored.policies),
             "mounts": len(restored.mounts),
         },
-        "findings": [{"code": each.code, "message": each.message, "note": each.note} for each in outcome.findings],
+        "findings": [{"code": each.code, "message": each.message, "note": each.note} for each in result.findings],
     }
 
 
-def sign(outcome: Outcome, signers: Sequence[Signer]) -> bytes:
+def sign(result: DrillResult, signers: Sequence[Signer]) -> bytes:
     """Return the signed report as an in-toto statement about the snapshot file.
 
     Raises:
         SightlineError: A key cannot be used.
     """
-    manifest = outcome.manifest
+    manifest = result.manifest
     subject = intoto.Subject(manifest.name, {"sha256": manifest.sha256})
-    return intoto.attest(intoto.Statement((subject,), PREDICATE, plain(outcome)), signers).dump()
+    return intoto.attest(intoto.Statement((subject,), PREDICATE, plain(result)), signers).dump()
 
 
-def report_drill(outcome: Outcome, report: bytes, to: Dogstatsd) -> None:
+def report_drill(result: DrillResult, report: bytes, to: Dogstatsd) -> None:
     """Send the metrics, and an event with the digest of the report."""
-    to.count(DRILL_PASSED if outcome.ok else DRILL_FAILED)
-    to.gauge(DRILL_AGE, outcome.rpo_s)
-    if outcome.rto_s is not None:
-        to.gauge(DRILL_SECONDS, outcome.rto_s)
-    text = "\n".join([*describe(outcome), f"report sha256:{hashlib.sha256(report).hexdigest()}"])
-    title = "Restore drill passed" if outcome.ok else "Restore drill FAILED"
-    to.event(title, text, alert="success" if outcome.ok else "error")
+    to.count(DRILL_PASSED if result.ok else DRILL_FAILED)
+    to.gauge(DRILL_AGE, result.rpo_s)
+    if result.rto_s is not None:
+        to.gauge(DRILL_SECONDS, result.rto_s)
+    text = "\n".join([*describe(result), f"report sha256:{hashlib.sha256(report).hexdigest()}"])
+    title = "Restore drill passed" if result.ok else "Restore drill FAILED"
+    to.event(title, text, alert="success" if result.ok else "error")
 
 
 def report_drill_failure(why: str, to: Dogstatsd) -> None:
@@ -91,11 +91,11 @@ def report_drill_failure(why: str, to: Dogstatsd) -> None:
     to.event("Restore drill could not run", why, alert="error")
 
 
-def describe(outcome: Outcome) -> list[str]:
-    """Return the outcome as lines of text."""
-    lines = [f"snapshot {outcome.key}", f"age {outcome.rpo_s:.0f} s"]
-    if outcome.rto_s is not None:
-        lines.append(f"restored in {outcome.rto_s:.1f} s")
-    if outcome.restored is not None:
-        lines.append(f"{len(outcome.restored.policies)} policies, {len(outcome.restored.mounts)} mounts")
-    return [*lines, *(f"{finding.code} {finding.message}" for finding in outcome.findings)]
+def describe(result: DrillResult) -> list[str]:
+    """Return the result as lines of text."""
+    lines = [f"snapshot {result.key}", f"age {result.rpo_s:.0f} s"]
+    if result.rto_s is not None:
+        lines.append(f"restored in {result.rto_s:.1f} s")
+    if result.restored is not None:
+        lines.append(f"{len(result.restored.policies)} policies, {len(result.restored.mounts)} mounts")
+    return [*lines, *(f"{finding.code} {finding.message}" for finding in result.findings)]

@@ -11,15 +11,15 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, BinaryIO
 
 from sightline_core.errors import SightlineError
+from sightline_vault.snapshots.cluster_api import find_leader
 from sightline_vault.snapshots.errors import OTHER_CLUSTER, finding
-from sightline_vault.snapshots.source import find_leader
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from sightline_core.diagnostics import Diagnostic
+    from sightline_vault.snapshots.cluster_api import ServerStatus, VaultTarget
     from sightline_vault.snapshots.manifest import Manifest
-    from sightline_vault.snapshots.source import ServerStatus, VaultTarget
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +44,7 @@ class Plan:
 
 
 @dataclass(slots=True)
-class Waiting:
+class WaitPolicy:
     """How long to wait until all servers are ready, and how many successful checks in a row are required.
 
     More than one, because the leader responds before it restores the data, and looks ready until then.
@@ -67,7 +67,7 @@ def plan(target: VaultTarget, manifest: Manifest, servers: tuple[str, ...], *, f
     if leader is None:
         where = ", ".join(target.addresses)
         raise SightlineError("the target has no leader", where=where, help="see `sightline vault status`")
-    mounts, policies = target.holdings() or (None, None)
+    mounts, policies = target.list_mounts_and_policies() or (None, None)
     strangers = tuple(each for each in target.servers() or () if each not in servers)
     return Plan(manifest, leader, force, mounts, policies, strangers)
 
@@ -113,7 +113,7 @@ def describe(planned: Plan) -> list[str]:
     return lines
 
 
-def restore(target: VaultTarget, planned: Plan, file: BinaryIO, waiting: Waiting | None = None) -> None:
+def restore(target: VaultTarget, planned: Plan, file: BinaryIO, waiting: WaitPolicy | None = None) -> None:
     """Upload the snapshot to the leader, and wait until all servers have the restored data.
 
     If it is interrupted, the target has either its old data or the restored data. It may be repeated.
@@ -121,7 +121,7 @@ def restore(target: VaultTarget, planned: Plan, file: BinaryIO, waiting: Waiting
     Raises:
         SightlineError: The leader refused the snapshot, or a server was not ready in time.
     """
-    waiting = waiting or Waiting()
+    waiting = waiting or WaitPolicy()
     target.restore(planned.leader.address, file, force=planned.force)
     began = waiting.clock()
     successful = 0

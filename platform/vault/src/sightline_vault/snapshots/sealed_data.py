@@ -17,7 +17,7 @@ from sightline_vault.snapshots.structure import SEALED, ValidSnapshot, parse_che
 ENVELOPE = 1
 """`AwsKmsEnvelopeAesGcmEncrypt`."""
 _VARINT, _FIXED64, _BYTES, _FIXED32 = 0, 1, 2, 5
-LONGEST_VARINT = 10
+MAX_VARINT_BYTES = 10
 
 
 class KmsDecryptError(Exception):
@@ -57,9 +57,9 @@ def read_blob(content: bytes) -> Blob:
         inner = dict(fields(_bytes(outer, 5)))
         blob = Blob(_bytes(outer, 1), _bytes(outer, 2), _bytes(inner, 3).decode(), _bytes(inner, 5))
     except ValueError as error:
-        raise _fault("invalid sealed checksum", str(error)) from error
+        raise _seal_error("invalid sealed checksum", str(error)) from error
     if inner.get(1) != ENVELOPE:
-        raise _fault("the sealed checksum is not from AWS KMS")
+        raise _seal_error("the sealed checksum is not from AWS KMS")
     return blob
 
 
@@ -76,9 +76,9 @@ def open_blob(blob: Blob, kms: Kms) -> bytes:
     try:
         return AESGCM(kms.decrypt(blob.wrapped)).decrypt(blob.iv, blob.ciphertext, None)
     except KmsDecryptError as error:
-        raise _fault("KMS cannot decrypt the sealed checksum", str(error)) from error
+        raise _seal_error("KMS cannot decrypt the sealed checksum", str(error)) from error
     except (InvalidTag, ValueError) as error:
-        raise _fault("the sealed checksum was modified", str(error)) from error
+        raise _seal_error("the sealed checksum was modified", str(error)) from error
 
 
 def check_sealed(whole: ValidSnapshot, kms: Kms) -> str:
@@ -90,7 +90,7 @@ def check_sealed(whole: ValidSnapshot, kms: Kms) -> str:
     """
     blob = read_blob(whole.sealed)
     if parse_checksums(open_blob(blob, kms), SEALED) != dict(whole.sums):
-        raise _fault(f"`{SEALED}` is of another snapshot than `{SEALED.removesuffix('.sealed')}`")
+        raise _seal_error(f"`{SEALED}` is of another snapshot than `{SEALED.removesuffix('.sealed')}`")
     return blob.key
 
 
@@ -101,7 +101,7 @@ def varint(data: bytes, at: int) -> tuple[int, int]:
         ValueError: The number is truncated.
     """
     value = 0
-    for shift, byte in enumerate(data[at : at + LONGEST_VARINT]):
+    for shift, byte in enumerate(data[at : at + MAX_VARINT_BYTES]):
         value |= (byte & 0x7F) << (7 * shift)
         if byte < 0x80:
             return value, at + shift + 1
@@ -141,5 +141,5 @@ def _bytes(values: dict[int, int | bytes], number: int) -> bytes:
     return value
 
 
-def _fault(message: str, note: str = "") -> SnapshotError:
+def _seal_error(message: str, note: str = "") -> SnapshotError:
     return SnapshotError(SEALED_CHECKSUM, message, note)

@@ -17,7 +17,7 @@ class LockedError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Listed:
+class ListedObject:
     """An object in a listing."""
 
     key: str
@@ -53,7 +53,7 @@ class Store(Protocol):
     def stat(self, key: str) -> Stat | None:
         """Return the metadata of an object, None if it does not exist."""
 
-    def list(self, prefix: str) -> Iterator[Listed]:
+    def list(self, prefix: str) -> Iterator[ListedObject]:
         """Yield the objects with a prefix, sorted by key."""
 
     def delete(self, key: str) -> None:

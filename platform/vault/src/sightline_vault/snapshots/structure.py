@@ -22,7 +22,7 @@ SEALED = "SHA256SUMS.sealed"
 MEMBERS = (META, STATE, SUMS, SEALED)
 SUMMED = (META, STATE)
 _SUM_LINE = re.compile(r"([0-9a-f]{64})  (\S+)")
-_SMALL = 8192
+_MAX_MEMBER_BYTES = 8192
 """The maximum size of all files but `state.bin`; Vault has the same limit."""
 
 
@@ -48,8 +48,8 @@ class ValidSnapshot:
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
-    """The result of reading: SHA-256 and size of the file, and either the snapshot or its fault."""
+class ReadResult:
+    """The result of reading: SHA-256 and size of the file, and either the snapshot or its error."""
 
     sha256: str
     size: int
@@ -57,7 +57,7 @@ class Reading:
     fault: SnapshotError | None
 
 
-class _Measured:
+class _HashingReader:
     """Yields pieces, and computes their SHA-256 and size. A second loop continues after the first one."""
 
     def __init__(self, pieces: Iterable[bytes], copy: BinaryIO | None = None) -> None:
@@ -93,10 +93,10 @@ class _Files:
             raise corrupt_error(f"unexpected file `{member.name}`")
         if member.name in self.sizes:
             raise corrupt_error(f"duplicate file `{member.name}`")
-        if member.name != STATE and member.size > _SMALL:
-            raise corrupt_error(f"`{member.name}` is longer than {_SMALL} bytes")
+        if member.name != STATE and member.size > _MAX_MEMBER_BYTES:
+            raise corrupt_error(f"`{member.name}` is longer than {_MAX_MEMBER_BYTES} bytes")
         self.sizes[member.name] = member.size
-        summed = _Measured(content)
+        summed = _HashingReader(content)
         if member.name != STATE:
             self.contents[member.name] = b"".join(summed)
         elif self._state is not None:
@@ -108,7 +108,7 @@ class _Files:
 
 def read(
     pieces: Iterable[bytes], state: Callable[[Iterator[bytes]], None] | None = None, *, copy: BinaryIO | None = None
-) -> Reading:
+) -> ReadResult:
     """Read a snapshot. An invalid file is read to its end, too, for its SHA-256 and size.
 
     Args:
@@ -116,7 +116,7 @@ def read(
         state: is called with the content of `state.bin`; it need not read all of it.
         copy: gets the content of the file.
     """
-    measured = _Measured(pieces, copy)
+    measured = _HashingReader(pieces, copy)
     files = _Files(state)
     whole: ValidSnapshot | None = None
     fault: SnapshotError | None = None
@@ -130,7 +130,7 @@ def read(
         pass
     if copy is not None:
         copy.flush()
-    return Reading(measured.sha256, measured.size, whole, fault)
+    return ReadResult(measured.sha256, measured.size, whole, fault)
 
 
 def parse_checksums(content: bytes, name: str) -> dict[str, str]:

@@ -20,9 +20,9 @@ from typing import BinaryIO, cast
 from sightline_core.errors import SightlineError
 from sightline_core.http_client.retry_policy import RetryPolicy, no_jitter
 from sightline_signing.canonical import canonical
+from sightline_vault.snapshots.cluster_api import InterruptedStreamError, ServerStatus, VaultSource, find_leader
 from sightline_vault.snapshots.manifest import Canary, Manifest
 from sightline_vault.snapshots.sealed_data import Kms
-from sightline_vault.snapshots.source import InterruptedStreamError, ServerStatus, VaultSource, find_leader
 from sightline_vault.snapshots.structure import read
 from sightline_vault.snapshots.verification import check_reading
 
@@ -34,7 +34,7 @@ EVERY_SECOND = RetryPolicy(attempts=30, first_s=1.0, longest_s=1.0, random=no_ji
 class Job:
     """The parameters: `by` is the author in the manifest, `canary` the path of the secret to write before.
 
-    `find_conflict` returns what of somebody else the canary would overwrite. It is then not written.
+    `find_conflict` returns the foreign object that the canary would overwrite. The canary is then not written.
     """
 
     source: VaultSource

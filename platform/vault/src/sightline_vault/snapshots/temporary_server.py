@@ -8,6 +8,8 @@ would delete credentials in real databases.
 from __future__ import annotations
 
 import ctypes
+import datetime as dt
+import ipaddress
 import os
 import re
 import shutil
@@ -21,6 +23,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO, TypeVar
 
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.x509.oid import NameOID
+
+from sightline_core.atomic_files import write_bytes
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import ONCE
 from sightline_core.programs import require_program, run_program
@@ -28,15 +36,13 @@ from sightline_vault.client import Connection, Secret, VaultClient
 from sightline_vault.model.derived_names import AUDIT_FOLDER
 from sightline_vault.render.server import Place, Places, text
 from sightline_vault.snapshots import recovery_key
-from sightline_vault.snapshots.loopback_tls import write_certificate
-from sightline_vault.snapshots.source import VaultTarget
+from sightline_vault.snapshots.cluster_api import VaultTarget
 
 if TYPE_CHECKING:
-    import datetime as dt
     from collections.abc import Callable, Iterator, Mapping
 
     from sightline_vault.model import VaultClusterSpec
-    from sightline_vault.snapshots.source import ServerStatus
+    from sightline_vault.snapshots.cluster_api import ServerStatus
 
 T = TypeVar("T")
 START_S = 60.0
@@ -48,6 +54,8 @@ _PR_SET_PDEATHSIG = 1
 """prctl(2)"""
 _PASSED = ("AWS_", "PATH", "TZ", "SSL_CERT_")
 """Prefixes of the environment variables that the server gets, for its access to KMS."""
+
+_CERTIFICATE_VALIDITY = dt.timedelta(days=1)
 
 
 @dataclass(slots=True)
@@ -73,7 +81,7 @@ class TemporaryServer:
             found = target.server_status(address)
             return found if found is not None and found.leads and found.cluster_id != self.own_id else None
 
-        return _until(find_restored, within_s, self, "serve the restored data")
+        return _wait_until(find_restored, within_s, self, "serve the restored data")
 
     def generate_root(self, key: bytes) -> VaultClient:
         """Return a client with a root token, generated with the recovery key of the snapshot.
@@ -133,7 +141,7 @@ def run_temporary_server(
     place = Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-", dir=folder)).absolute()
     process: subprocess.Popen[bytes] | None = None
     try:
-        crt, key = write_certificate(place, now)
+        crt, key = _write_certificate(place, now)
         api, cluster = _free_ports()
         config, log = place / "server.json", place / "server.log"
         (place / "data").mkdir()
@@ -180,16 +188,16 @@ def _initialise(server: TemporaryServer) -> None:
         answer = server.client.ask("PUT", "sys/init", shares, timeout_s=30)
         return str(answer.body["root_token"]) if answer.ok else None
 
-    server.client = server.client.with_token(Secret(_until(initialised, START_S, server, "be initialised")))
+    server.client = server.client.with_token(Secret(_wait_until(initialised, START_S, server, "be initialised")))
 
     def find_leader() -> ServerStatus | None:
         found = target.server_status(address)
         return found if found is not None and found.leads else None
 
-    server.own_id = _until(find_leader, START_S, server, "become the leader").cluster_id
+    server.own_id = _wait_until(find_leader, START_S, server, "become the leader").cluster_id
 
 
-def _until(check: Callable[[], T | None], within_s: float, server: TemporaryServer, what: str) -> T:
+def _wait_until(check: Callable[[], T | None], within_s: float, server: TemporaryServer, what: str) -> T:
     end = time.monotonic() + within_s
     while server.process.poll() is None and time.monotonic() < end:
         with suppress(SightlineError):
@@ -253,3 +261,29 @@ def find_server_program(given: Path | None, name: str, folder: Path) -> Path:
     if not os.access(given, os.X_OK):
         raise SightlineError("--program names no program", where=str(given))
     return given.absolute()
+
+
+def _write_certificate(folder: Path, now: dt.datetime) -> tuple[Path, Path]:
+    """Write a self-signed certificate for 127.0.0.1 as `tls.crt` and `tls.key`, and return their paths.
+
+    Raises:
+        OSError: The folder cannot be written.
+    """
+    key = ec.generate_private_key(ec.SECP256R1())
+    name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "temporary server")])
+    alternative = x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address("127.0.0.1"))])
+    certificate = (
+        x509.CertificateBuilder(subject_name=name, issuer_name=name, public_key=key.public_key())
+        .serial_number(x509.random_serial_number())
+        .not_valid_before(now - dt.timedelta(minutes=5))
+        .not_valid_after(now + _CERTIFICATE_VALIDITY)
+        .add_extension(alternative, critical=False)
+        .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
+        .sign(key, hashes.SHA256())
+    )
+    plain = serialization.NoEncryption()
+    pem = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, plain)
+    write_bytes(folder / "tls.key", pem, mode=0o600)
+    write_bytes(folder / "tls.crt", certificate.public_bytes(serialization.Encoding.PEM))
+    return folder / "tls.crt", folder / "tls.key"

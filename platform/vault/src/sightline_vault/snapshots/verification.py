@@ -11,14 +11,14 @@ from sightline_vault.snapshots.archive import PIECE
 from sightline_vault.snapshots.errors import SnapshotError
 from sightline_vault.snapshots.manifest import Manifest, compare
 from sightline_vault.snapshots.sealed_data import Kms, check_sealed
-from sightline_vault.snapshots.structure import Reading, read
+from sightline_vault.snapshots.structure import ReadResult, read
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class VerificationResult:
     """The result of the checks; `key` is the ARN of the KMS key of the seal, if the sealed checksums were decrypted."""
 
-    reading: Reading
+    reading: ReadResult
     findings: tuple[Diagnostic, ...]
     key: str = ""
 
@@ -28,7 +28,9 @@ class Checked:
         return not self.findings
 
 
-def check(pieces: Iterable[bytes], where: str, manifest: Manifest | None = None, kms: Kms | None = None) -> Checked:
+def check(
+    pieces: Iterable[bytes], where: str, manifest: Manifest | None = None, kms: Kms | None = None
+) -> VerificationResult:
     """Read and check a snapshot; with its manifest and its sealed checksums, if `manifest` and `kms` are given.
 
     Raises:
@@ -37,23 +39,25 @@ def check(pieces: Iterable[bytes], where: str, manifest: Manifest | None = None,
     return check_reading(read(pieces), where, manifest, kms)
 
 
-def check_reading(reading: Reading, where: str, manifest: Manifest | None = None, kms: Kms | None = None) -> Checked:
+def check_reading(
+    reading: ReadResult, where: str, manifest: Manifest | None = None, kms: Kms | None = None
+) -> VerificationResult:
     """Check a snapshot that was read; see `check`."""
-    faults: list[SnapshotError] = []
+    errors: list[SnapshotError] = []
     key = ""
     if reading.fault is not None:
-        faults.append(reading.fault)
+        errors.append(reading.fault)
     try:
         if manifest is not None:
             compare(manifest, reading.sha256, reading.size)
     except SnapshotError as error:
-        faults.append(error)
+        errors.append(error)
     try:
         if reading.whole is not None and kms is not None:
             key = check_sealed(reading.whole, kms)
     except SnapshotError as error:
-        faults.append(error)
-    return Checked(reading, tuple(fault.finding(where) for fault in faults), key)
+        errors.append(error)
+    return VerificationResult(reading, tuple(error.finding(where) for error in errors), key)
 
 
 def read_pieces(path: Path) -> Iterator[bytes]:

@@ -109,14 +109,10 @@ def check_vault_cannot_ask(evidence: Evidence) -> Iterator[Reason]:
     accepted = (
         review.asked and review.authenticated and (not evidence.token.uid or review.uid in {"", evidence.token.uid})
     )
-    if login.tried and login.status == 403 and accepted and _has_no_reason(login.errors):
+    if _refused(evidence) and accepted and all("permission denied" in error for error in login.errors):
         yield Reason(
             f"the API server accepts the token, but Vault cannot reach {evidence.mount.host or 'it'}",
             "check Vault's egress and CA for that address, and renew the reviewer's "
             "token by `sightline vault apply --reviewer CLUSTER=FILE`",
             "audience, names, times and signature are correct",
         )
-
-
-def _has_no_reason(errors: tuple[str, ...]) -> bool:
-    return all("permission denied" in error for error in errors)

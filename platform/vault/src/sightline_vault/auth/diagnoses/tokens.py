@@ -34,7 +34,7 @@ def check_token_unreadable(evidence: Evidence) -> Iterator[Reason]:
 
 
 LEEWAY_S = 60
-_LATEST = 253_402_300_799
+_MAX_UNIX_TIME = 253_402_300_799
 
 
 @rule(
@@ -68,7 +68,7 @@ def _at(seconds: int) -> str:
 
 def _clamp(seconds: int) -> int:
     """Return the nearest time from 1970 to the end of 9999, as the claims may have any number."""
-    return min(max(seconds, 0), _LATEST)
+    return min(max(seconds, 0), _MAX_UNIX_TIME)
 
 
 @rule(

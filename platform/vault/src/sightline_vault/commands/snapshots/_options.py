@@ -39,19 +39,15 @@ folder_option = click.option(
     show_default=True,
     help="Directory for temporary files, as large as a snapshot.",
 )
-
-
-def public_option(command: Callable[..., Any]) -> Callable[..., Any]:
-    """Add the public keys of trusted manifests."""
-    return click.option(
-        "--public-key",
-        "public_keys",
-        type=_FILE,
-        multiple=True,
-        default=(Path(f"{SIGNER_FILE}.pub"),),
-        show_default=True,
-        help="Public key of trusted manifests. Repeatable.",
-    )(command)
+public_option = click.option(
+    "--public-key",
+    "public_keys",
+    type=_FILE,
+    multiple=True,
+    default=(Path(f"{SIGNER_FILE}.pub"),),
+    show_default=True,
+    help="Public key of trusted manifests. Repeatable.",
+)
 
 
 def store_options(command: Callable[..., Any]) -> Callable[..., Any]:
@@ -73,7 +69,7 @@ class Access:
 
     def open_store(self, bucket: str | None = None, region: str | None = None) -> Store:
         """Return the bucket of the snapshots."""
-        from sightline_vault.snapshots.s3 import S3Store
+        from sightline_vault.snapshots.aws import S3Store
 
         key = f"alias/{Naming(self.spec).store_key}"
         return S3Store(bucket or self.spec.snapshots.bucket, region or self.spec.region, key, if_denied=self.advice)
@@ -156,7 +152,7 @@ def log_signed(what: str, signed: bytes, console: Console) -> None:
         console.note(f"signed {what}: {signed.decode().strip()}")
 
 
-def statsd_of(address: str | None, spec: VaultClusterSpec) -> Dogstatsd:
+def open_statsd(address: str | None, spec: VaultClusterSpec) -> Dogstatsd:
     """Return the DogStatsD client."""
     from sightline_vault.dogstatsd import Dogstatsd
 

@@ -14,7 +14,7 @@ from sightline_core.console import Console
 from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
-from sightline_vault.commands._options import json_option, model_of, spec_argument, statsd_option
+from sightline_vault.commands._options import json_option, load_spec, spec_argument, statsd_option
 from sightline_vault.commands.snapshots import _options as options
 from sightline_vault.model.derived_names import PROGRAMS_FOLDER
 
@@ -60,8 +60,8 @@ def command(
     from sightline_vault.snapshots.temporary_server import find_server_program
 
     console = Console.detect()
-    model = model_of(spec, console, as_json=as_json)
-    metrics = options.statsd_of(statsd, model)
+    model = load_spec(spec, console, as_json=as_json)
+    metrics = options.open_statsd(statsd, model)
     access = options.build_access(model, spec, "drill")
     name = "bao" if model.software.product == "openbao" else "vault"
     try:
@@ -73,9 +73,9 @@ def command(
             reports.report_drill_failure(why, metrics)
             return options.report_nothing(why, console, as_json=as_json)
         found = find_server_program(program, name, Path(PROGRAMS_FOLDER))
-        means = DrillContext(found, folder, access.open_kms(), os.environ, utc_now, tell=console.note)
+        context = DrillContext(found, folder, access.open_kms(), os.environ, utc_now, tell=console.note)
         console.step(f"restoring {entry.key} into a temporary server")
-        outcome = drill(store, entry, entry.manifest, model, means)
+        outcome = drill(store, entry, entry.manifest, model, context)
         signed = reports.sign(outcome, [signer])
         if report is not None:
             atomic_files.write_bytes(report, signed)

@@ -14,7 +14,7 @@ import click
 from sightline_core.console import Console
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
-from sightline_vault.commands._options import json_option, model_of, spec_argument
+from sightline_vault.commands._options import json_option, load_spec, spec_argument
 from sightline_vault.commands.snapshots import _options as options
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ def command(
     from sightline_vault.snapshots.catalogue import NEWEST, entries
 
     console = Console.detect()
-    model = model_of(spec, console, as_json=as_json)
+    model = load_spec(spec, console, as_json=as_json)
     access = options.build_access(model, spec, "list")
     verifiers = access.load_verifiers(public_keys)
     store = access.open_store(bucket, region)

@@ -17,7 +17,7 @@ from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_core.outputs import shell
 from sightline_vault.client.options import client_options, connect, open_client
-from sightline_vault.commands._options import json_option, model_of, spec_argument
+from sightline_vault.commands._options import json_option, load_spec, spec_argument
 from sightline_vault.commands.snapshots import _options as options
 from sightline_vault.model.derived_names import Naming
 
@@ -50,15 +50,14 @@ def command(
     **flags: Any,
 ) -> int:
     """Verify the snapshot, print what would change, and restore it if confirmed."""
-    from sightline_vault.snapshots import restore as restoring
-    from sightline_vault.snapshots import structure
+    from sightline_vault.snapshots import restore, structure
     from sightline_vault.snapshots.catalogue import find_entry
-    from sightline_vault.snapshots.source import VaultTarget, require_initialised
+    from sightline_vault.snapshots.cluster_api import VaultTarget, require_initialised
     from sightline_vault.snapshots.take import open_unnamed_file
     from sightline_vault.snapshots.verification import check_reading
 
     console = Console.detect()
-    model = model_of(spec, console, as_json=as_json)
+    model = load_spec(spec, console, as_json=as_json)
     access = options.build_access(model, spec, "restore", snapshot, "--token-file=-")
     verifiers = access.load_verifiers(public_keys)
     store = access.open_store(bucket, region)
@@ -75,18 +74,18 @@ def command(
         reading = structure.read(store.get(entry.key), copy=file)
         findings = list(check_reading(reading, entry.key, entry.manifest, kms).findings)
         servers = reading.whole.meta.servers if reading.whole else ()
-        planned = restoring.plan(target, entry.manifest, servers, force=force)
-        for line in restoring.describe(planned):
+        planned = restore.plan(target, entry.manifest, servers, force=force)
+        for line in restore.describe(planned):
             console.note(line)
         if not confirm and not findings:
             console.note(
                 f"nothing changed; to restore it, use {shell.command('--confirm', planned.leader.cluster_name)}"
             )
             return ExitCode.FAILED
-        findings += restoring.refusals(planned, confirm, from_cluster)
+        findings += restore.refusals(planned, confirm, from_cluster)
         if not findings:
             console.step("restoring")
-            restoring.restore(target, planned, file)
+            restore.restore(target, planned, file)
             # https://github.com/hashicorp/vault/issues/31742: "tls: unrecognized name".
             console.warn("restart all servers at once: they still use the old Raft TLS keys,")
             console.warn("and a server that joins or is restarted alone cannot connect")

@@ -15,7 +15,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.json_output import dumps, envelope
 from sightline_vault.client.options import client_options, connect, open_client
-from sightline_vault.commands._options import json_option, model_of, spec_argument, statsd_option
+from sightline_vault.commands._options import json_option, load_spec, spec_argument, statsd_option
 from sightline_vault.commands.snapshots import _options as options
 from sightline_vault.model.derived_names import Naming
 
@@ -57,14 +57,14 @@ def command(
     """Take, sign and store a snapshot."""
     from sightline_datadog.clock import utc_now
     from sightline_vault.snapshots import catalogue, manifest, reports
+    from sightline_vault.snapshots.cluster_api import VaultSource, require_initialised
     from sightline_vault.snapshots.errors import SnapshotError
-    from sightline_vault.snapshots.source import VaultSource, require_initialised
     from sightline_vault.snapshots.take import Job, take
 
     console = Console.detect()
-    model = model_of(spec, console, as_json=as_json)
+    model = load_spec(spec, console, as_json=as_json)
     access = options.build_access(model, spec, "take")
-    signer, metrics = access.load_signer(key), options.statsd_of(statsd, model)
+    signer, metrics = access.load_signer(key), options.open_statsd(statsd, model)
     wanted = model.snapshots
     try:
         # Before the login, which would only report sealed servers.

@@ -17,7 +17,7 @@ from sightline_core.errors import SightlineError
 from sightline_core.exit_codes import ExitCode
 from sightline_core.files import read_bytes
 from sightline_core.json_output import dumps, envelope
-from sightline_vault.commands._options import json_option, model_of, spec_argument
+from sightline_vault.commands._options import json_option, load_spec, spec_argument
 from sightline_vault.commands.snapshots import _options as options
 
 
@@ -45,7 +45,7 @@ def command(
     from sightline_vault.snapshots.verification import check
 
     console = Console.detect()
-    model = model_of(spec, console, as_json=as_json)
+    model = load_spec(spec, console, as_json=as_json)
     access = options.build_access(model, spec, "verify", *snapshots)
     verifiers = access.load_verifiers(public_keys)
     kms = None if offline else access.open_kms()

@@ -48,10 +48,10 @@ class AuthMethods(MountProvider):
             body = {"type": "kubernetes", "description": f"{DESCRIPTION}{cluster.name}", **CLEAR}
             yield DesiredObject(cluster.auth_mount, body, ("clusters", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return all auth methods except for tokens."""
         del state
-        return parse_mounts(reading.data("sys/auth"), {"token", "ns_token"})
+        return parse_mounts(reader.data("sys/auth"), {"token", "ns_token"})
 
 
 class AuthConfigs(Provider):
@@ -84,11 +84,11 @@ class AuthConfigs(Provider):
                 body[REVIEWER] = state.reviewers[cluster.name]
             yield DesiredObject(cluster.auth_mount, body, ("clusters", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the configuration of the existing auth methods that are in the spec."""
         found = {}
-        for mount in _find_enabled(reading, state):
-            config = reading.data(self.path_of(mount))
+        for mount in _find_enabled(reader, state):
+            config = reader.data(self.path_of(mount))
             if config:
                 body = dict.fromkeys(_CONFIG_FIELDS) | config
                 body["kubernetes_ca_cert"] = str(config.get("kubernetes_ca_cert") or "").strip()
@@ -127,12 +127,12 @@ class Roles(Provider):
             mount = clusters[role.cluster].auth_mount
             yield DesiredObject(f"{mount}/{role.name.lower()}", body, ("roles", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the roles of the auth methods in the spec."""
         found = {}
-        for mount in _find_enabled(reading, state):
-            for name in reading.keys(f"auth/{mount}/role"):
-                role = reading.data(f"auth/{mount}/role/{name}") or {}
+        for mount in _find_enabled(reader, state):
+            for name in reader.keys(f"auth/{mount}/role"):
+                role = reader.data(f"auth/{mount}/role/{name}") or {}
                 lists = {each: sorted(role.get(each) or []) for each in _ROLE_LISTS}
                 found[f"{mount}/{name}"] = {"audience": "", **role, **lists}
         return found
@@ -142,9 +142,9 @@ class Roles(Provider):
         return {name: ABSENT for name in before if f"token_{name}" in body}
 
 
-def _find_enabled(reading: CachedReader, state: DesiredState) -> Iterator[str]:
+def _find_enabled(reader: CachedReader, state: DesiredState) -> Iterator[str]:
     """Yield the paths of the existing Kubernetes auth methods that are in the spec."""
-    there = reading.data("sys/auth") or {}
+    there = reader.data("sys/auth") or {}
     for cluster in state.spec.clusters:
         path = cluster.auth_mount
         if (there.get(f"{path}/") or {}).get("type") == "kubernetes":

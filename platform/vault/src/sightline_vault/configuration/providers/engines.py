@@ -45,9 +45,9 @@ class PkiRoots(Provider):
                 body = dict(mount.config[PKI_ROOT])
                 yield DesiredObject(mount.path.strip("/"), body, ("mounts", index, "config", PKI_ROOT))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the mounts with an issuer. Any existing issuer counts as unchanged."""
-        there = {mount for mount in mounted(reading, state, "pki") if reading.keys(f"{mount}/issuers")}
+        there = {mount for mount in mounted(reader, state, "pki") if reader.keys(f"{mount}/issuers")}
         return {each.key: dict(each.body) for each in self.wanted(state) if each.key in there}
 
     def write(self, key: str, body: Mapping[str, Any], before: Mapping[str, Any] | None) -> Iterator[Step]:
@@ -78,12 +78,12 @@ class PkiRoles(Provider):
             }
             yield DesiredObject(f"{role.mount.strip('/')}/{role.name}", body, ("pki_roles", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the roles of the PKI mounts in the spec."""
         found = {}
-        for mount in mounted(reading, state, "pki"):
-            for name in reading.keys(f"{mount}/roles"):
-                role = dict(reading.data(f"{mount}/roles/{name}") or {})
+        for mount in mounted(reader, state, "pki"):
+            for name in reader.keys(f"{mount}/roles"):
+                role = dict(reader.data(f"{mount}/roles/{name}") or {})
                 lists = ("allowed_domains", "allowed_uri_sans", "allowed_other_sans")
                 found[f"{mount}/{name}"] = role | {each: sorted(role.get(each) or []) for each in lists}
         return found
@@ -120,12 +120,12 @@ class TransitKeys(Provider):
             }
             yield DesiredObject(f"{key.mount.strip('/')}/{key.name}", body, ("transit", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the keys of the transit mounts in the spec."""
         return {
-            f"{mount}/{name}": reading.data(f"{mount}/keys/{name}") or {}
-            for mount in mounted(reading, state, "transit")
-            for name in reading.keys(f"{mount}/keys")
+            f"{mount}/{name}": reader.data(f"{mount}/keys/{name}") or {}
+            for mount in mounted(reader, state, "transit")
+            for name in reader.keys(f"{mount}/keys")
         }
 
     def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:

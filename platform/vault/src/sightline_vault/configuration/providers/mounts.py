@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from sightline_core.durations import GO, VAULT, parse_seconds, seconds_or_text
-from sightline_vault.client.secret import Secret
+from sightline_vault.client.connection import Secret
 from sightline_vault.configuration.objects import DesiredObject, Provider, Step, changed
 
 if TYPE_CHECKING:
@@ -71,10 +71,10 @@ class Mounts(MountProvider):
             }
             yield DesiredObject(mount.path.strip("/"), body, ("mounts", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return all mounts, without Vault's built-in ones."""
         del state
-        found = parse_mounts(reading.data("sys/mounts"), _BUILTIN)
+        found = parse_mounts(reader.data("sys/mounts"), _BUILTIN)
         for each in found.values():
             if each["type"] == "kv":
                 each["options"].setdefault("version", "1")
@@ -98,15 +98,14 @@ class MountConfigs(Provider):
 
     def wanted(self, state: DesiredState) -> Iterator[DesiredObject]:
         """Yield the endpoints in the spec."""
-        for _, each in _find_endpoints(state):
-            yield each
+        return (endpoint for _, endpoint in _find_endpoints(state))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the current values of the fields in the spec, and of those that a write may reset."""
-        there = set(mounted(reading, state, ""))
+        there = set(mounted(reader, state, ""))
         found = {}
         for mount, endpoint in _find_endpoints(state):
-            if mount.path.strip("/") in there and (data := reading.data(endpoint.key)):
+            if mount.path.strip("/") in there and (data := reader.data(endpoint.key)):
                 named = {name: _normalise(value) for name, value in data.items() if name in endpoint.body}
                 found[endpoint.key] = named if mount.type in _MERGING else data | named
         return found
@@ -120,9 +119,9 @@ class MountConfigs(Provider):
         return {name: Secret(str(value)) for name, value in body.items() if name not in before}
 
 
-def mounted(reading: CachedReader, state: DesiredState, kind: str) -> Iterator[str]:
+def mounted(reader: CachedReader, state: DesiredState, kind: str) -> Iterator[str]:
     """Yield the paths of the existing mounts of a type (empty for all) that are in the spec."""
-    there = reading.data("sys/mounts") or {}
+    there = reader.data("sys/mounts") or {}
     for mount in state.spec.mounts:
         path = mount.path.strip("/")
         if kind in {mount.type, ""} and (there.get(f"{path}/") or {}).get("type") == mount.type:

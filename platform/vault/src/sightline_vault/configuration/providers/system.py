@@ -31,10 +31,10 @@ class AuditDevices(Provider):
                 body = {"type": "file", "options": {"file_path": "stdout" if device.kind == "stdout" else device.path}}
             yield DesiredObject(device.name, body, ("audit", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the enabled devices."""
         del state
-        devices = reading.data("sys/audit") or {}
+        devices = reader.data("sys/audit") or {}
         return {
             key.rstrip("/"): {**device, "options": dict(device.get("options") or {})} for key, device in devices.items()
         }
@@ -62,10 +62,10 @@ class Autopilot(Provider):
         """Yield the settings in the spec."""
         yield DesiredObject(self._KEY, self._in_seconds(asdict(state.spec.autopilot)), ("autopilot",))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return the settings; none if the storage is not Raft."""
         del state
-        settings = reading.data(self.PATH)
+        settings = reader.data(self.PATH)
         return {self._KEY: self._in_seconds(settings)} if settings else {}
 
     def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -95,11 +95,11 @@ class Policies(Provider):
             # Vault converts names to lower case.
             yield DesiredObject(policy.name.lower(), {"paths": paths}, ("policies", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return all policies but built-in ones that the spec does not declare."""
         builtin = self._BUILTIN - {policy.name.lower() for policy in state.spec.policies}
-        names = [name for name in reading.keys("sys/policies/acl") if name not in builtin]
-        return {name: parse_policy(reading.data(self.path_of(name)) or {}) for name in names}
+        names = [name for name in reader.keys("sys/policies/acl") if name not in builtin]
+        return {name: parse_policy(reader.data(self.path_of(name)) or {}) for name in names}
 
     def encode(self, body: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the whole policy as text."""
@@ -132,12 +132,12 @@ class Quotas(Provider):
             }
             yield DesiredObject(quota.name, body, ("quotas", index))
 
-    def actual(self, reading: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
+    def actual(self, reader: CachedReader, state: DesiredState) -> dict[str, dict[str, Any]]:
         """Return all quotas."""
         del state
         found = {}
-        for name in reading.keys("sys/quotas/rate-limit"):
-            quota = dict(reading.data(self.path_of(name)) or {})
+        for name in reader.keys("sys/quotas/rate-limit"):
+            quota = dict(reader.data(self.path_of(name)) or {})
             quota["rate"] = float(quota.get("rate") or 0)
             quota["path"] = str(quota.get("path") or "").strip("/")
             quota["role"] = quota.get("role") or ""

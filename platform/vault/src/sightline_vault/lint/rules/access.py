@@ -11,9 +11,8 @@ from sightline_core.indexes import TermIndex
 from sightline_core.rules import Finding, rule
 from sightline_kube.manifests import Bundle, Manifest
 from sightline_kube.typed_values import dig, items, words
-from sightline_vault.lint.lint_input import Estate, Wanted
-from sightline_vault.lint.queries import commands, containers
-from sightline_vault.lint.servers import Server, variables
+from sightline_vault.lint.lint_input import Accepted, LintInput
+from sightline_vault.lint.servers import Server, commands, containers, variables
 from sightline_vault.model.derived_names import ADMIN_ROLE, Naming
 
 _INIT = re.compile(r"\b(vault|bao)\s+operator\s+init\b|/v1/sys/init\b")
@@ -26,9 +25,9 @@ _INIT = re.compile(r"\b(vault|bao)\s+operator\s+init\b|/v1/sys/init\b")
     "token to the pod's log.",
     fix="Run `sightline vault init` once; it encrypts the recovery keys and revokes the root token.",
 )
-def check_init_in_pod(estate: Estate) -> Iterator[Finding]:
+def check_init_in_pod(inputs: LintInput) -> Iterator[Finding]:
     """Search all commands, probes and hooks for the initialisation."""
-    for each in containers(estate.bundle):
+    for each in containers(inputs.bundle):
         for command, span in commands(each):
             if _INIT.search(command):
                 text = f"container {each.name} of {each.pod.owner} initialises Vault"
@@ -36,7 +35,7 @@ def check_init_in_pod(estate: Estate) -> Iterator[Finding]:
                 yield Finding(text, span, help=help_text, subject=each.pod.owner)
 
 
-_NAMES = {"VAULT_TOKEN", "BAO_TOKEN", "VAULT_ROOT_TOKEN"}
+_TOKEN_VARIABLES = {"VAULT_TOKEN", "BAO_TOKEN", "VAULT_ROOT_TOKEN"}
 _KEY = re.compile(r"(root[-_]?token|recovery[-_]?keys?|unseal[-_]?keys?([-_].*)?)(\.json)?", re.IGNORECASE)
 
 
@@ -47,15 +46,15 @@ _KEY = re.compile(r"(root[-_]?token|recovery[-_]?keys?|unseal[-_]?keys?([-_].*)?
     "tokens are rarely rotated, and the audit log does not show who uses them.",
     fix="Use a login by the pod's service account, and revoke the token.",
 )
-def check_root_token(estate: Estate) -> Iterator[Finding]:
+def check_root_token(inputs: LintInput) -> Iterator[Finding]:
     """Search environment variables for tokens, and Secrets for root tokens and recovery keys."""
-    for each in containers(estate.bundle):
+    for each in containers(inputs.bundle):
         for name, _, span in variables(each):
-            if name in _NAMES:
+            if name in _TOKEN_VARIABLES:
                 text = f"container {each.name} of {each.pod.owner} has a static Vault token"
                 help_text = "use a login by its service account, and revoke the token"
                 yield Finding(text, span, help=help_text, subject=each.pod.owner)
-    for secret in estate.bundle.of("Secret"):
+    for secret in inputs.bundle.of("Secret"):
         for where in ("data", "stringData"):
             for key in secret.mapping(where):
                 if _KEY.fullmatch(key):
@@ -74,10 +73,10 @@ https://developer.hashicorp.com/vault/docs/configuration/service-registration/ku
     "The servers' service account has more rights than Vault requires, which is to label its own pods.",
     fix="Only allow get, update and patch on its own pods, by `resourceNames`.",
 )
-def check_rights(estate: Estate) -> Iterator[Finding]:
+def check_rights(inputs: LintInput) -> Iterator[Finding]:
     """Compare the roles of the service account with the required permissions."""
-    for server, binding in _find_bindings(estate.bundle, estate.servers):
-        role = _find_role(estate.bundle, binding)
+    for server, binding in _find_bindings(inputs.bundle, inputs.servers):
+        role = _find_role(inputs.bundle, binding)
         for index, entry in enumerate(items(role.get("rules")) if role else ()):
             resources, verbs = ([str(one) for one in items(dig(entry, (key,)))] for key in ("resources", "verbs"))
             more = [resource for resource in resources if resource not in _NEEDED]
@@ -98,15 +97,15 @@ _BROAD_ROLES = {"system:auth-delegator", "cluster-admin", "admin", "edit"}
     "pods of this cluster log in to Vault.",
     fix="Remove the binding, or check the manifests together with the cluster's spec.",
 )
-def check_delegator(estate: Estate) -> Iterator[Finding]:
+def check_delegator(inputs: LintInput) -> Iterator[Finding]:
     """Find broad built-in roles. `system:auth-delegator` is required if a spec has roles for the local cluster."""
-    specs = [model.spec for model in estate.models]
+    specs = [model.spec for model in inputs.models]
     reviewers = {
         (spec.namespace, Naming(spec).service_account)
         for spec in specs
         if any(role.cluster == spec.local.name for role in spec.roles)
     }
-    for server, each in _find_bindings(estate.bundle, estate.servers):
+    for server, each in _find_bindings(inputs.bundle, inputs.servers):
         name = str(each.get("roleRef", "name"))
         local = (server.pod.namespace, server.pod.service_account) in reviewers
         if name in _BROAD_ROLES and not (local and name == "system:auth-delegator"):
@@ -115,7 +114,7 @@ def check_delegator(estate: Estate) -> Iterator[Finding]:
             yield Finding(text, each.at("roleRef"), help=help_text, subject=each)
 
 
-_POWER = {"create", "update", "patch", "delete", "sudo"}
+_WRITE_CAPABILITIES = {"create", "update", "patch", "delete", "sudo"}
 _BROAD_PATHS = {"*", "+/*", "sys/*", "auth/*", "sys/policies/*", "sys/policies/acl/*"}
 
 
@@ -126,23 +125,23 @@ _BROAD_PATHS = {"*", "+/*", "sys/*", "auth/*", "sys/policies/*", "sys/policies/a
     "the `administrators` of the spec have it.",
     fix="List the paths and capabilities that are required.",
 )
-def check_wide_policies(estate: Estate) -> Iterator[Finding]:
+def check_wide_policies(inputs: LintInput) -> Iterator[Finding]:
     """Find policies with write permissions on broad paths, or with sudo."""
-    for model in estate.models:
+    for model in inputs.models:
         spec = model.spec
         holders = {(role.cluster, role.name) for role in spec.roles if ADMIN_ROLE in role.policies}
         for_administrators = spec.administrators is not None and holders == {(spec.local.name, ADMIN_ROLE)}
         for index, policy in enumerate(spec.policies):
-            kind = Wanted if for_administrators and policy.name == ADMIN_ROLE else Finding
+            kind = Accepted if for_administrators and policy.name == ADMIN_ROLE else Finding
             for path, capabilities in policy.paths.items():
-                power = sorted(set(capabilities) & _POWER)
+                power = sorted(set(capabilities) & _WRITE_CAPABILITIES)
                 if (path in _BROAD_PATHS and power) or "sudo" in power:
                     span = model.document.span_of(("policies", index, "paths", path))
                     text = f"the policy {policy.name} allows {', '.join(power)} on {path}"
                     yield kind(text, span, help="list the paths and capabilities that are required")
 
 
-_LONGEST = 24 * 3600
+_MAX_TTL_S = 24 * 3600
 
 
 @rule(
@@ -151,11 +150,11 @@ _LONGEST = 24 * 3600
     "Tokens of the role are valid for more than a day. A stolen token could be used for as long.",
     fix="Set `max_ttl: 1h`; pods can log in again at any time.",
 )
-def check_long_tokens(estate: Estate) -> Iterator[Finding]:
+def check_long_tokens(inputs: LintInput) -> Iterator[Finding]:
     """Check that the maximum TTL of each role is at most a day."""
-    for model in estate.models:
+    for model in inputs.models:
         for index, role in enumerate(model.spec.roles):
-            if (parse_seconds(role.max_ttl, VAULT) or 0) > _LONGEST:
+            if (parse_seconds(role.max_ttl, VAULT) or 0) > _MAX_TTL_S:
                 is_derived = index >= len(items(model.document.value.get("roles")))
                 span = model.document.span_of(("administrators", "ttl") if is_derived else ("roles", index, "max_ttl"))
                 text = f"tokens of the role {role.name} are valid for up to {role.max_ttl}"
@@ -169,19 +168,19 @@ def check_long_tokens(estate: Estate) -> Iterator[Finding]:
     fix="Remove the permission. For people, declare `administrators` in the cluster spec.",
     severity=Severity.WARNING,
 )
-def check_token_creation(estate: Estate) -> Iterator[Finding]:
+def check_token_creation(inputs: LintInput) -> Iterator[Finding]:
     """Find Roles with this permission in the servers' namespace. The administrators may have it for their account."""
     accounts = {
-        (model.spec.namespace, Naming(model.spec).admin_account) for model in estate.models if model.spec.administrators
+        (model.spec.namespace, Naming(model.spec).admin_account) for model in inputs.models if model.spec.administrators
     }
-    for namespace in sorted({server.pod.namespace for server in estate.servers}):
-        for role in estate.bundle.in_namespace("Role", namespace):
+    for namespace in sorted({server.pod.namespace for server in inputs.servers}):
+        for role in inputs.bundle.in_namespace("Role", namespace):
             for index, entry in enumerate(role.items("rules")):
                 resources, verbs, names = (
                     {str(one) for one in items(dig(entry, (key,)))} for key in ("resources", "verbs", "resourceNames")
                 )
                 if "serviceaccounts/token" in resources and verbs & {"create", "*"}:
-                    kind = Wanted if names == {role.name} and (namespace, role.name) in accounts else Finding
+                    kind = Accepted if names == {role.name} and (namespace, role.name) in accounts else Finding
                     text = f"{role} may create tokens of {', '.join(sorted(names)) or 'all service accounts'}"
                     help_text = "remove it, or declare `administrators` in the spec"
                     yield kind(text, role.at("rules", index), help=help_text, subject=role)

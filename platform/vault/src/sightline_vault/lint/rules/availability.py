@@ -11,13 +11,13 @@ from sightline_kube.rules.availability import count_pods
 from sightline_kube.typed_values import dig, items
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
 
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
     from sightline_vault.lint.servers import Server
 
 
-_GOOD = (3, 5, 7)
+_CLUSTER_SIZES = (3, 5, 7)
 
 
 @rule(
@@ -26,10 +26,10 @@ _GOOD = (3, 5, 7)
     "Raft requires 3, 5 or 7 servers. An even number does not tolerate more failures.",
     fix="Set `replicas` to 3, 5 or 7.",
 )
-def check_quorum(estate: Estate) -> Iterator[Finding]:
+def check_quorum(inputs: LintInput) -> Iterator[Finding]:
     """Check the number of replicas."""
-    for server in estate.servers:
-        if server.manifest.kind == "StatefulSet" and server.replicas not in _GOOD:
+    for server in inputs.servers:
+        if server.manifest.kind == "StatefulSet" and server.replicas not in _CLUSTER_SIZES:
             text = f"{server.manifest} has {count_of(server.replicas, 'server')}"
             span = server.manifest.at("spec", "replicas")
             yield Finding(text, span, help="set `replicas` to 3, 5 or 7", subject=server.manifest)
@@ -42,16 +42,16 @@ def check_quorum(estate: Estate) -> Iterator[Finding]:
     "nodes could stop the cluster.",
     fix="Set `maxUnavailable` to 1 for 3 servers, 2 for 5.",
 )
-def check_budget(estate: Estate) -> Iterator[Finding]:
+def check_budget(inputs: LintInput) -> Iterator[Finding]:
     """Check that there is a disruption budget of at most floor((n - 1) / 2)."""
-    for server in estate.servers:
+    for server in inputs.servers:
         spare = (server.replicas - 1) // 2
         if server.manifest.kind != "StatefulSet" or not spare:
             continue
         help_text = f"set `maxUnavailable` to {spare} at most"
         found = [
             each
-            for each in estate.bundle.in_namespace("PodDisruptionBudget", server.pod.namespace)
+            for each in inputs.bundle.in_namespace("PodDisruptionBudget", server.pod.namespace)
             if matches(each.get("spec", "selector"), server.pod.labels)
         ]
         if not found:
@@ -74,9 +74,9 @@ def check_budget(estate: Estate) -> Iterator[Finding]:
     "Two servers can run on the same node, and fail together.",
     fix="Require a `podAntiAffinity` for `kubernetes.io/hostname`.",
 )
-def check_hosts(estate: Estate) -> Iterator[Finding]:
+def check_hosts(inputs: LintInput) -> Iterator[Finding]:
     """Check that a required anti-affinity or topology spread constraint puts each server on its own node."""
-    for server in estate.servers:
+    for server in inputs.servers:
         if server.replicas > 1 and not _spread_over_nodes(server):
             help_text = "require a `podAntiAffinity` over kubernetes.io/hostname"
             text = f"several servers of {server.manifest} can run on one node"
@@ -90,10 +90,13 @@ def _spread_over_nodes(server: Server) -> bool:
         for each in items(server.pod.get("spec", "topologySpreadConstraints"))
         if dig(each, ("whenUnsatisfiable",)) == "DoNotSchedule"
     ]
+    return _has_topology([*items(server.pod.get(*where)), *kept], "kubernetes.io/hostname", server)
+
+
+def _has_topology(terms: Iterable[object], key: str, server: Server) -> bool:
     return any(
-        dig(each, ("topologyKey",)) == "kubernetes.io/hostname"
-        and matches(dig(each, ("labelSelector",)), server.pod.labels)
-        for each in [*items(server.pod.get(*where)), *kept]
+        dig(term, ("topologyKey",)) == key and matches(dig(term, ("labelSelector",)), server.pod.labels)
+        for term in terms
     )
 
 
@@ -103,23 +106,16 @@ def _spread_over_nodes(server: Server) -> bool:
     "The servers can run in the same zone, and fail together.",
     fix="Add `topologySpreadConstraints` for `topology.kubernetes.io/zone`.",
 )
-def check_zones(estate: Estate) -> Iterator[Finding]:
+def check_zones(inputs: LintInput) -> Iterator[Finding]:
     """Check that there is a topology spread constraint for zones."""
-    for server in estate.servers:
-        if server.replicas > 1 and not _spread_over_zones(server):
+    for server in inputs.servers:
+        constraints = items(server.pod.get("spec", "topologySpreadConstraints"))
+        if server.replicas > 1 and not _has_topology(constraints, "topology.kubernetes.io/zone", server):
             help_text = "add `topologySpreadConstraints` over topology.kubernetes.io/zone"
             text = f"all servers of {server.manifest} can run in one zone"
             yield Finding(
                 text, server.pod.at("spec", "topologySpreadConstraints"), help=help_text, subject=server.manifest
             )
-
-
-def _spread_over_zones(server: Server) -> bool:
-    return any(
-        dig(each, ("topologyKey",)) == "topology.kubernetes.io/zone"
-        and matches(dig(each, ("labelSelector",)), server.pod.labels)
-        for each in items(server.pod.get("spec", "topologySpreadConstraints"))
-    )
 
 
 @rule(
@@ -128,13 +124,11 @@ def _spread_over_zones(server: Server) -> bool:
     "Kubernetes restarts the servers in any order, which can cause several changes of the leader.",
     fix="Use a StatefulSet with `updateStrategy: {type: OnDelete}`, and run `sightline vault rollout`.",
 )
-def check_update(estate: Estate) -> Iterator[Finding]:
+def check_update(inputs: LintInput) -> Iterator[Finding]:
     """Check that the servers are a StatefulSet with the update strategy OnDelete."""
-    for server in estate.servers:
-        manifest, help_text = (
-            server.manifest,
-            "use a StatefulSet, set `updateStrategy: {type: OnDelete}`, and run `sightline vault rollout`",
-        )
+    help_text = "use a StatefulSet, set `updateStrategy: {type: OnDelete}`, and run `sightline vault rollout`"
+    for server in inputs.servers:
+        manifest = server.manifest
         if manifest.kind in {"Deployment", "DaemonSet", "ReplicaSet"}:
             yield Finding(
                 f"{manifest} is not a StatefulSet",

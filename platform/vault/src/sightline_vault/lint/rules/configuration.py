@@ -9,8 +9,8 @@ from sightline_core.diagnostics import Span
 from sightline_core.rules import Finding, rule
 from sightline_kube.typed_values import items, mapping
 from sightline_vault.lint.configurations import Configuration, is_true
-from sightline_vault.lint.lint_input import Estate, Wanted
-from sightline_vault.lint.queries import commands
+from sightline_vault.lint.lint_input import Accepted, LintInput
+from sightline_vault.lint.servers import commands
 from sightline_vault.render.server import configuration
 
 
@@ -20,9 +20,9 @@ from sightline_vault.render.server import configuration
     "The server configuration in the manifest is neither valid HCL nor JSON. The server would not start.",
     fix="Fix the marked line. `sightline vault render` writes JSON.",
 )
-def check_configuration_readable(estate: Estate) -> Iterator[Finding]:
+def check_configuration_readable(inputs: LintInput) -> Iterator[Finding]:
     """Report configurations with syntax errors."""
-    for part in estate.broken:
+    for part in inputs.broken:
         span, help_text = part.at(), "fix the syntax, or generate it by `sightline vault render`"
         yield Finding(f"invalid configuration in {part.manifest}", span, part.broken, help_text, subject=part.manifest)
 
@@ -34,11 +34,11 @@ def check_configuration_readable(estate: Estate) -> Iterator[Finding]:
     "would be killed as it grows. Vault 1.20 and later require the setting.",
     fix="Set `disable_mlock = true`, and use nodes without swap.",
 )
-def check_mlock(estate: Estate) -> Iterator[Finding]:
+def check_mlock(inputs: LintInput) -> Iterator[Finding]:
     """Check `disable_mlock` with Raft. OpenBao has no mlock."""
-    for config, server in estate.configurations:
+    for config, server in inputs.configurations:
         value, span = config.value("disable_mlock")
-        spec = estate.find_spec(config)
+        spec = inputs.find_spec(config)
         is_openbao = server.is_openbao if server else spec is not None and spec.software.product == "openbao"
         if config.raft is None or is_true(value) or is_openbao:
             continue
@@ -56,9 +56,9 @@ _DEV = re.compile(r"(^|\s)-dev(-\w+)*(=|\s|$)")
     "The server runs in dev mode: unsealed, in memory, with its root token in the log.",
     fix="Run `vault server -config=/vault/config`.",
 )
-def check_dev_mode(estate: Estate) -> Iterator[Finding]:
+def check_dev_mode(inputs: LintInput) -> Iterator[Finding]:
     """Find the flag, the variables, and containers without a command, as dev mode is the default of the image."""
-    for server in estate.servers:
+    for server in inputs.servers:
         text, help_text = f"{server.manifest} runs Vault in dev mode", "run `vault server -config=/vault/config`"
         for command, span in commands(server.container):
             if _DEV.search(command):
@@ -84,14 +84,14 @@ _SWITCHES = {
     "expose data or open another access path.",
     fix="Remove the setting; enable it only while it is required. The UI is accepted if the spec has `ui: true`.",
 )
-def check_settings(estate: Estate) -> Iterator[Finding]:
+def check_settings(inputs: LintInput) -> Iterator[Finding]:
     """Find these settings, and log levels that include requests."""
-    for config, server in estate.configurations:
-        spec = estate.find_spec(config)
+    for config, server in inputs.configurations:
+        spec = inputs.find_spec(config)
         for name, why in _SWITCHES.items():
             value, span = config.value(name)
             if span and is_true(value):
-                kind = Wanted if name == "ui" and spec and spec.ui else Finding
+                kind = Accepted if name == "ui" and spec and spec.ui else Finding
                 yield kind(
                     f"`{name}` of {config.manifest} {why}", span, help=f"remove `{name}`", subject=config.manifest
                 )
@@ -117,10 +117,10 @@ _OPENBAO_SWITCHES = {
     "the recovery keys cannot make a root token, and the restore drill fails.",
     fix="Declare `administrators` or `unauthenticated_generate_root` in the cluster spec, and render it again.",
 )
-def check_recovery_endpoints(estate: Estate) -> Iterator[Finding]:
+def check_recovery_endpoints(inputs: LintInput) -> Iterator[Finding]:
     """Compare the endpoints that are open without a token with those that the spec needs; without one, none."""
-    for config, _ in estate.configurations:
-        spec, manifest = estate.find_spec(config), config.manifest
+    for config, _ in inputs.configurations:
+        spec, manifest = inputs.find_spec(config), config.manifest
         needed = configuration(spec, 0) if spec else {}
         listener = mapping(mapping(needed.get("listener")).get("tcp"))
         wanted = {*items(needed.get("enable_unauthenticated_access"))}
@@ -128,7 +128,7 @@ def check_recovery_endpoints(estate: Estate) -> Iterator[Finding]:
         opened = dict(_find_open_endpoints(config))
         for endpoint, span in opened.items():
             text, help_text = f"{manifest} allows `{endpoint}` without a token", "remove it, and use a login instead"
-            yield (Wanted if endpoint in wanted else Finding)(text, span, help=help_text, subject=manifest)
+            yield (Accepted if endpoint in wanted else Finding)(text, span, help=help_text, subject=manifest)
         for endpoint in sorted(wanted - opened.keys()):
             text = f"{manifest} requires a token for `{endpoint}`, which the spec needs without one"
             yield Finding(text, config.head, help="render the spec again", subject=manifest)
@@ -153,9 +153,9 @@ _SINKS = ("prometheus_retention_time", "dogstatsd_addr", "statsd_address", "stat
     "Without metrics, lost leaders, slow commits and growing leases are not noticed.",
     fix='Add `telemetry { prometheus_retention_time = "24h" }`.',
 )
-def check_telemetry(estate: Estate) -> Iterator[Finding]:
+def check_telemetry(inputs: LintInput) -> Iterator[Finding]:
     """Check that metrics are enabled."""
-    for config, _ in estate.configurations:
+    for config, _ in inputs.configurations:
         if not any(
             each.get(name) not in (None, "0s", 0) for each, _ in config.sections("telemetry") for name in _SINKS
         ):
@@ -176,9 +176,9 @@ _OPEN = {
     "Metrics, profiles or running requests are available without a token.",
     fix="Remove the setting, and use a token for the Datadog Agent.",
 )
-def check_open_metrics(estate: Estate) -> Iterator[Finding]:
+def check_open_metrics(inputs: LintInput) -> Iterator[Finding]:
     """Find settings that allow access without a token."""
-    for config, _ in estate.configurations:
+    for config, _ in inputs.configurations:
         for block in config.blocks("listener"):
             for section, name in _OPEN.items():
                 for found, span in block.several(section):

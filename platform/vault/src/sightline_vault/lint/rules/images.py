@@ -7,14 +7,13 @@ from typing import TYPE_CHECKING
 
 from sightline_core.rules import Finding, rule
 from sightline_kube.typed_values import items
-from sightline_vault.lint.queries import commands, containers
-from sightline_vault.lint.servers import find_release, parse_release, variables
+from sightline_vault.lint.servers import commands, containers, find_release, parse_release, variables
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_kube.pods import Container
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
 
 _PROGRAM = re.compile(r"(?:^|[\s;&|(`\"'])(?P<folder>/(?:usr/)?(?:local/)?bin/)?vault(?:\s+-?[a-z]|$)")
 _SETCAP = (2, 0, 0)
@@ -29,10 +28,10 @@ _SETCAP = (2, 0, 0)
     "`SKIP_SETCAP` is set. The version is taken from the tag, or from the label `app.kubernetes.io/version`.",
     fix="Use a later release, or run a copy of the program, which has no file capability.",
 )
-def check_capabilities(estate: Estate) -> Iterator[Finding]:
+def check_capabilities(inputs: LintInput) -> Iterator[Finding]:
     """Check all containers with the image, also agents and jobs, and the image that the injector gives its agents."""
-    servers = {(id(server.manifest), server.container.path) for server in estate.servers}
-    for container in containers(estate.bundle):
+    servers = {(id(server.manifest), server.container.path) for server in inputs.servers}
+    for container in containers(inputs.bundle):
         owner, is_server = container.pod.owner, (id(container.pod.owner), container.path) in servers
         release, values = find_release(container, is_server=is_server), {each[0]: each for each in variables(container)}
         subject = f"container {container.name} of {owner}"

@@ -11,10 +11,10 @@ from sightline_core.rules import Finding, rule
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
 
 
-_NAMES = {
+_ADDRESS_VARIABLES = {
     "api_addr": ("VAULT_API_ADDR", "BAO_API_ADDR"),
     "cluster_addr": ("VAULT_CLUSTER_ADDR", "BAO_CLUSTER_ADDR"),
 }
@@ -26,10 +26,10 @@ _NAMES = {
     "`api_addr` or `cluster_addr` is missing or has no `https://`. Standby servers send clients and requests to it.",
     fix="Set both to `https://` with the pod's name, or set `VAULT_API_ADDR` and `VAULT_CLUSTER_ADDR`.",
 )
-def check_addresses(estate: Estate) -> Iterator[Finding]:
+def check_addresses(inputs: LintInput) -> Iterator[Finding]:
     """Check the addresses in the configuration. Environment variables override them."""
-    for config, server in estate.configurations:
-        for name, variables in _NAMES.items():
+    for config, server in inputs.configurations:
+        for name, variables in _ADDRESS_VARIABLES.items():
             value, span = config.value(name)
             if server is not None and (found := server.env(*variables)):
                 value, span = found
@@ -51,9 +51,9 @@ def check_addresses(estate: Estate) -> Iterator[Finding]:
     "A new server cannot join automatically if the storage has no `retry_join` for each of the other servers.",
     fix="Add a `retry_join` for each of them.",
 )
-def check_retry_join(estate: Estate) -> Iterator[Finding]:
+def check_retry_join(inputs: LintInput) -> Iterator[Finding]:
     """Check that `retry_join` has all other servers, or `auto_join`."""
-    for config, server in estate.configurations:
+    for config, server in inputs.configurations:
         raft = config.raft
         if raft is None:
             continue
@@ -79,9 +79,9 @@ def check_retry_join(estate: Estate) -> Iterator[Finding]:
     "connect to the wrong one.",
     fix="Set `leader_api_addr` with https, `leader_ca_cert_file` and `leader_tls_servername`.",
 )
-def check_join_tls(estate: Estate) -> Iterator[Finding]:
+def check_join_tls(inputs: LintInput) -> Iterator[Finding]:
     """Check that each `retry_join` has https, a CA certificate and a server name."""
-    for config, _ in estate.configurations:
+    for config, _ in inputs.configurations:
         for each, span in config.joins:
             plain = str(each.get("leader_api_addr", "https://")).startswith("http://")
             missing = ["https"] if plain or each.get("auto_join_scheme") == "http" else []
@@ -106,14 +106,14 @@ _PLACEHOLDER = re.compile(r"[${]|HOSTNAME|POD_")
     "so the others no longer find it. Servers with the same node ID replace each other.",
     fix="Use the pod's DNS name in `cluster_addr`, and its name as the node ID.",
 )
-def check_identity(estate: Estate) -> Iterator[Finding]:
+def check_identity(inputs: LintInput) -> Iterator[Finding]:
     """Find cluster addresses with the pod's IP address, and node IDs that several servers have."""
-    for server in estate.servers:
+    for server in inputs.servers:
         configs = [configuration for configuration in server.configurations if configuration.raft]
         if not configs or server.replicas < 2:
             continue
         manifest = server.manifest
-        address, span = server.env(*_NAMES["cluster_addr"]) or configs[0].value("cluster_addr")
+        address, span = server.env(*_ADDRESS_VARIABLES["cluster_addr"]) or configs[0].value("cluster_addr")
         if _POD_IP.search(str(address)):
             text = f"the cluster address of {manifest} changes with each new pod"
             yield Finding(text, span, help="use POD.SERVICE of the headless Service", subject=manifest)
@@ -125,7 +125,7 @@ def check_identity(estate: Estate) -> Iterator[Finding]:
             yield Finding(text, fixed[-1][1], help="set `VAULT_RAFT_NODE_ID` to the pod's name", subject=manifest)
 
 
-_SOONEST = 600
+_MIN_DEAD_THRESHOLD_S = 600
 
 
 @rule(
@@ -135,14 +135,14 @@ _SOONEST = 600
     "voters, until the quorum is lost.",
     fix="Set `cleanup_dead_servers: true` and a threshold of 24h.",
 )
-def check_dead_servers(estate: Estate) -> Iterator[Finding]:
+def check_dead_servers(inputs: LintInput) -> Iterator[Finding]:
     """Check that autopilot removes dead servers, but not restarting ones."""
-    for model in estate.models:
+    for model in inputs.models:
         found = model.spec.autopilot
         if not found.cleanup_dead_servers:
             span = model.document.span_of(("autopilot", "cleanup_dead_servers"))
             yield Finding("dead servers are not removed from the quorum", span, help="set `cleanup_dead_servers: true`")
-        if (parse_seconds(found.dead_server_last_contact_threshold, VAULT) or 0) < _SOONEST:
+        if (parse_seconds(found.dead_server_last_contact_threshold, VAULT) or 0) < _MIN_DEAD_THRESHOLD_S:
             span = model.document.span_of(("autopilot", "dead_server_last_contact_threshold"))
             text = "restarting servers count as dead"
             yield Finding(text, span, help="set `dead_server_last_contact_threshold: 24h`")

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Span
     from sightline_kube.manifests import Manifest
-    from sightline_vault.lint.lint_input import Estate, Selected
+    from sightline_vault.lint.lint_input import LintInput, ServerPods
 
 _PEERS = {"ingress": "from", "egress": "to"}
 
@@ -30,11 +30,11 @@ _PEERS = {"ingress": "from", "egress": "to"}
     "Port 8201 is only for traffic between servers, but the policy allows others.",
     fix="Allow the port only from the servers' labels, in a separate rule.",
 )
-def check_cluster_port(estate: Estate) -> Iterator[Finding]:
+def check_cluster_port(inputs: LintInput) -> Iterator[Finding]:
     """Check that all rules for the port only allow pods with the servers' labels."""
-    pods = PodIndex(templates(estate.bundle))
-    for each in estate.selected():
-        for policy in _find_policies(estate, each, "ingress"):
+    pods = PodIndex(templates(inputs.bundle))
+    for each in inputs.selected():
+        for policy in _find_policies(inputs, each, "ingress"):
             for index, entry in enumerate(policy.items("spec", "ingress")):
                 if _allows_port(entry, CLUSTER_PORT) and not _allows_only_servers(entry, each, pods):
                     text = f"{policy} allows {CLUSTER_PORT} from others than the servers"
@@ -42,7 +42,7 @@ def check_cluster_port(estate: Estate) -> Iterator[Finding]:
                     yield Finding(text, policy.at("spec", "ingress", index), help=help_text, subject=policy)
 
 
-def _allows_only_servers(entry: Any, servers: Selected, pods: PodIndex[PodTemplate]) -> bool:
+def _allows_only_servers(entry: Any, servers: ServerPods, pods: PodIndex[PodTemplate]) -> bool:
     peers = items(dig(entry, ("from",)))
     return bool(peers) and all(
         dig(peer, ("podSelector",))
@@ -53,7 +53,7 @@ def _allows_only_servers(entry: Any, servers: Selected, pods: PodIndex[PodTempla
     )
 
 
-_WIDEST = 8
+_MIN_PREFIX_LENGTH = 8
 
 
 @rule(
@@ -62,11 +62,11 @@ _WIDEST = 8
     "All pods of whole namespaces can connect to Vault's API.",
     fix="Allow each client by its labels and namespace.",
 )
-def check_api_port(estate: Estate) -> Iterator[Finding]:
+def check_api_port(inputs: LintInput) -> Iterator[Finding]:
     """Check that ingress is restricted, and that each client is selected by labels or a network."""
     help_text = "allow each client by its labels and namespace"
-    for each in estate.selected():
-        policies = _find_policies(estate, each, "ingress")
+    for each in inputs.selected():
+        policies = _find_policies(inputs, each, "ingress")
         if not policies:
             yield Finding("all pods of all namespaces can connect", each.place, help=help_text, subject=each.owner)
         for policy, entry, span in _find_broad_rules(policies, "ingress"):
@@ -89,7 +89,7 @@ def _find_broad_rules(policies: Sequence[Manifest], direction: str) -> Iterator[
 def _is_broad(peer: object) -> bool:
     """Return whether a peer is a large network, or all pods of a namespace."""
     block = network(dig(peer, ("ipBlock", "cidr")))
-    return block.prefixlen < _WIDEST if block else not any(mapping(dig(peer, ("podSelector",))).values())
+    return block.prefixlen < _MIN_PREFIX_LENGTH if block else not any(mapping(dig(peer, ("podSelector",))).values())
 
 
 @rule(
@@ -98,11 +98,11 @@ def _is_broad(peer: object) -> bool:
     "The servers can connect to any destination, which makes it easy to steal data.",
     fix="Allow only DNS, the servers, the API servers and AWS's interface endpoints.",
 )
-def check_egress(estate: Estate) -> Iterator[Finding]:
+def check_egress(inputs: LintInput) -> Iterator[Finding]:
     """Check that egress is restricted, and that each destination is selected by labels or a network."""
     help_text = "allow only DNS, the servers, the API servers and AWS's interface endpoints"
-    for each in estate.selected():
-        policies = _find_policies(estate, each, "egress")
+    for each in inputs.selected():
+        policies = _find_policies(inputs, each, "egress")
         if not policies:
             yield Finding("all destinations are allowed", each.place, help=help_text, subject=each.owner)
         for policy, _, span in _find_broad_rules(policies, "egress"):
@@ -115,10 +115,10 @@ def check_egress(estate: Estate) -> Iterator[Finding]:
     "Without `policyTypes`, the policy only restricts egress while it has an egress rule.",
     fix="Set `policyTypes: [Ingress, Egress]`.",
 )
-def check_policy_types(estate: Estate) -> Iterator[Finding]:
+def check_policy_types(inputs: LintInput) -> Iterator[Finding]:
     """Check that each policy for the servers has `policyTypes`."""
-    for each in estate.selected():
-        for policy in estate.bundle.in_namespace("NetworkPolicy", each.namespace):
+    for each in inputs.selected():
+        for policy in inputs.bundle.in_namespace("NetworkPolicy", each.namespace):
             applies = matches(policy.get("spec", "podSelector"), each.labels)
             if applies and not policy.items("spec", "policyTypes"):
                 text, span = f"{policy} has no `policyTypes`", policy.key_at("spec")
@@ -131,13 +131,13 @@ def check_policy_types(estate: Estate) -> Iterator[Finding]:
     "The network policies block port 8200, by which servers join, or port 8201, by which they replicate.",
     fix="Allow both ports from and to the servers' labels.",
 )
-def check_servers_connect(estate: Estate) -> Iterator[Finding]:
+def check_servers_connect(inputs: LintInput) -> Iterator[Finding]:
     """Find a port that no rule allows between the servers. A network or a named port may be theirs."""
-    for each in estate.selected():
+    for each in inputs.selected():
         if each.server and (each.server.replicas < 2 or each.server.pod.get("spec", "hostNetwork") is True):
             continue
         for direction, side in _PEERS.items():
-            policies = _find_policies(estate, each, direction)
+            policies = _find_policies(inputs, each, direction)
             rules = [entry for policy in policies for entry in policy.items("spec", direction)]
             own = [entry for entry in rules if _may_include(items(dig(entry, (side,))), each)]
             named = any(
@@ -152,7 +152,7 @@ def check_servers_connect(estate: Estate) -> Iterator[Finding]:
                 yield Finding(text, policies[-1].key_at("spec", direction), help=help_text, subject=policies[-1])
 
 
-def _may_include(peers: Sequence[Any], servers: Selected) -> bool:
+def _may_include(peers: Sequence[Any], servers: ServerPods) -> bool:
     """Return whether the peers of a rule can be the servers. Of their namespace's labels, only its name is known."""
     return not peers or any(
         dig(peer, ("namespaceSelector", "matchLabels", NAME_LABEL)) in (None, servers.namespace)
@@ -161,11 +161,11 @@ def _may_include(peers: Sequence[Any], servers: Selected) -> bool:
     )
 
 
-def _find_policies(estate: Estate, servers: Selected, direction: str) -> list[Manifest]:
+def _find_policies(inputs: LintInput, servers: ServerPods, direction: str) -> list[Manifest]:
     """Return the network policies that apply to a direction of the servers."""
     return [
         each
-        for each in estate.bundle.in_namespace("NetworkPolicy", servers.namespace)
+        for each in inputs.bundle.in_namespace("NetworkPolicy", servers.namespace)
         if matches(each.get("spec", "podSelector"), servers.labels) and direction.title() in directions(each)
     ]
 

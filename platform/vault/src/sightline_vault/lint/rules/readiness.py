@@ -13,14 +13,14 @@ from urllib.parse import parse_qsl
 from sightline_core.rules import Finding, rule
 from sightline_kube.typed_values import items
 from sightline_vault.lint.configurations import is_true
-from sightline_vault.lint.queries import find_services, is_headless
+from sightline_vault.lint.servers import find_services, is_headless
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from sightline_kube.pods import Container
     from sightline_vault.lint.configurations import Block
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
     from sightline_vault.lint.servers import Server
 
 _HEALTH = re.compile(r"v1/sys/health\b/?(?:\?(?P<query>[^\s\"']*))?")
@@ -74,9 +74,9 @@ def _fails(container: Container, probe: str, state: State) -> bool | None:
     "sealed servers.",
     fix="Set `publishNotReadyAddresses` only on the headless Service, and let the readiness probe fail while sealed.",
 )
-def check_not_ready(estate: Estate) -> Iterator[Finding]:
+def check_not_ready(inputs: LintInput) -> Iterator[Finding]:
     """Find Services with `publishNotReadyAddresses`. Only the headless Service needs it, so that servers can join."""
-    routed = [each for each in find_services(estate.bundle, estate.servers) if not is_headless(each[1])]
+    routed = [each for each in find_services(inputs.bundle, inputs.servers) if not is_headless(each[1])]
     for service in {id(service): service for _, service in routed}.values():
         if service.get("spec", "publishNotReadyAddresses") is True:
             text = f"{service} routes to servers that are not ready"
@@ -98,9 +98,9 @@ _RESTARTING = ("liveness", "startup")
     "again, also while KMS is unavailable.",
     fix="Use `/v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204` for these probes.",
 )
-def check_liveness(estate: Estate) -> Iterator[Finding]:
+def check_liveness(inputs: LintInput) -> Iterator[Finding]:
     """Check that the probes that cause restarts succeed for sealed, uninitialised and standby servers."""
-    for server in estate.servers:
+    for server in inputs.servers:
         states = [SEALED, UNINITIALISED]
         if server.replicas > 1:
             states.append(STANDBY)
@@ -122,9 +122,9 @@ def check_liveness(estate: Estate) -> Iterator[Finding]:
     "startup probe restarts these servers, all at once after the loss of the leader.",
     fix="Add `haunhealthycode=204`, and for Vault Enterprise `perfstandbyok=true&drsecondarycode=204`.",
 )
-def check_health_codes(estate: Estate) -> Iterator[Finding]:
+def check_health_codes(inputs: LintInput) -> Iterator[Finding]:
     """Check the codes that the release can answer. An unknown release may answer all of them, and OpenBao none."""
-    for server in estate.servers:
+    for server in inputs.servers:
         release = server.release
         states = [] if release.is_community else [DR_SECONDARY, PERFORMANCE_STANDBY]
         states += [WITHOUT_LEADER] if server.replicas > 1 and not () < release.version < (1, 19) else []
@@ -146,9 +146,9 @@ def check_health_codes(estate: Estate) -> Iterator[Finding]:
     "local connections. The kubelet's probe always fails.",
     fix="Set `scheme: HTTPS` for a listener with TLS, and probe a listener that the kubelet can use.",
 )
-def check_probe_listener(estate: Estate) -> Iterator[Finding]:
+def check_probe_listener(inputs: LintInput) -> Iterator[Finding]:
     """Compare each HTTP probe with the listeners at its port."""
-    for server in estate.servers:
+    for server in inputs.servers:
         for kind in (*_RESTARTING, "readiness"):
             where = (f"{kind}Probe", "httpGet")
             scheme = str(server.container.get(*where, "scheme") or "HTTP")
@@ -191,9 +191,9 @@ def _find_mismatch(listener: Block, scheme: str) -> str:
     "third server never starts.",
     fix="Set `podManagementPolicy: Parallel`, or add `standbyok=true` to the readiness probe.",
 )
-def check_ordered_start(estate: Estate) -> Iterator[Finding]:
+def check_ordered_start(inputs: LintInput) -> Iterator[Finding]:
     """Find StatefulSets that wait for a standby to become ready."""
-    for server in estate.servers:
+    for server in inputs.servers:
         manifest = server.manifest
         ordered = manifest.kind == "StatefulSet" and manifest.get("spec", "podManagementPolicy") != "Parallel"
         if ordered and server.replicas > 2 and _fails(server.container, "readinessProbe", STANDBY):

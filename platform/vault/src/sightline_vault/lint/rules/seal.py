@@ -13,7 +13,7 @@ from sightline_kube.typed_values import mapping
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
 
 
 @rule(
@@ -22,9 +22,9 @@ if TYPE_CHECKING:
     "Without auto-unseal, every restart waits for people with unseal keys.",
     fix='Add `seal "awskms"` with its own key.',
 )
-def check_seal(estate: Estate) -> Iterator[Finding]:
+def check_seal(inputs: LintInput) -> Iterator[Finding]:
     """Check that each server configuration has an auto-unseal."""
-    for config, _ in estate.configurations:
+    for config, _ in inputs.configurations:
         if not [*config.blocks("storage", "backend")]:
             continue
         if not any(each.label != "shamir" for each in config.blocks("seal")):
@@ -42,14 +42,14 @@ _VARIABLES = ("AWS_SECRET_ACCESS_KEY", "AWS_ACCESS_KEY_ID", "AZURE_CLIENT_SECRET
     "Static credentials can be read by everybody with access to the ConfigMap or the pod, and are rarely rotated.",
     fix="Remove them, and use EKS Pod Identity.",
 )
-def check_static_keys(estate: Estate) -> Iterator[Finding]:
+def check_static_keys(inputs: LintInput) -> Iterator[Finding]:
     """Search the seal's section and the server's environment variables for credentials."""
     help_text = "use short-lived credentials (EKS Pod Identity)"
-    for block in estate.blocks("seal"):
+    for block in inputs.blocks("seal"):
         for name in sorted(_FIELDS & block.body.keys()):
             text = f"the seal of {block.part.manifest} has static credentials"
             yield Finding(text, block.at(name), help=help_text, subject=block.part.manifest)
-    for server in estate.servers:
+    for server in inputs.servers:
         for name in _VARIABLES:
             if found := server.env(name):
                 yield Finding(
@@ -64,10 +64,10 @@ def check_static_keys(estate: Estate) -> Iterator[Finding]:
     "losing the key affects both.",
     fix="Create one key per cluster, and migrate the seal.",
 )
-def check_shared_key(estate: Estate) -> Iterator[Finding]:
+def check_shared_key(inputs: LintInput) -> Iterator[Finding]:
     """Check that no two clusters use the same key."""
     users: dict[str, dict[str, tuple[Finding, Related]]] = {}
-    for config, server in estate.configurations:
+    for config, server in inputs.configurations:
         for block in config.blocks("seal"):
             key = block.get("kms_key_id")
             if isinstance(key, str) and block.label == "awskms":
@@ -97,9 +97,9 @@ _USE = ("kms:Decrypt", "kms:Encrypt", "kms:CreateGrant", "kms:ReEncryptFrom")
         "others, and `kms:CreateGrant` for nobody."
     ),
 )
-def check_key_use(estate: Estate) -> Iterator[Finding]:
+def check_key_use(inputs: LintInput) -> Iterator[Finding]:
     """Evaluate the key policies for each of their principals."""
-    for document in estate.policies:
+    for document in inputs.policies:
         known: set[str] = set()
         for index, each in enumerate(statements(document.value)):
             actions = texts(each.get("Action"))
@@ -138,16 +138,16 @@ def _find_problem(policy: object, who: str) -> str:
     "Automatic rotation is off. Rotation keeps old key material for decryption, so it is safe to enable.",
     fix="Set `rotation: true`.",
 )
-def check_key_rotation(estate: Estate) -> Iterator[Finding]:
+def check_key_rotation(inputs: LintInput) -> Iterator[Finding]:
     """Check that automatic rotation of each key is on."""
-    for each in estate.asked:
+    for each in inputs.asked:
         for index, key in enumerate(each.needs.keys):
             if not key.rotation:
                 span = each.document.span_of(("keys", index, "rotation"))
                 yield Finding(f"automatic rotation of the key {key.name} is off", span, help="set `rotation: true`")
 
 
-_DAYS = 30
+_MIN_DELETION_DAYS = 30
 
 
 @rule(
@@ -157,14 +157,14 @@ _DAYS = 30
     "notice and cancel it.",
     fix="Set `deletion_window_days: 30`, the maximum of AWS.",
 )
-def check_deletion_window(estate: Estate) -> Iterator[Finding]:
+def check_deletion_window(inputs: LintInput) -> Iterator[Finding]:
     """Check that each key has the longest deletion window of AWS."""
-    for each in estate.asked:
+    for each in inputs.asked:
         for index, key in enumerate(each.needs.keys):
-            if key.deletion_window_days < _DAYS:
+            if key.deletion_window_days < _MIN_DELETION_DAYS:
                 span = each.document.span_of(("keys", index, "deletion_window_days"))
                 text = f"the deletion window of the key {key.name} is only {key.deletion_window_days} days"
-                yield Finding(text, span, help=f"set `deletion_window_days: {_DAYS}`")
+                yield Finding(text, span, help=f"set `deletion_window_days: {_MIN_DELETION_DAYS}`")
 
 
 _SEAL = {"kms:Encrypt", "kms:Decrypt", "kms:DescribeKey"}
@@ -180,9 +180,9 @@ _STORE = {"kms:GenerateDataKey", *_SEAL}
         "`kms:GenerateDataKey` instead of encrypting."
     ),
 )
-def check_seal_grants(estate: Estate) -> Iterator[Finding]:
+def check_seal_grants(inputs: LintInput) -> Iterator[Finding]:
     """Compare the grants on keys with the required actions. The key of a bucket also needs `kms:GenerateDataKey`."""
-    for each in estate.asked:
+    for each in inputs.asked:
         stored = {bucket.key for bucket in each.needs.buckets}
         for index, role in enumerate(each.needs.roles):
             for place, grant in enumerate(role.grants):

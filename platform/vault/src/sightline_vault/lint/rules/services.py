@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
 from sightline_kube.typed_values import dig, items
-from sightline_vault.lint.lint_input import Wanted
-from sightline_vault.lint.queries import STATE_LABELS, find_services, is_headless
+from sightline_vault.lint.lint_input import Accepted
+from sightline_vault.lint.servers import STATE_LABELS, find_services, is_headless
 from sightline_vault.model.derived_names import Naming
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
     from sightline_core.diagnostics import Span
     from sightline_kube.manifests import Manifest
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
     from sightline_vault.lint.servers import Server
 
 
@@ -29,13 +29,13 @@ if TYPE_CHECKING:
     "after it has joined.",
     fix="Set `clusterIP: None` and `publishNotReadyAddresses: true` on the Service that `serviceName` names.",
 )
-def check_headless_service(estate: Estate) -> Iterator[Finding]:
+def check_headless_service(inputs: LintInput) -> Iterator[Finding]:
     """Check the Service in the names that servers use for each other. Services may all be in other manifests."""
-    with_services = {id(server) for server, _ in find_services(estate.bundle, estate.servers)}
-    for server in estate.servers:
+    with_services = {id(server) for server, _ in find_services(inputs.bundle, inputs.servers)}
+    for server in inputs.servers:
         manifest, own = server.manifest, server.manifest.get("spec", "serviceName")
         for name in _find_pod_domains(server):
-            service = estate.bundle.find("Service", server.pod.namespace, name)
+            service = inputs.bundle.find("Service", server.pod.namespace, name)
             if name != own:
                 text = f"servers join by names in `{name}`, which is not the `serviceName` of {manifest}"
                 yield Finding(text, manifest.key_at("spec", "serviceName"), help="use the same name", subject=manifest)
@@ -75,9 +75,9 @@ def _find_pod_domains(server: Server) -> list[str]:
     "registration. The Service has no endpoints.",
     fix='Add `service_registration "kubernetes" {}` to the configuration.',
 )
-def check_registration(estate: Estate) -> Iterator[Finding]:
+def check_registration(inputs: LintInput) -> Iterator[Finding]:
     """Check that the servers of such a Service have the registration."""
-    for server, service in find_services(estate.bundle, estate.servers):
+    for server, service in find_services(inputs.bundle, inputs.servers):
         labels = sorted((service.mapping("spec", "selector").keys() - server.pod.labels.keys()) & STATE_LABELS)
         unregistered = any(
             not config.broken and not any(each.label == "kubernetes" for each in config.blocks("service_registration"))
@@ -104,13 +104,13 @@ _INTERNAL_BY_DEFAULT = ("service.k8s.aws/nlb", "eks.amazonaws.com/nlb", "network
     "A load balancer of the servers is not marked as internal, so cloud providers give it a public address.",
     fix="Make it internal, on AWS by the annotation `service.beta.kubernetes.io/aws-load-balancer-scheme: internal`.",
 )
-def check_public_access(estate: Estate) -> Iterator[Finding]:
+def check_public_access(inputs: LintInput) -> Iterator[Finding]:
     """Find public load balancers in manifests, or else in specs."""
     help_text = "make it internal by the provider's annotation"
-    for manifest, span in _find_entrances(estate):
+    for manifest, span in _find_entrances(inputs):
         if _is_public(manifest):
             yield Finding(f"{manifest} exposes the servers to the internet", span, help=help_text, subject=manifest)
-    for model in () if estate.servers else estate.models:
+    for model in () if inputs.servers else inputs.models:
         if model.spec.load_balancer and _find_scheme(model.spec.load_balancer.annotations) == "internet-facing":
             span = model.document.span_of(("load_balancer", "annotations"))
             yield Finding("the load balancer exposes the servers to the internet", span, help=help_text)
@@ -123,26 +123,26 @@ def check_public_access(estate: Estate) -> Iterator[Finding]:
     fix="Remove it, declare it as `load_balancer` in the spec, or suppress the finding with the reason.",
     severity=Severity.WARNING,
 )
-def check_outside_access(estate: Estate) -> Iterator[Finding]:
+def check_outside_access(inputs: LintInput) -> Iterator[Finding]:
     """Find all other ways into the cluster."""
     asked = {
         ("", "Service", model.spec.namespace, Naming(model.spec).external)
-        for model in estate.models
+        for model in inputs.models
         if model.spec.load_balancer
     }
-    for manifest, span in _find_entrances(estate):
+    for manifest, span in _find_entrances(inputs):
         if not _is_public(manifest):
-            kind = Wanted if manifest.key in asked and manifest.get("spec", "type") == "LoadBalancer" else Finding
+            kind = Accepted if manifest.key in asked and manifest.get("spec", "type") == "LoadBalancer" else Finding
             text = f"{manifest} makes the servers reachable from outside of the cluster"
             yield kind(text, span, help="remove it, or declare `load_balancer` in the spec", subject=manifest)
 
 
-def _find_entrances(estate: Estate) -> Iterator[tuple[Manifest, Span]]:
-    services = {service.key[2:]: service for _, service in find_services(estate.bundle, estate.servers)}
+def _find_entrances(inputs: LintInput) -> Iterator[tuple[Manifest, Span]]:
+    services = {service.key[2:]: service for _, service in find_services(inputs.bundle, inputs.servers)}
     for service in services.values():
         if service.get("spec", "type") in ("LoadBalancer", "NodePort"):
             yield service, service.at("spec", "type")
-    for ingress in estate.bundle.of("Ingress"):
+    for ingress in inputs.bundle.of("Ingress"):
         paths = [path for each in ingress.items("spec", "rules") for path in items(dig(each, ("http", "paths")))]
         backends = [ingress.get("spec", "defaultBackend"), *(dig(path, ("backend",)) for path in paths)]
         if any((ingress.effective_namespace, str(dig(each, ("service", "name")))) in services for each in backends):

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from sightline_core.diagnostics import Severity
 from sightline_core.rules import Finding, rule
-from sightline_vault.lint.lint_input import Estate, Wanted
+from sightline_vault.lint.lint_input import Accepted, LintInput
 from sightline_vault.model.derived_names import Naming
 
 
@@ -16,9 +16,9 @@ from sightline_vault.model.derived_names import Naming
     "The bucket has no object lock, or a role may delete versions. An attacker could delete all snapshots.",
     fix="Set `lock_days`, and use a lifecycle rule to delete old snapshots.",
 )
-def check_snapshots_locked(estate: Estate) -> Iterator[Finding]:
+def check_snapshots_locked(inputs: LintInput) -> Iterator[Finding]:
     """Check that each bucket has an object lock, and that no role may delete versions or bypass the lock."""
-    for each in estate.asked:
+    for each in inputs.asked:
         for index, bucket in enumerate(each.needs.buckets):
             if not bucket.lock_days:
                 span = each.document.span_of(("buckets", index))
@@ -45,14 +45,14 @@ def _is_destructive(action: str) -> bool:
     fix="Set `replica_region`.",
     severity=Severity.WARNING,
 )
-def check_snapshots_copied(estate: Estate) -> Iterator[Finding]:
+def check_snapshots_copied(inputs: LintInput) -> Iterator[Finding]:
     """Check that each bucket has a replica in another region."""
-    single = {model.spec.snapshots.bucket for model in estate.models if not model.spec.snapshots.replica_region}
-    for each in estate.asked:
+    single = {model.spec.snapshots.bucket for model in inputs.models if not model.spec.snapshots.replica_region}
+    for each in inputs.asked:
         for index, bucket in enumerate(each.needs.buckets):
             if not bucket.replica_region:
                 span = each.document.span_of(("buckets", index))
-                kind = Wanted if bucket.name in single else Finding
+                kind = Accepted if bucket.name in single else Finding
                 yield kind(f"{bucket.name} is not replicated", span, help="set `replica_region`")
 
 
@@ -62,12 +62,12 @@ def check_snapshots_copied(estate: Estate) -> Iterator[Finding]:
     "The snapshot job is suspended, or several runs can overlap.",
     fix="Remove `suspend`, and set `concurrencyPolicy: Forbid`.",
 )
-def check_schedules(estate: Estate) -> Iterator[Finding]:
+def check_schedules(inputs: LintInput) -> Iterator[Finding]:
     """Find CronJobs in the servers' namespace that are suspended, or whose runs can overlap."""
-    spaces = {each.namespace for each in estate.selected()}
-    names = [Naming(model.spec) for model in estate.models]
+    spaces = {each.namespace for each in inputs.selected()}
+    names = [Naming(model.spec) for model in inputs.models]
     on_demand = {(each.spec.namespace, name) for each in names for name in (each.kms_check, each.toolbox)}
-    for job in estate.bundle.of("CronJob"):
+    for job in inputs.bundle.of("CronJob"):
         if job.effective_namespace not in spaces:
             continue
         if job.get("spec", "suspend") is True and (job.effective_namespace, job.name) not in on_demand:
@@ -79,7 +79,7 @@ def check_schedules(estate: Estate) -> Iterator[Finding]:
             )
 
 
-_DAY = 24 * 60
+_MINUTES_PER_DAY = 24 * 60
 
 
 @rule(
@@ -88,9 +88,9 @@ _DAY = 24 * 60
     "The time between two snapshots is longer than the recovery point objective.",
     fix="Use a shorter schedule, or increase `recovery_point_minutes`.",
 )
-def check_recovery_point(estate: Estate) -> Iterator[Finding]:
+def check_recovery_point(inputs: LintInput) -> Iterator[Finding]:
     """Compare the longest time between two snapshots with the recovery point objective."""
-    for model in estate.models:
+    for model in inputs.models:
         saved = model.spec.snapshots
         gap = _longest_gap(saved.schedule)
         if gap > saved.recovery_point_minutes:
@@ -106,14 +106,18 @@ def _longest_gap(schedule: str) -> int:
     """Return the longest time between two runs of a cron schedule in minutes; a week if it is not daily."""
     minutes, hours, *days = schedule.replace("?", "*").split()
     if any(day != "*" for day in days):
-        return 7 * _DAY
-    starts = [hour * 60 + minute for hour in _times(hours, 24) for minute in _times(minutes, 60)]
+        return 7 * _MINUTES_PER_DAY
+    starts = [
+        hour * 60 + minute for hour in _expand_cron_field(hours, 24) for minute in _expand_cron_field(minutes, 60)
+    ]
     if not starts:
-        return 7 * _DAY
-    return max(after - before for before, after in zip(starts, [*starts[1:], starts[0] + _DAY], strict=True))
+        return 7 * _MINUTES_PER_DAY
+    return max(
+        after - before for before, after in zip(starts, [*starts[1:], starts[0] + _MINUTES_PER_DAY], strict=True)
+    )
 
 
-def _times(field: str, count: int) -> list[int]:
+def _expand_cron_field(field: str, count: int) -> list[int]:
     found: set[int] = set()
     for part in field.split(","):
         span, _, step = part.partition("/")

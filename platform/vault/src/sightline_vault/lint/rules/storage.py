@@ -13,9 +13,9 @@ from sightline_vault.lint.configurations import is_true
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
 
-_LEAST = 512 * 2**20
+_MIN_MEMORY_BYTES = 512 * 2**20
 _UNITS = {"": 1, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40, "k": 10**3, "M": 10**6, "G": 10**9, "T": 10**12}
 _QUANTITY = re.compile(r"(\d+(?:\.\d+)?(?:[eE]\d{1,2})?)(Ki|Mi|Gi|Ti|k|M|G|T|)")
 
@@ -26,16 +26,16 @@ _QUANTITY = re.compile(r"(\d+(?:\.\d+)?(?:[eE]\d{1,2})?)(Ki|Mi|Gi|Ti|k|M|G|T|)")
     "The memory limit is missing, below 512Mi, or higher than the request. On a full node the server could be killed.",
     fix="Set the request to the limit, with room for the size of the data.",
 )
-def check_memory(estate: Estate) -> Iterator[Finding]:
+def check_memory(inputs: LintInput) -> Iterator[Finding]:
     """Check that the memory limit is at least 512Mi, and equals the request."""
-    for server in estate.servers:
+    for server in inputs.servers:
         limit = _bytes(server.container.get("resources", "limits", "memory"))
         request = _bytes(server.container.get("resources", "requests", "memory"))
         span, help_text = server.container.at("resources"), "set the request to the limit, at least 512Mi"
         if limit is None:
             text = f"the servers of {server.manifest} have no memory limit"
             yield Finding(text, span, help=help_text, subject=server.manifest)
-        elif limit < _LEAST or (request is not None and request < limit):
+        elif limit < _MIN_MEMORY_BYTES or (request is not None and request < limit):
             text = f"the memory request of {server.manifest} is too low"
             yield Finding(text, span, help=help_text, subject=server.manifest)
 
@@ -51,9 +51,9 @@ def _bytes(value: object) -> float | None:
     "The volumes are deleted with the StatefulSet or when it is scaled down, together with all data.",
     fix="Set both to `Retain`, the default.",
 )
-def check_claims_kept(estate: Estate) -> Iterator[Finding]:
+def check_claims_kept(inputs: LintInput) -> Iterator[Finding]:
     """Find retention policies that delete the volumes."""
-    for server in estate.servers:
+    for server in inputs.servers:
         for when in ("whenDeleted", "whenScaled"):
             path = ("spec", "persistentVolumeClaimRetentionPolicy", when)
             if server.manifest.get(*path) == "Delete":
@@ -67,9 +67,9 @@ def check_claims_kept(estate: Estate) -> Iterator[Finding]:
     "The volume has no storage class, or one without encryption. The audit log has some data in clear text.",
     fix='Use a storage class with `encrypted: "true"`.',
 )
-def check_encrypted_class(estate: Estate) -> Iterator[Finding]:
+def check_encrypted_class(inputs: LintInput) -> Iterator[Finding]:
     """Check that each claim has a storage class, and that the class is encrypted if it is known."""
-    for server in estate.servers:
+    for server in inputs.servers:
         for index, claim in enumerate(server.manifest.items("spec", "volumeClaimTemplates")):
             where = ("spec", "volumeClaimTemplates", index, "spec", "storageClassName")
             name = server.manifest.get(*where)
@@ -80,7 +80,7 @@ def check_encrypted_class(estate: Estate) -> Iterator[Finding]:
                 yield Finding(
                     text, span, help="set `storageClassName` to a class with encryption", subject=server.manifest
                 )
-            found = estate.bundle.find("StorageClass", "", str(name))
+            found = inputs.bundle.find("StorageClass", "", str(name))
             if found is not None and not is_true(found.get("parameters", "encrypted")):
                 help_text = 'add `encrypted: "true"` to `parameters`'
                 yield Finding(
@@ -89,7 +89,7 @@ def check_encrypted_class(estate: Estate) -> Iterator[Finding]:
                     help=help_text,
                     subject=found,
                 )
-    for model in estate.models:
+    for model in inputs.models:
         if not model.spec.storage.encrypted:
             span = model.document.span_of(("storage", "encrypted"))
             yield Finding(
@@ -103,9 +103,9 @@ def check_encrypted_class(estate: Estate) -> Iterator[Finding]:
     "The Raft data is not on its own volume, and could be lost with the pod.",
     fix="Add a volume claim template, and mount it at the Raft path.",
 )
-def check_data_volume(estate: Estate) -> Iterator[Finding]:
+def check_data_volume(inputs: LintInput) -> Iterator[Finding]:
     """Check that a volume claim template provides the Raft volume. All servers would share a named claim."""
-    for server in estate.servers:
+    for server in inputs.servers:
         if server.configurations and not any(configuration.raft for configuration in server.configurations):
             continue
         if not server.has_claim(server.raft_path):
@@ -122,9 +122,9 @@ def check_data_volume(estate: Estate) -> Iterator[Finding]:
     "Without a separate volume, the audit log is lost with the pod, or fills the Raft volume and stops Vault.",
     fix="Add a volume claim mounted at `/vault/audit`, and monitor its free space.",
 )
-def check_audit_volume(estate: Estate) -> Iterator[Finding]:
+def check_audit_volume(inputs: LintInput) -> Iterator[Finding]:
     """Check that each server has a persistent volume besides that of Raft."""
-    for server in estate.servers:
+    for server in inputs.servers:
         raft = server.raft_path
         kept = [
             (path, span)
@@ -144,9 +144,9 @@ def check_audit_volume(estate: Estate) -> Iterator[Finding]:
     "the Raft volume, a single failure is enough.",
     fix="Use two devices of different types, such as a file on its own volume and stdout.",
 )
-def check_audit_devices(estate: Estate) -> Iterator[Finding]:
+def check_audit_devices(inputs: LintInput) -> Iterator[Finding]:
     """Check the devices in the configuration. Only OpenBao requires them there; Vault has an API for them."""
-    for config, server in estate.configurations:
+    for config, server in inputs.configurations:
         devices = [
             (body, block.at(name))
             for block in config.blocks("audit")

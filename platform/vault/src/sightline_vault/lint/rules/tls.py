@@ -11,13 +11,12 @@ from sightline_core.rules import Finding, rule
 from sightline_kube.flows.networks import network
 from sightline_kube.typed_values import Path, dig, items, mapping
 from sightline_vault.lint.configurations import is_true
-from sightline_vault.lint.queries import commands, containers
-from sightline_vault.lint.servers import variables
+from sightline_vault.lint.servers import commands, containers, variables
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from sightline_vault.lint.lint_input import Estate
+    from sightline_vault.lint.lint_input import LintInput
 
 
 @rule(
@@ -26,9 +25,9 @@ if TYPE_CHECKING:
     "A listener has no certificate, or TLS is disabled. Tokens and secrets would be sent in clear text.",
     fix="Set `tls_cert_file` and `tls_key_file`, also for loopback listeners.",
 )
-def check_listener_tls(estate: Estate) -> Iterator[Finding]:
+def check_listener_tls(inputs: LintInput) -> Iterator[Finding]:
     """Check that each listener has a certificate, and that TLS is not disabled."""
-    for block in estate.blocks("listener"):
+    for block in inputs.blocks("listener"):
         if block.label != "tcp":
             continue
         manifest, help_text = block.part.manifest, "set `tls_cert_file` and `tls_key_file`, and remove `tls_disable`"
@@ -48,9 +47,9 @@ _OLD = {"tls10", "tls11"}
     "TLS 1.0 and 1.1 are insecure, and no client of Vault needs them.",
     fix='Set `tls_min_version = "tls13"`, or remove the setting; the default is 1.2.',
 )
-def check_tls_version(estate: Estate) -> Iterator[Finding]:
+def check_tls_version(inputs: LintInput) -> Iterator[Finding]:
     """Find old versions in the minimum and maximum TLS version. The default minimum is 1.2."""
-    for block in estate.blocks("listener"):
+    for block in inputs.blocks("listener"):
         for name in ("tls_min_version", "tls_max_version"):
             if str(block.get(name)) in _OLD:
                 text = f"a listener of {block.part.manifest} allows {block.get(name)}"
@@ -68,9 +67,9 @@ _LISTS = ("x_forwarded_for_authorized_addrs", "proxy_protocol_authorized_addrs")
     "audit log, and bypass address restrictions of tokens.",
     fix="Set the networks of the proxies, or remove the setting.",
 )
-def check_forwarded_for(estate: Estate) -> Iterator[Finding]:
+def check_forwarded_for(inputs: LintInput) -> Iterator[Finding]:
     """Find listeners that accept the client address from any proxy."""
-    for block in estate.blocks("listener"):
+    for block in inputs.blocks("listener"):
         trusted = [
             (name, each.strip()) for name in _LISTS for part in texts(block.get(name)) for each in part.split(",")
         ]
@@ -90,9 +89,9 @@ def check_forwarded_for(estate: Estate) -> Iterator[Finding]:
     fix="Add a sidecar that runs `sightline vault reload`, and set `shareProcessNamespace: true`.",
     severity=Severity.WARNING,
 )
-def check_certificate_reloaded(estate: Estate) -> Iterator[Finding]:
+def check_certificate_reloaded(inputs: LintInput) -> Iterator[Finding]:
     """Check that a sidecar can signal the server, if a listener's certificate is mounted from a Secret."""
-    for server in estate.servers:
+    for server in inputs.servers:
         shared = server.pod.get("spec", "shareProcessNamespace") is True
         has_sidecar = shared and len([*server.pod.containers(running=True)]) > 1
         mounts = items(server.container.get("volumeMounts"))
@@ -124,18 +123,18 @@ def check_certificate_reloaded(estate: Estate) -> Iterator[Finding]:
     "no longer connect to get new ones.",
     fix="Use a CA that does not depend on this Vault.",
 )
-def check_certificate_issuer(estate: Estate) -> Iterator[Finding]:
+def check_certificate_issuer(inputs: LintInput) -> Iterator[Finding]:
     """Find certificates of servers whose cert-manager issuer uses Vault."""
     secrets = {
         (server.pod.namespace, str(dig(volume, ("secret", "secretName"))))
-        for server in estate.servers
+        for server in inputs.servers
         for _, volume, _ in server.mounts()
     }
-    for each in estate.bundle.of("Certificate"):
+    for each in inputs.bundle.of("Certificate"):
         kind, name = str(each.get("spec", "issuerRef", "kind") or "Issuer"), str(each.get("spec", "issuerRef", "name"))
         space = "" if kind == "ClusterIssuer" else each.effective_namespace
-        issuer = estate.bundle.find(kind, space, name)
-        wanted = (each.effective_namespace, str(each.get("spec", "secretName"))) in secrets or not estate.servers
+        issuer = inputs.bundle.find(kind, space, name)
+        wanted = (each.effective_namespace, str(each.get("spec", "secretName"))) in secrets or not inputs.servers
         if wanted and issuer is not None and issuer.get("spec", "vault") is not None:
             text = f"{each} of the servers is issued by Vault itself"
             help_text = "use a CA that does not depend on this Vault"
@@ -148,13 +147,13 @@ def check_certificate_issuer(estate: Estate) -> Iterator[Finding]:
     "The certificate has no name that other servers use to join. Joining fails when that server is the leader.",
     fix="Add each pod's name to `dnsNames`, or a wildcard for the headless Service.",
 )
-def check_certificate_names(estate: Estate) -> Iterator[Finding]:
+def check_certificate_names(inputs: LintInput) -> Iterator[Finding]:
     """Compare the names in `retry_join` with those in the certificate."""
-    for server in estate.servers:
+    for server in inputs.servers:
         secrets = {str(dig(volume, ("secret", "secretName"))) for _, volume, _ in server.mounts()}
         held = [
             each
-            for each in estate.bundle.in_namespace("Certificate", server.pod.namespace)
+            for each in inputs.bundle.in_namespace("Certificate", server.pod.namespace)
             if str(each.get("spec", "secretName")) in secrets
         ]
         names = {str(name) for each in held for name in each.items("spec", "dnsNames")}
@@ -191,10 +190,10 @@ _FLAG = "-tls-skip-verify"
         "`/v1/sys/health` instead of a command."
     ),
 )
-def check_skip_verify(estate: Estate) -> Iterator[Finding]:
+def check_skip_verify(inputs: LintInput) -> Iterator[Finding]:
     """Search the variables and commands of all containers, and all configurations."""
     help_text = "mount the CA certificate, and set `VAULT_CACERT`"
-    for each in containers(estate.bundle):
+    for each in containers(inputs.bundle):
         owner = each.pod.owner
         text = f"container {each.name} of {owner} skips TLS verification"
         for name, value, span in variables(each):
@@ -203,7 +202,7 @@ def check_skip_verify(estate: Estate) -> Iterator[Finding]:
         for command, span in commands(each):
             if _FLAG in command:
                 yield Finding(text, span, help=help_text, subject=owner)
-    for config, _ in estate.configurations:
+    for config, _ in inputs.configurations:
         for part in config.parts:
             for path in _find_skips(part.value, ()):
                 text = f"{part.manifest} skips TLS verification"
@@ -230,9 +229,9 @@ _CAS = ("VAULT_CACERT", "VAULT_CAPATH", "VAULT_CACERT_BYTES", "BAO_CACERT", "BAO
     fix="Set `VAULT_CACERT` to the mounted `ca.crt`.",
     severity=Severity.WARNING,
 )
-def check_client_ca(estate: Estate) -> Iterator[Finding]:
+def check_client_ca(inputs: LintInput) -> Iterator[Finding]:
     """Check that the server's container has a CA certificate for an https address."""
-    for server in estate.servers:
+    for server in inputs.servers:
         found = server.env("VAULT_ADDR", "BAO_ADDR")
         if found and str(found[0]).startswith("https://") and server.env(*_CAS) is None:
             text = f"container {server.container.name} of {server.manifest} has no CA certificate for its own address"

@@ -17,9 +17,9 @@ from typing import BinaryIO
 from sightline_core import atomic_files
 
 CHUNK = 1 << 20
-_LONGEST = 64 << 20
+_MAX_LINE_BYTES = 64 << 20
 """The longest line, which is more than the largest request of Vault (32 MiB) as JSON."""
-_MARK = 256
+_FINGERPRINT_BYTES = 256
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +56,7 @@ class Follower:
         while self._file is not None or self._open_next():
             file = self._file
             assert file is not None  # noqa: S101 - `_open_next` opened it
-            # Checked before reading, so that lines written in between are not missed.
+            # VerificationResult before reading, so that lines written in between are not missed.
             last = self._is_rotated(file)
             batch = self._read_lines(file, last=last)
             if batch is not None or not last:
@@ -80,7 +80,7 @@ class Follower:
         sizes = sum(each.stat().st_size for each in self._unread())
         return max(0, sizes - (self._offset if self._file else 0))
 
-    def read_wholly(self) -> list[Path]:
+    def list_finished(self) -> list[Path]:
         """Return the rotated logs that are completely read, oldest first."""
         return [each for each in self._all() if each != self._path and _identity(each.stat()) in self._done]
 
@@ -135,16 +135,16 @@ class Follower:
             self._offset = 0  # truncated in place
         data = os.pread(file.fileno(), CHUNK, self._offset)
         if len(data) == CHUNK and b"\n" not in data:
-            data = os.pread(file.fileno(), _LONGEST, self._offset)
+            data = os.pread(file.fileno(), _MAX_LINE_BYTES, self._offset)
         end = data.rfind(b"\n") + 1
-        if not end and (last or len(data) == _LONGEST):
+        if not end and (last or len(data) == _MAX_LINE_BYTES):
             end = len(data)  # the line is incomplete forever, as the server was killed, or it is not an audit event
         if not end:
             return None
         self._before = self._offset
         self._offset += end
         lines = tuple(each for each in data[:end].split(b"\n") if each.strip())
-        length = min(self._offset, _MARK)
+        length = min(self._offset, _FINGERPRINT_BYTES)
         inode = os.fstat(file.fileno()).st_ino
         return Batch(lines, Position(inode, self._offset, length, _crc(file, length)))
 

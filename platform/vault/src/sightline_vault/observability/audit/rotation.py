@@ -14,16 +14,16 @@ from sightline_core.errors import SightlineError
 from sightline_vault.seal.processes import PROGRAMS, send_sighup
 
 
-def rotate(path: Path, most: int, stamp: str) -> Path | None:
-    """Rename a log that is larger than `most` bytes, and return the new path. Call `reopen` afterwards."""
+def rotate(path: Path, max_bytes: int, stamp: str) -> Path | None:
+    """Rename a log that is larger than `max_bytes` bytes, and return the new path. Call `reopen` afterwards."""
     try:
-        if path.stat().st_size <= most:
+        if path.stat().st_size <= max_bytes:
             return None
     except FileNotFoundError:
         return None
-    aside = path.with_name(f"{path.name}.{stamp}")
-    path.rename(aside)
-    return aside
+    rotated = path.with_name(f"{path.name}.{stamp}")
+    path.rename(rotated)
+    return rotated
 
 
 def needs_reopen(path: Path) -> bool:

@@ -1,23 +1,30 @@
-"""Ships an audit log: reads new lines, removes secrets, delivers the records and saves the position."""
+"""Ships an audit log without secrets to standard output, a file or Datadog's log intake, and saves the position."""
 
 from __future__ import annotations
 
+import json
+import os
 from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, BinaryIO, Protocol
 
+from sightline_core import atomic_files
 from sightline_core.errors import SightlineError
 from sightline_vault.observability.audit.rotation import used_percent
 from sightline_vault.observability.audit.vocabulary import HIDDEN
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-    from pathlib import Path
+    from collections.abc import Iterable
 
     from sightline_vault.dogstatsd import Dogstatsd
     from sightline_vault.observability.audit.follower import Follower
     from sightline_vault.observability.audit.scrubber import Scrubber
-    from sightline_vault.observability.audit.sinks import Sink
+
+MAX_RECORDS = 1000
+"""The maximum number of records in a request: https://docs.datadoghq.com/api/latest/logs/#send-logs"""
+MAX_BODY_BYTES = 5_000_000
 
 EVENTS = "vault.audit.events"
 DENIED = "vault.audit.denied"
@@ -31,8 +38,82 @@ BEHIND = "vault.audit.behind"
 """Gauge: bytes that are not delivered yet."""
 FAILURES = "vault.audit.ship.failures"
 PERIOD_S = 1.0
-_GAUGES_S = 10.0
-_LONGEST_S = 30.0
+_GAUGE_INTERVAL_S = 10.0
+_MAX_PAUSE_S = 30.0
+
+
+class Sink(Protocol):
+    """A destination for records."""
+
+    def send(self, records: Sequence[Mapping[str, Any]]) -> None:
+        """Deliver records.
+
+        Raises:
+            SightlineError: Not all records were delivered.
+        """
+
+
+class Lines:
+    """Appends JSON lines to a file, or writes them to standard output."""
+
+    def __init__(self, path: Path | None, write: Callable[[str], None]) -> None:
+        self._path = path
+        self._write = write
+
+    def send(self, records: Sequence[Mapping[str, Any]]) -> None:
+        """Write the records, and sync the file to disk."""
+        text = "".join(_text(record) + "\n" for record in records)
+        if self._path is None:
+            self._write(text)
+            return
+        try:
+            if atomic_files.write_through(self._path, text.encode()):
+                return
+            with self._path.open("a+b") as file:
+                file.write(_missing_newline(file) + text.encode())
+                file.flush()
+                os.fsync(file.fileno())
+        except OSError as error:
+            raise SightlineError("cannot write audit events", where=str(self._path), why=str(error.strerror)) from error
+
+
+class Intake:
+    """Sends records to `/api/v2/logs`. `post` sends the body of one request, and raises an error if it fails."""
+
+    def __init__(self, post: Callable[[str, bytes], None]) -> None:
+        self._post = post
+
+    def send(self, records: Sequence[Mapping[str, Any]]) -> None:
+        """Send the records, in as many requests as required."""
+        for part in _split([_text(record) for record in records]):
+            self._post("/api/v2/logs", f"[{','.join(part)}]".encode())
+
+
+def _missing_newline(file: BinaryIO) -> bytes:
+    """Return a line break if the last line is incomplete because a run was killed. Its record is written again."""
+    size = file.seek(0, os.SEEK_END)
+    if not size:
+        return b""
+    file.seek(size - 1)
+    return b"" if file.read(1) == b"\n" else b"\n"
+
+
+def _split(texts: Sequence[str]) -> Iterator[list[str]]:
+    part: list[str] = []
+    size = 0
+    for text in texts:
+        if part and (len(part) == MAX_RECORDS or size + len(text) > MAX_BODY_BYTES):
+            yield part
+            part, size = [], 0
+        part.append(text)
+        size += len(text) + 1
+    if part:
+        yield part
+
+
+def _text(record: Mapping[str, Any]) -> str:
+    # In ASCII, so that the encoding of the terminal does not matter.
+    return json.dumps(record, separators=(",", ":"))
 
 
 @dataclass(slots=True)
@@ -106,8 +187,8 @@ def run(
     *,
     clock: Callable[[], float],
     wait: Callable[[float], bool],
-    tell: Callable[[str], None],
-    tend: Callable[[], None],
+    warn: Callable[[str], None],
+    rotate: Callable[[], None],
 ) -> None:
     """Ship continuously. When `wait` returns True, ship the remaining events and return.
 
@@ -115,22 +196,22 @@ def run(
         shipper: the log to ship.
         clock: a monotonic clock.
         wait: sleeps for a number of seconds, and returns whether to stop.
-        tell: is called with each new failure.
-        tend: rotates the log; called after each delivery.
+        warn: is called with each new failure.
+        rotate: rotates the log; called after each delivery.
     """
     measured, pause, stopping = float("-inf"), PERIOD_S, False
     failing = ""
     while True:
         try:
             shipper.drain()
-            tend()
+            rotate()
             failing, pause = "", PERIOD_S
         except SightlineError as error:
             shipper.metrics.count(FAILURES, 1)
             if str(error) != failing:
-                tell(f"{error.message}: {error.why or error.where}; trying again")
-            failing, pause = str(error), min(pause * 2, _LONGEST_S)
-        if clock() - measured >= _GAUGES_S:
+                warn(f"{error.message}: {error.why or error.where}; trying again")
+            failing, pause = str(error), min(pause * 2, _MAX_PAUSE_S)
+        if clock() - measured >= _GAUGE_INTERVAL_S:
             shipper.gauges()
             measured = clock()
         if stopping:

@@ -13,7 +13,7 @@ _TIME = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(?:\.[
 _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 _HMAC = re.compile(r"hmac-sha256:[0-9a-f]{64}")
 _TRACE = re.compile(r"00-(?P<trace>[0-9a-f]{32})-(?P<span>[0-9a-f]{16})-[0-9a-f]{2}")
-_LONGEST_S = 100 * 366 * 86400
+_MAX_DURATION_S = 100 * 366 * 86400
 
 
 def _matching(form: re.Pattern[str]) -> Callable[[object], object]:
@@ -33,7 +33,7 @@ def flag(value: object) -> object:
 
 def seconds(value: object) -> object:
     """Accept durations of up to 100 years."""
-    return value if type(value) is int and 0 <= value <= _LONGEST_S else None
+    return value if type(value) is int and 0 <= value <= _MAX_DURATION_S else None
 
 
 def port(value: object) -> object:

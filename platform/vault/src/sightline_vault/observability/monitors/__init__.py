@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from sightline_vault.model.cluster import VaultClusterSpec
 
 
-def watches(spec: VaultClusterSpec) -> list[RunbookMonitor]:
+def list_monitors(spec: VaultClusterSpec) -> list[RunbookMonitor]:
     """Return all monitors of a cluster, sorted by key."""
     subjects = (watch_servers, watch_raft, watch_keys, watch_audit, watch_leases, watch_snapshots)
     scope = ",".join(Naming(spec).tags[:2])
@@ -26,7 +26,8 @@ def watches(spec: VaultClusterSpec) -> list[RunbookMonitor]:
 def documents(spec: VaultClusterSpec) -> list[Document]:
     """Return the monitors as Datadog documents. Their keys start with the cluster's name."""
     return [
-        Document(Kind.MONITOR, f"{spec.name}-{monitor.key}", _build_body(spec, monitor)) for monitor in watches(spec)
+        Document(Kind.MONITOR, f"{spec.name}-{monitor.key}", _build_body(spec, monitor))
+        for monitor in list_monitors(spec)
     ]
 
 

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from sightline_vault.model.cluster import VaultClusterSpec
 
-_BEHIND = 64 << 20
+_MAX_UNSHIPPED_BYTES = 64 << 20
 
 
 def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]:
@@ -68,7 +68,7 @@ def watch_audit(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]:
     yield RunbookMonitor(
         "audit-behind",
         "audit events are not shipped",
-        f"min(last_10m):max:{BEHIND}{{{at}}} > {_BEHIND}",
+        f"min(last_10m):max:{BEHIND}{{{at}}} > {_MAX_UNSHIPPED_BYTES}",
         "{{value}} bytes of audit events have not been shipped for 10 minutes.",
         "audit-blocked",
     )
@@ -163,12 +163,12 @@ def watch_snapshots(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]
         page=True,
     )
     _, _, day, _, weekday = (each in {"*", "?"} for each in spec.snapshots.drill_schedule.split())
-    period, said = ("2d", "2 days") if day and weekday else ("8d", "8 days") if day else ("1mo", "a month")
+    period, period_text = ("2d", "2 days") if day and weekday else ("8d", "8 days") if day else ("1mo", "a month")
     yield RunbookMonitor(
         "drill-missing",
         "no successful restore drill",
         f"sum(last_{period}):sum:{DRILL_PASSED}{{{at}}}.as_count() < 1",
-        f"No restore drill has passed for {said}.",
+        f"No restore drill has passed for {period_text}.",
         "drill-failed",
     )
     yield RunbookMonitor(

@@ -9,8 +9,7 @@ from sightline_core.durations import VAULT, parse_seconds
 from sightline_datadog.monitors import RunbookMonitor, build_check_query
 from sightline_vault.model.derived_names import Naming
 from sightline_vault.observability.collector import CAN_CONNECT, CERTIFICATE, IN_CLUSTER, IS_LEADER, UNSEALED
-from sightline_vault.observability.metric_map import datadog_name
-from sightline_vault.seal.certificate_reload import STALE
+from sightline_vault.observability.metric_map import CERTIFICATE_STALE, datadog_name
 from sightline_vault.seal.probe import OK
 
 if TYPE_CHECKING:
@@ -21,7 +20,7 @@ if TYPE_CHECKING:
 RESTARTS = "kubernetes.containers.restarts"
 """A metric of the Agent's kubelet check: https://docs.datadoghq.com/containers/kubernetes/data_collected/"""
 _UNKNOWN_TO_AGENT = " Or it cannot reach the leader (474), or was removed (530): see the message of the check."
-_ELECTIONS = 3
+_MAX_ELECTIONS_PER_HOUR = 3
 _DAY_S = 86400
 
 
@@ -80,7 +79,7 @@ def watch_raft(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]:
     yield RunbookMonitor(
         "leader-changes",
         "the leader changes often",
-        f"sum(last_1h):{count_elections(at)} > {_ELECTIONS}",
+        f"sum(last_1h):{count_elections(at)} > {_MAX_ELECTIONS_PER_HOUR}",
         "The leader has changed {{value}} times in 1 hour.",
         "no-leader",
     )
@@ -153,7 +152,7 @@ def watch_keys(spec: VaultClusterSpec, at: str) -> Iterator[RunbookMonitor]:
     yield RunbookMonitor(
         "certificate-stale",
         "a server does not use the renewed certificate",
-        f"min(last_15m):max:{STALE}{{{at}}} > 0",
+        f"min(last_15m):max:{CERTIFICATE_STALE}{{{at}}} > 0",
         "A server has not loaded its mounted certificate for 15 minutes.",
         "certificate-expired",
     )

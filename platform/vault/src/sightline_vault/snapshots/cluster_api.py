@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, BinaryIO
 from sightline_core.errors import SightlineError
 from sightline_core.http_client import NoAnswerError
 from sightline_vault.client.client import expected
-from sightline_vault.client.errors import VaultError
 from sightline_vault.client.health import health, read_leader
+from sightline_vault.client.transport import VaultError
 from sightline_vault.model.defaults import CANARY, CANARY_MOUNT, holds_other_secret
 
 if TYPE_CHECKING:
@@ -90,7 +90,7 @@ class VaultSource:
             raise InterruptedStreamError(f"{address} closed the connection: {error.why}") from error
 
     def find_canary_conflict(self, spec: VaultClusterSpec) -> str:
-        """Return what of somebody else the default canary would be written to; empty if the token sees nothing."""
+        """Return the foreign mount or secret at the path of the default canary; empty if the token sees none."""
         if spec.snapshots.canary != CANARY:
             return ""
         if CANARY_MOUNT in spec.mounts:
@@ -123,7 +123,7 @@ class VaultTarget(VaultSource):
         file.seek(0)
         expected(self._client.at(address).upload(path, file, timeout_s=RESTORE_S), "POST", path)
 
-    def holdings(self) -> tuple[tuple[str, ...], tuple[str, ...]] | None:
+    def list_mounts_and_policies(self) -> tuple[tuple[str, ...], tuple[str, ...]] | None:
         """Return the mounts and the policies; None without permission."""
         try:
             mounts = self._client.read("sys/mounts") or {}

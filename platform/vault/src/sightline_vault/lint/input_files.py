@@ -31,7 +31,7 @@ _MODEL, _NEEDS = "sightline/vault-cluster/", "sightline/aws-needs/"
 
 
 @dataclass(slots=True)
-class Inputs:
+class InputFiles:
     """The parsed input files, and the findings about them. `sources` has the text of each file.
 
     `remote` are manifests for other Kubernetes clusters, and `in_values` the objects in the chart's values. `complete`
@@ -99,13 +99,13 @@ class Inputs:
         self.policies += documents
 
 
-def read_inputs(texts: Mapping[str, str]) -> Inputs:
+def read_inputs(texts: Mapping[str, str]) -> InputFiles:
     """Read files, whose type is recognised by their content.
 
     Everything unknown is a manifest. Among several files, those without Kubernetes objects are skipped, and so are the
     sources of a Helm chart.
     """
-    inputs = Inputs(sources=dict(texts))
+    inputs = InputFiles(sources=dict(texts))
     types = {file: _find_type(text) for file, text in texts.items()}
     for file in (file for file in texts if types[file] == "model"):
         inputs.model(texts[file], file)
@@ -137,7 +137,7 @@ def _is_chart_source(file: str, files: Collection[str]) -> bool:
     return path.suffix == ".tpl" or any(str(chart / "Chart.yaml") in files for chart in charts)
 
 
-def add_embedded_specs(inputs: Inputs, bundle: Bundle) -> None:
+def add_embedded_specs(inputs: InputFiles, bundle: Bundle) -> None:
     """Read the cluster specs in ConfigMaps."""
     for manifest in bundle.of("ConfigMap"):
         for key, text in manifest.mapping("data").items():
@@ -145,7 +145,7 @@ def add_embedded_specs(inputs: Inputs, bundle: Bundle) -> None:
                 inputs.model(text, f"<{key} of {manifest}>", is_copy=True)
 
 
-def add_rendered(inputs: Inputs, *, servers: bool) -> bool:
+def add_rendered(inputs: InputFiles, *, servers: bool) -> bool:
     """Render the specs, and add the files that are not in the input. Return whether manifests were added.
 
     These are the AWS resources and policies, and without `servers` in the manifests, the configuration and the network

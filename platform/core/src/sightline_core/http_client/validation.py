@@ -1,7 +1,11 @@
-"""Checks URLs."""
+"""Checks URLs, and the keys and tokens that are sent in headers.
+
+A header's value is ASCII (RFC 9110, 5.5), and HTTP libraries would print an invalid one in their errors.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from urllib.parse import urlsplit
 
 from sightline_core.errors import SightlineError
@@ -41,3 +45,31 @@ def require_encryption(url: str, what: str = "a token", *, where: str = "", why:
     if not url.startswith("https://") and not is_loopback(url):
         where = where or without_credentials(url)
         raise SightlineError(f"refused to send {what} without TLS", where=where, why=why, help="use an https:// URL")
+
+
+def secret_variable(environ: Mapping[str, str], *names: str) -> str:
+    """Return the key or token in the first of these environment variables that is set; empty if none is.
+
+    Raises:
+        SightlineError: it cannot be sent in a header.
+    """
+    for name in names:
+        if text := environ.get(name, "").strip():
+            return secret_text(text, "invalid key or token in the variable", name)
+    return ""
+
+
+def secret_text(text: str, message: str, where: str) -> str:
+    """Return a key or token if it can be sent in a header.
+
+    Raises:
+        SightlineError: it cannot; the error has `message` and `where`, but not the secret.
+    """
+    help_text = "copy it again; it must be a single word in ASCII"
+    if not text:
+        raise SightlineError(message, where=where, why="empty", help=help_text)
+    for position, char in enumerate(text, 1):
+        if not "!" <= char <= "~":
+            why = f"character {position} of {len(text)} is U+{ord(char):04X}"
+            raise SightlineError(message, where=where, why=why, help=help_text)
+    return text

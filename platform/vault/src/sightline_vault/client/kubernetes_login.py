@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from sightline_vault.client.secret import Secret
+from sightline_vault.client.connection import Secret
 from sightline_vault.model.derived_names import TOKEN_FOLDER
 
 if TYPE_CHECKING:
